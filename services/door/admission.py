@@ -102,10 +102,11 @@ def authenticate_events(
     origin: str,
 ) -> dict[int, AuthenticatedEvent | NotAdmittedError]:
     """
-    Authenticate a batch of signed events, and return the event or the error for each, keyed by its batch index.
+    Authenticate a batch of signed events.
 
-    All signatures are verified first and all payloads are read afterwards, because alternating between the
-    two would evict the CPU caches.
+    Return a mapping from each event's index in the batch to the authenticated event or to the error. All
+    signatures are verified first and all payloads are read afterwards, because alternating between the two
+    would evict the CPU caches.
     """
     results: dict[int, AuthenticatedEvent | NotAdmittedError] = {}
     verified_keys: dict[int, Key] = {}
@@ -182,14 +183,14 @@ def sandbox_arrival_ms(
     header: str | None, event: AuthenticatedEvent, *, sandbox: bool, clock_ms: int
 ) -> int:
     """
-    Return an event's arrival time in a sandbox (test) log, in milliseconds.
+    Return the simulated time, in milliseconds, at which an event arrives in a sandbox (test) log.
 
-    The ``Thidua-Arrival`` header sets the time. A production log rejects that header and uses the server's
-    clock. Without the header, the event's own timestamp is used.
+    The ``Thidua-Arrival`` request header sets this time. Without the header, the event's own timestamp is
+    used. A production log rejects the header and uses the server's clock.
 
-    There is one exception. If the timestamp is more than a year after the sandbox's clock *clock_ms*, then
-    *clock_ms* is used. Such an event comes from a user who is replaying a past year today, and today's date
-    would make every open deadline overdue.
+    There is one exception. An event whose timestamp is more than a year ahead of the sandbox's clock
+    (*clock_ms*) arrives at the clock's time. Such an event comes from a user who is simulating a past year
+    but sends today's date. Using that date would make every open deadline overdue.
     """
     if header is None:
         event_ms = to_ms(event.time)

@@ -56,8 +56,8 @@ class Door:
     """
     One replica of the ingestion gateway for one log. Any number of replicas may run.
 
-    ``most_waiting`` limits the length of every inbox (0 means no limit). *key* signs receipts if it is
-    registered in the log.
+    The attribute ``most_waiting`` limits the number of events queued for each service (0 means no limit). The
+    argument *key* is the private key that signs receipts. It is used only if it is registered in the log.
     """
 
     def __init__(
@@ -139,11 +139,11 @@ class Door:
         self, events: Sequence[tuple[AuthenticatedEvent, int]], drain: Drain | None = None
     ) -> list[NotAdmittedError | None] | None:
         """
-        Store events in the services' inboxes, together with their arrival times.
+        Queue events, with their arrival times, in the inboxes of the services that will decide on them.
 
-        Return a list with one item per event: its error, or ``None`` if it was stored. If the events come
-        from a publisher's stream and another replica has already ingested them, return ``None`` instead of a
-        list. Raise :class:`NotAdmittedError` (``GATE_CLOSED``, ``BUSY``) if nothing was stored.
+        Return a list with one item per event: its error, or ``None`` if it was stored. Return ``None``
+        instead of a list if another replica has already taken the same events from their publisher's Redis
+        stream. Raise :class:`NotAdmittedError` (``GATE_CLOSED`` or ``BUSY``) if nothing could be stored.
         """
         for event, _ in events:
             self.receipts.forget_answer(event.hash)

@@ -167,7 +167,7 @@ class Drafts:
         return [self._names.draft(owner.strip("/"), slot) for slot in range(MAX_DRAFTS)]
 
     def _event_id_location(self, owner: str, name: str) -> tuple[str, str]:
-        """Return the Redis hash and field whose presence shows that a draft has been signed and logged as an event."""
+        """Return the Redis key and field that exist once a draft has been signed and written to the log as an event."""
         key = id_key(owner, name)
         return self._names.ids(key[:_SHARD_LENGTH]), key[_SHARD_LENGTH:]
 

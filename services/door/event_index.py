@@ -76,7 +76,12 @@ class EventIndex:
         }
 
     async def positions_by_publisher(self, publisher: str, after: int, most: int) -> list[int]:
-        """Return up to *most* positions of a publisher's entries after position *after*, in log order."""
+        """
+        Return the log positions of a publisher's entries, in log order.
+
+        The result starts after the position given by the argument *after*. The argument *most* limits its
+        length.
+        """
         stream = self._names.entries(publisher)
         page = await self._client.xrange(stream, min=f"{after + 1}-0", count=most)
         return [int(name.partition(b"-")[0]) for name, _ in page]

@@ -40,9 +40,9 @@ FOLLOWERS: Final = (*SERVICES, "projector", "archive")
 
 class LogReader:
     """
-    One gateway replica's view of the log, and the queries that it serves from that view.
+    A reader that follows the log for one gateway replica and answers queries about events and receipts.
 
-    *key* signs receipts if it is registered in the log.
+    The argument *key* is the private key that signs receipts. It is used only if it is registered in the log.
     """
 
     def __init__(
@@ -119,7 +119,7 @@ class LogReader:
             after, events = indexed, [self.receipts.hash_and_publisher(entry) for entry in missing]
 
     async def on_answers(self, entries: list[RawEntry]) -> None:
-        """Store the services' responses to those events that they rejected or dry-ran without writing a log entry."""
+        """Remember the services' responses to events that have no log entry: dry runs and events rejected without logging."""
         for _, fields in entries:
             answer = json.loads(fields[b"answer"])
             unlogged = UnloggedAnswer(answer["code"], answer["facts"], answer.get("trial"))
@@ -160,7 +160,11 @@ class LogReader:
         )
 
     def response_for(self, event_hash: str, entry: Entry | None) -> Answer | None:
-        """Return the HTTP response for an event, given its log entry if it has one, or ``None`` if it is unknown."""
+        """
+        Return the HTTP response that reports an event's outcome, or ``None`` if the event is unknown.
+
+        The caller passes the event's log entry, if it has one.
+        """
         if entry is not None:
             return logged_event_response(event_hash, entry, self.receipts.terms_for_entry(entry))
         answer = self.receipts.unlogged_answer(event_hash)
@@ -216,7 +220,7 @@ class LogReader:
         }
 
     async def chain_heads_for_key(self, kid: str, service: str | None) -> dict[str, Any]:
-        """Return, for each service, the sequence number and hash of the last event that a key signed for it."""
+        """Return, for each service, the sequence number and hash of the last event sent to it with the given signing key."""
         services = SERVICES if service is None else (service,)
         heads = {}
         for name in services:

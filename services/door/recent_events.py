@@ -1,4 +1,9 @@
-"""The gateway's in-memory view of the log: registered keys, how many events each signed, and recent events' positions."""
+"""
+The gateway's in-memory view of the log.
+
+It holds the registered signing keys, the number of events signed with each key, and the log positions of
+recent events.
+"""
 
 from __future__ import annotations
 
@@ -66,9 +71,10 @@ class RecentEvents:
         self, latest: Sequence[Entry], clock_ms: int, chains: Mapping[str, str]
     ) -> None:
         """
-        Initialise the state from the log's *latest* entries. The registries must already be loaded.
+        Initialise the in-memory state from the most recent log entries.
 
-        *chains* identifies the last event that each key had signed by the end of those entries.
+        The authorities' registries of units and keys must already be loaded. The argument *chains* gives the
+        last event that each key had signed by the end of those entries.
         """
         for entry in latest:
             self._latest[_read_event(entry)[0]] = entry.position
@@ -126,20 +132,24 @@ class RecentEvents:
         return self._registries.key(kid)
 
     def registry(self, authority: str) -> Registry | None:
-        """Return an authority's registry, or ``None`` if the log has no entries for it."""
+        """Return an authority's registry of units and keys, or ``None`` if the log has no entries for that authority."""
         return self._registries.get(authority)
 
     def terms(self, subject: str) -> Terms:
-        """Return the custom terms (such as role names) of the cluster that *subject* belongs to, or else the default terms."""
+        """
+        Return the terminology, such as role names, of the cluster named in an event subject.
+
+        Return the default terminology if the subject names no cluster.
+        """
         authority, *cycle = subject.split("/")
         registry = self.registry(authority)
         return CLUSTER if registry is None or not cycle else registry.terms(cycle[0], int(cycle[1]))
 
     def terms_for_entry(self, entry: Entry) -> Terms:
         """
-        Return the cluster-specific terms for wording a refused entry's error message.
+        Return the cluster's terminology, such as role names, to use in the error message for a refused event.
 
-        An accepted entry has no error message, so the default terms are returned for it.
+        An accepted event has no error message, so the default terminology is returned for it.
         """
         if entry.is_recorded:
             return CLUSTER
@@ -187,7 +197,11 @@ class RecentEvents:
         return self._latest.get(event_hash) or self._previous.get(event_hash)
 
     def may_be_logged(self, service: str, kid: str, seq: int) -> bool:
-        """Return whether an event could already be in the log, because its key has already used sequence number *seq*."""
+        """
+        Return whether an event might already be in the log.
+
+        This is possible only if the event's signing key has already used the event's sequence number.
+        """
         return seq <= self._chain_lengths.get((service, kid), 0)
 
     def unlogged_answer(self, event_hash: str) -> UnloggedAnswer | None:

@@ -25,7 +25,11 @@ _FORM_BODY: Final = re.compile(rb"--|[A-Za-z_]{1,40}=[^.]")
 
 
 async def read_body(request: Request, limit: int, seconds: float) -> bytes:
-    """Read the request body, raising :class:`NotAdmittedError` if it exceeds *most* bytes or takes over *seconds*."""
+    """
+    Read the request body, raising :class:`NotAdmittedError` if it is too large or arrives too slowly.
+
+    The argument *most* is the size limit in bytes, and *seconds* is the time limit.
+    """
     coding = request.headers.get("content-encoding", "identity")
     if coding.lower() != "identity":
         raise NotAdmittedError(

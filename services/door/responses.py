@@ -52,7 +52,11 @@ def busy_error(event: str | None = None) -> NotAdmittedError:
 
 
 def logged_event_response(event_hash: str, entry: Entry, terms: Terms) -> Answer:
-    """Return the HTTP response for an event that is in the log. Messages use the cluster's own vocabulary, *terms*."""
+    """
+    Return the HTTP response for an event that is in the log.
+
+    The argument *terms* is the cluster's terminology, such as role names, which is used in error messages.
+    """
     body = build_receipt(event_hash, entry, terms)
     # All logged refusals share one HTTP status; the code in the body identifies the reason.
     status = HTTPStatus.OK if entry.is_recorded else HTTPStatus.UNPROCESSABLE_ENTITY
@@ -61,10 +65,10 @@ def logged_event_response(event_hash: str, entry: Entry, terms: Terms) -> Answer
 
 def build_receipt(event_hash: str, entry: Entry, terms: Terms) -> dict[str, Any]:
     """
-    Return the receipt for a logged event.
+    Return the receipt for an event that is in the log.
 
-    The receipt for a secret vote includes its tracking code, and that for a refused event includes the
-    problem details.
+    The receipt for a secret vote includes the vote's tracking code. The receipt for a refused event includes
+    the reason, as RFC 9457 problem details.
     """
     body: dict[str, Any] = {
         "hash": event_hash,

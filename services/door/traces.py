@@ -42,9 +42,10 @@ ArrivingEvents = Sequence[tuple[AuthenticatedEvent, int]]
 
 class RequestTrace:
     """
-    The trace of one request to the gateway. Its spans are created once the request's events are known.
+    The OpenTelemetry trace of one request to the gateway. Its spans are created once the request's events are known.
 
-    *sent* is the request's ``traceparent`` header. The trace continues from it if it is valid.
+    The argument *sent* is the request's ``traceparent`` header. If the header is valid, this trace continues
+    the client's trace.
     """
 
     def __init__(self, tracing: Tracing, sent: str | None) -> None:
@@ -119,9 +120,10 @@ def open_admission_spans(
     tracing: Tracing, events: ArrivingEvents, under: Sequence[Span | str | None]
 ) -> Iterator[ArrivingEvents]:
     """
-    Open an ``admit`` span for each event and yield the events with their trace context attached.
+    Open an ``admit`` tracing span for each event, and yield the events with their trace context attached.
 
-    *under* gives each event's parent: a span, or the ``traceparent`` that arrived with the event.
+    The argument *under* gives the parent of each new span: another span, or the ``traceparent`` that arrived
+    with the event.
     """
     began = tracing.now()
     spans = [

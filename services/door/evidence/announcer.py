@@ -70,11 +70,19 @@ class EvidenceAnnouncer:
         self.refused: dict[UseKey, str] = {}
 
     def allow_retry(self, key: UseKey) -> None:
-        """Allow another attempt to publish a file's refused event, since the reason for the refusal may no longer apply."""
+        """
+        Forget that the event announcing a file was refused, so that the event is sent again.
+
+        The reason for the refusal may no longer apply.
+        """
         self.refused.pop(key, None)
 
     async def announce_new_files(self, uses: list[FileUsage]) -> None:
-        """Publish an event for each file in *uses* that the log does not mention yet. Stop if an event gets no decision."""
+        """
+        Publish an ``evidence-stored`` event for each of the given files that the log does not mention yet.
+
+        Stop early if an event is neither accepted nor refused, because the next event depends on it.
+        """
         await self._read_new_entries()
         todo = [u for u in uses if u.key not in self.recorded and u.key not in self.refused]
         if not todo:

@@ -79,7 +79,7 @@ def detect_file_type(path: Path) -> str | None:
     if head[:4] == b"RIFF" and head[8:12] == b"WEBP":
         return "webp"
     if head.startswith(b"PK\x03\x04"):
-        return _office_type(path, head)
+        return _detect_office_file_type(path, head)
     return "pdf" if _PDF in head[: _PDF_HEADER_WINDOW + len(_PDF)] else None
 
 
@@ -88,7 +88,7 @@ def extension_matches(name: str, kind: str) -> bool:
     return name.rpartition(".")[2].lower() in EXTENSIONS[kind]
 
 
-def _office_type(path: Path, head: bytes) -> str | None:
+def _detect_office_file_type(path: Path, head: bytes) -> str | None:
     """
     Return the type of a ZIP-based office document, or ``None`` if it is unknown or contains macros.
 

@@ -26,7 +26,7 @@ def is_revoked(
     certificate: Certificate, lists: Iterable[CertificateRevocationList], moment: datetime
 ) -> bool:
     """
-    Return whether the issuer's revocation list shows *certificate* as revoked at or before *moment*.
+    Return whether a certificate had been revoked by the given time, according to its issuer's revocation list.
 
     Expired lists are still used, because this system does not download newer ones and a revoked certificate
     must stay revoked. A list's own signature is not checked: the operator put it in the file of trusted root

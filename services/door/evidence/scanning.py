@@ -65,7 +65,7 @@ class TooLargeToScanError(RejectError):
         super().__init__(f"{path.stat().st_size} bytes are beyond the scanner's limits")
 
     def diagnostics(self) -> str:
-        """Return advice that names the size limits that must agree."""
+        """Return advice to align the maximum upload size with the malware scanner's size limits."""
         return "Raise MaxFileSize, MaxScanSize and StreamMaxLength of clamd to THIDUA_EVIDENCE_MAX_BYTES at least."
 
 
@@ -168,8 +168,8 @@ def _eicar_archive(path: Path) -> Iterator[Path]:
     """
     Yield a temporary archive that contains the EICAR test virus and is as large as the file at *path*.
 
-    ClamAV reports a file that exceeds its size limits as clean without scanning it. If the scanner misses the
-    test virus, it is skipping files of this size.
+    ClamAV reports a file that exceeds its size limits as clean without scanning it. Scanning this archive
+    reveals that case: if ClamAV misses the test virus, it is skipping files of this size.
     """
     size = path.stat().st_size
     with tempfile.NamedTemporaryFile(prefix="thidua-scanner-test-") as file:

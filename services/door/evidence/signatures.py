@@ -49,7 +49,11 @@ class SignatureReader:
         self._roots = roots
 
     def read_signatures(self, use: FileUsage) -> tuple[Signature, ...] | None:
-        """Return a file's signatures as validated at the time it was stored, or ``None`` on timeout. This call blocks."""
+        """
+        Return a stored PDF's digital signatures, or ``None`` if reading them times out.
+
+        The signatures are validated as of the time at which the file was stored. This call blocks.
+        """
         if use.kind != "pdf":
             return ()
         try:
@@ -62,7 +66,7 @@ class SignatureReader:
             return (Signature("unreadable"),)
 
     def _download(self, sha256: str, file: BinaryIO) -> bool:
-        """Copy a stored file into *file* and return whether it contains a signature."""
+        """Copy a PDF from the evidence store into an open file, and return whether the PDF contains a digital signature."""
         is_signed, tail = False, b""
         for chunk in self._store.read(sha256):
             is_signed = is_signed or _SIGNATURE_MARKER in tail + chunk

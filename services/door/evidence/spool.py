@@ -48,7 +48,7 @@ class Upload:
 
     @property
     def key(self) -> tuple[str, str, str]:
-        """The subject, unit and file hash that identify the upload."""
+        """The identity of the upload: its cycle (one year of a cluster), the uploading unit and the file's hash."""
         return self.subject, self.unit, self.sha256
 
     @property
@@ -74,7 +74,11 @@ class Spool:
         folder.mkdir(parents=True, exist_ok=True)
 
     def open_upload(self, statement: UploadStatement, until_ms: int) -> Upload:
-        """Return the upload for the file that a signed *statement* describes. A new or rejected upload is started afresh."""
+        """
+        Return the upload for the file described in a signed request.
+
+        If there is no such upload yet, or the earlier one was rejected, start a new one.
+        """
         upload = Upload(
             statement.subject,
             statement.unit,

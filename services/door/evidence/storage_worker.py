@@ -1,4 +1,4 @@
-"""The step that scans completed uploads, moves them from the spool into the store, and tracks each unit's quota."""
+"""The background worker that scans uploaded files for malware, moves them to permanent storage and tracks quotas."""
 
 from __future__ import annotations
 
@@ -41,10 +41,11 @@ _BLOCKING_REASONS: Final[dict[type[Exception], str]] = {
 
 class StorageWorker:
     """
-    The worker that moves completed uploads into the store once the malware scanner reports them clean.
+    The worker that moves completed uploads into the evidence store once the malware scanner reports them clean.
 
-    ``uses`` caches the store's usage records. ``fault`` names what currently blocks storage: ``scanner``,
-    ``room`` (disk space) or ``store``. All methods block.
+    The attribute ``uses`` caches the records of which unit submitted which file. The attribute ``fault``
+    names what currently prevents storing files: ``scanner``, ``room`` (disk space) or ``store``. All methods
+    block.
     """
 
     def __init__(self, spool: Spool, store: EvidenceStore, scan: Scan | None) -> None:
@@ -57,7 +58,7 @@ class StorageWorker:
         self._reloaded_ms = 0
 
     def reload(self, now_ms: int) -> None:
-        """Reload all usage records from the store."""
+        """Reload from the evidence store the records of which unit submitted which file."""
         for use in self.store.usage_records():
             self._cache_use(use)
         self._reloaded_ms = now_ms
@@ -67,7 +68,11 @@ class StorageWorker:
         return self._by_file.get(sha256, [])
 
     def bytes_used(self, unit: str, besides: str) -> int:
-        """Return the bytes used by a unit's stored files and pending uploads, excluding the upload *besides*."""
+        """
+        Return the number of bytes used by a unit's stored files and unfinished uploads.
+
+        The upload named by the argument *besides* is not counted.
+        """
         stored = {use.sha256: use.size for use in self.uses.values() if use.unit == unit}
         pending = {
             upload.sha256: upload.size

@@ -72,7 +72,7 @@ class FileUsage:
 
     @property
     def key(self) -> tuple[str, str, str]:
-        """The subject, unit and file hash that identify this record and its event in the log."""
+        """The identity of this record and of its event in the log: the cycle, the unit and the file's hash."""
         return self.subject, self.unit, self.sha256
 
     @property
@@ -82,7 +82,7 @@ class FileUsage:
 
     @property
     def relative_path(self) -> str:
-        """The record's relative path in the store, built only from validated codes."""
+        """The path of this record's file, relative to the evidence store. It is built only from validated identifiers."""
         return f"{self.sha256}/{self.subject.replace('/', '.')}.{self.unit}.json"
 
     def to_json(self) -> bytes:

@@ -1,4 +1,8 @@
-"""Explanation of an award: eligibility, ballot, proposal, dossier, council vote, decision and recomputed reward."""
+"""
+Explanation of how a unit came to receive an award, from the eligibility check and the vote to the final decision.
+
+It also covers the proposal, the dossier and the council's vote, and recomputes the reward.
+"""
 
 from __future__ import annotations
 
@@ -21,9 +25,10 @@ if TYPE_CHECKING:
 
 def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
     """
-    Add to *chain* the log entries that explain why a unit received an award title, was refused it, or was not proposed.
+    Add to the explanation the log entries that show why a unit did or did not receive an award.
 
-    A proposal that has no decision yet is reported as a proposal.
+    The unit may have received the award, been refused it, or never been proposed for it. A proposal that has
+    not been decided yet is reported as a proposal.
     """
     proposal = facts.last(b.ProposalRecorded, lambda data: (data.unit, data.title) == (unit, title))
     decision = _latest_decision(facts, unit, title)

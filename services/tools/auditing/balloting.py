@@ -1,4 +1,9 @@
-"""Explanation of a ballot's outcome: opening, voter roll, votes or paper counts, and the recomputed tally and threshold."""
+"""
+Explanation of a ballot's outcome for auditors.
+
+It lists the ballot's opening, its voter roll and its votes or paper counts. It also recomputes the tally and
+the number of votes required to win.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +30,7 @@ _BASE_LABELS: Final = {
 def explain_ballot(
     facts: CycleEvents, chain: Chain, ballot: str
 ) -> RecordedEvent[b.OutcomeDecided] | None:
-    """Add the entries that explain a ballot to *chain* and return its outcome, or ``None`` if it has none."""
+    """Add a ballot's log entries to the explanation, and return the ballot's outcome, or ``None`` if it has no outcome."""
     opened = facts.last(b.BallotOpened, lambda data: data.ballot == ballot)
     if not chain.require(opened, f"mở phiếu {ballot}", f"opening of ballot {ballot}"):
         return None
@@ -84,7 +89,7 @@ def _check_tally(
 ) -> None:
     written = _written_opinions(earlier, chain, opened)
     if opened.mode == "paper":
-        slips: dict[str, b.Answers] | None = _signed_count(earlier, chain, opened.ballot)
+        slips: dict[str, b.Answers] | None = _find_signed_paper_count(earlier, chain, opened.ballot)
     else:
         slips, written = {}, {**_effective_votes(earlier, chain, opened.ballot), **written}
     if slips is None:
@@ -127,8 +132,8 @@ def _effective_votes(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[st
     """
     Return the votes that count, keyed by unit.
 
-    If a unit voted more than once, the question's ``repeat`` setting decides which vote counts. A vote that a
-    unit signed itself overrides one that was recorded for it in a show of hands.
+    If a unit voted more than once, the ``repeat`` setting of the ballot's question decides which vote counts.
+    A vote that a unit signed itself overrides a vote that someone else recorded for it in a show of hands.
     """
     rules = earlier.last(u.RulebookAdoptedV3)
     opened = earlier.last(b.BallotOpened, lambda data: data.ballot == ballot)
@@ -151,7 +156,9 @@ def _effective_votes(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[st
     return hands | votes
 
 
-def _signed_count(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[str, b.Answers] | None:
+def _find_signed_paper_count(
+    earlier: CycleEvents, chain: Chain, ballot: str
+) -> dict[str, b.Answers] | None:
     """Return the paper ballot count that the counting board signed, or ``None`` if there is none."""
     for kind, vi, en in (
         (b.SlipsIssued, "phát phiếu", "slips handed out"),
@@ -307,7 +314,11 @@ def _check_winners(
 
 
 def _is_tie_round(facts: CycleEvents, ballot: str) -> bool:
-    """Return whether the ballot is a tie-break round, in which the nominees with the most votes need no threshold."""
+    """
+    Return whether the ballot is a repeat vote held to break a tie.
+
+    In such a ballot, the nominees with the most votes win without having to reach a minimum number of votes.
+    """
     opened = facts.last(b.BallotOpened, lambda data: data.ballot == ballot)
     previous = opened.data.previous if opened is not None else None
     ordered = facts.last(b.RevoteOrdered, lambda data: data.ballot == previous)

@@ -1,4 +1,4 @@
-"""The evidence chain of a result: the log entries it depends on, each with its relevance, figures and inclusion proof."""
+"""Data structures for the explanation of a result: the log entries that it depends on, and why each one matters."""
 
 from __future__ import annotations
 
@@ -31,10 +31,10 @@ NO_TEXT: Final = BilingualText("", "")
 @dataclass(slots=True)
 class Link:
     """
-    One log entry in an evidence chain, with the reasons it matters and the figures computed from it.
+    One log entry in the explanation of a result, with the reasons why it matters and the figures computed from it.
 
-    ``sentence``, ``signer`` and ``rx`` are the entry's timeline sentence, signing key and arrival time.
-    ``proof`` is its Merkle inclusion proof.
+    The field ``sentence`` describes the entry in words, ``signer`` is its signing key, and ``rx`` is its
+    arrival time. The field ``proof`` is the Merkle proof that the entry is in the log.
     """
 
     position: int
@@ -60,8 +60,8 @@ class Chain:
     """
     The explanation of a result: its conclusion, the log entries it depends on, and any inconsistencies.
 
-    A chain without findings is complete. ``concluded_by`` is the position of the entry whose timeline
-    sentence is the conclusion, if there is one.
+    The explanation is complete if the list ``findings`` is empty. If the conclusion is simply the description
+    of one log entry, ``concluded_by`` holds that entry's position.
     """
 
     result: str
@@ -92,7 +92,7 @@ class Chain:
         )
 
     def add_outdated(self, position: int, vi: str, en: str) -> None:
-        """Flag the result at *position* as outdated."""
+        """Note in the explanation that the result at the given log position is outdated, because its inputs have changed."""
         self.outdated.append(Finding(position, BilingualText(vi, en)))
 
     def require(

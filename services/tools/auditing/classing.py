@@ -1,4 +1,4 @@
-"""Explanation of each unit's performance class, which follows from its points or from a decision."""
+"""Explanation of the performance grade (class) that each unit received, either from its points or by a decision."""
 
 from __future__ import annotations
 
@@ -17,9 +17,9 @@ if TYPE_CHECKING:
 
 def explain_classes(facts: CycleEvents, chain: Chain, rows: Iterable[u.Standing]) -> dict[str, str]:
     """
-    Add the entries that determine the class of each unit in *rows*, and return the classes by unit.
+    Add to the explanation the log entries that determine each given unit's performance grade (class).
 
-    The result is empty if the cycle defines no classes.
+    Return the grades by unit. The result is empty if no grades are defined for the year.
     """
     adopted = next(iter(facts.in_force(c.ClassesAdopted)), None)
     if adopted is None:

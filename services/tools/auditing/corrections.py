@@ -1,4 +1,4 @@
-"""The corrections, withdrawals and outdated flags that concern an explained result."""
+"""Explanation of the corrections and withdrawals that affected a result, and of whether the result is outdated."""
 
 from __future__ import annotations
 
@@ -30,9 +30,11 @@ def explain_corrections(
     facts: CycleEvents, chain: Chain, kind: str, unit: str | None, title: str | None
 ) -> None:
     """
-    Add every correction and withdrawal that concerns a result, with its author and reason, and its original.
+    Add to the explanation every correction and withdrawal that affects a result.
 
-    *kind* is the first argument of ``thidua explain``; *unit* and *title* are those of the result, if any.
+    Each is listed with its author, its reason and the event that it replaced. The argument *kind* is the kind
+    of result, as passed to ``thidua explain``. The arguments *unit* and *title* name the result's unit and
+    award, if it has them.
     """
     linked = [recorded for recorded in facts.history if recorded.position in chain.links]
     items = {recorded.position for recorded in linked}
@@ -84,7 +86,11 @@ def explain_corrections(
 
 
 def flag_outdated(read: ReadSnapshot, facts: CycleEvents, chain: Chain) -> None:
-    """Mark the chain's outdated results, and add the new ranking or the annulment that outdated each."""
+    """
+    Mark the outdated results in an explanation.
+
+    For each one, also add the event that made it outdated: a new ranking or an annulment.
+    """
     by_position = {recorded.position: recorded for recorded in facts.history}
     for result in outdated_results(read, facts.cycle):
         if result.position in chain.links:

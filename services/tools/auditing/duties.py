@@ -36,9 +36,10 @@ class UnknownSourceError(RejectError):
 @dataclass(frozen=True, slots=True)
 class Duties:
     """
-    The tasks and available actions of *source* at a point in time, tasks first and ordered by deadline.
+    The tasks that a unit or an authority must do, and the optional actions that it may take, at one point in time.
 
-    ``terms`` maps each event subject to the terminology of its cluster.
+    Tasks come first, ordered by deadline. The field ``terms`` maps each event subject to the terminology of
+    its cluster.
     """
 
     source: str
@@ -47,7 +48,12 @@ class Duties:
     terms: Mapping[str, Terms]
 
     def to_json_dict(self) -> dict[str, Any]:
-        """Return the list as JSON data, with each event's known field values and the fields that a user must still supply."""
+        """
+        Return the tasks and available actions as JSON data.
+
+        Each item lists the event fields whose values are already known and the fields that a user must fill
+        in.
+        """
         return {
             "schema_version": 1,
             "source": self.source,
@@ -63,11 +69,13 @@ def compute_duties(
     now: datetime | None,
 ) -> Duties:
     """
-    Return the tasks and available actions of the unit or authority *code* after replaying *entries*.
+    Replay log entries, and return the tasks and available actions of a unit or an authority.
 
-    They are computed for *requested_time* if given, otherwise for *now*. The log's latest arrival time is
-    used instead of *now* in a sandbox, or if *now* is ``None`` because only part of the log is replayed.
-    Raises :class:`UnknownSourceError`.
+    The argument *code* identifies the unit or authority; an unknown one raises :class:`UnknownSourceError`.
+
+    The result is computed for *requested_time* if that is given. Otherwise a production log uses the current
+    time (the argument *now*), and a sandbox uses the arrival time of its latest event. A caller that replays
+    only part of a log passes ``now=None`` to use the latest arrival time as well.
     """
     judges = [Knowledge(point.load()) for point in entry_points(group="thidua.judges")]
     for position, raw in entries:

@@ -43,10 +43,11 @@ class NoSuchResultError(RejectError):
 
 def explain(archive: HeldFolder, words: list[str], position: int | None = None) -> Chain:
     """
-    Return the evidence chain, as of *position*, of the result that the command arguments *words* name.
+    Explain a result by listing the log entries that it depends on, up to the given log position.
 
-    Each entry gets an inclusion proof, and its signature is verified. Raises :class:`NoSuchResultError` if
-    the arguments name no result.
+    The argument *words* holds the command-line arguments that name the result. Each entry's signature is
+    verified, and a Merkle inclusion proof is added. Raise :class:`NoSuchResultError` if the arguments name no
+    result.
     """
     until = archive.size if position is None else position
     chain = Chain(" ".join(words))

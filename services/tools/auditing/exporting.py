@@ -85,7 +85,7 @@ class ExportResult:
 
 def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> ExportResult:
     """
-    Write the first *position* entries, and the read models built from them, into the empty folder *to*.
+    Export the log's entries up to the given position, and the read models built from them, to an empty folder.
 
     The output is deterministic. Raises :class:`FormatError`, :class:`EmptyLogError`,
     :class:`FolderInUseError` or :class:`EmptyModelError`.
@@ -127,7 +127,11 @@ def _write_file(to: Path, name: str, data: bytes, exported: ExportResult) -> Non
 def _write_events(
     archive: HeldFolder, position: int, to: Path, exported: ExportResult, *, write: bool
 ) -> tuple[set[str], int]:
-    """Export each entry as a JSON line if *write* is true; return the recorded event types and the last arrival time in ms."""
+    """
+    Read the log entries and, if the argument *write* is true, export each as a line of JSON.
+
+    Return the types of the recorded events and the last arrival time in milliseconds.
+    """
     kinds: set[str] = set()
     last_ms = 0
     digest = hashlib.sha256()

@@ -34,7 +34,7 @@ class RecordedEvent(NamedTuple, Generic[D]):
 @dataclass(frozen=True)
 class CycleEvents:
     """
-    The recorded events of one cycle and of its authority's registry, in log order.
+    The recorded events of one cycle (a cluster's year) and of its authority's registry of units, in log order.
 
     Use ``before(position)`` to restrict a search to earlier events, since a result cannot depend on later
     ones. Searches by type skip the events that have been corrected or withdrawn by then.
@@ -73,7 +73,7 @@ class CycleEvents:
     def all(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
     ) -> list[RecordedEvent[D]]:
-        """Return every event of type *kind* whose data satisfies *where*, in log order."""
+        """Return, in log order, every event of the given type whose data satisfies the predicate *where*."""
         return [
             cast("RecordedEvent[D]", recorded)
             for recorded in self.events
@@ -83,12 +83,16 @@ class CycleEvents:
     def last(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
     ) -> RecordedEvent[D] | None:
-        """Return the last event of type *kind* whose data satisfies *where*, or ``None``."""
+        """Return the last event of the given type whose data satisfies the predicate *where*, or ``None`` if none does."""
         matches = self.all(kind, where)
         return matches[-1] if matches else None
 
     def regulation(self) -> RecordedEvent[RegulationIssuedV3] | None:
-        """Return the regulation that applies to the cycle: that of its cluster's group, or else the general one."""
+        """
+        Return the regulation that applies to this cluster and year, or ``None`` if none was issued.
+
+        A regulation that names the cluster takes precedence over the authority's general regulation.
+        """
         _, cluster, year = self.cycle.split("/")
         of_year = [
             item for item in self.in_force(RegulationIssuedV3) if item.data.year == int(year)
@@ -104,7 +108,11 @@ class CycleEvents:
         )
 
     def in_force(self, kind: type[D]) -> list[RecordedEvent[D]]:
-        """Return the latest event of each item of type *kind*, leaving out the items that were withdrawn."""
+        """
+        Return the events of the given type that are still in force.
+
+        If several events describe the same item, only the latest is returned. Withdrawn items are left out.
+        """
         return list({item_name(recorded.data): recorded for recorded in self.all(kind)}.values())
 
     def annulment(self, ballot: str) -> RecordedEvent[EventData] | None:
@@ -119,7 +127,12 @@ class CycleEvents:
         return next(withdrawals, None)
 
     def has_lapsed(self, proposal: RecordedEvent[b.ProposalRecorded]) -> bool:
-        """Return whether the ballot, tie decision or consent behind *proposal* was withdrawn afterwards."""
+        """
+        Return whether an award proposal has lost its basis.
+
+        This happens if the ballot, tie-break decision or agreement that led to the proposal was later
+        withdrawn.
+        """
         unit, ballot = proposal.data.unit, proposal.data.ballot
         return any(
             isinstance(data := original.data, b.BallotOpened | b.TitleAgreed | b.TieDecided)
@@ -139,9 +152,9 @@ class CycleEvents:
 
 def collect_cycle_events(entries: Iterable[tuple[int, bytes]], cycle: str) -> CycleEvents:
     """
-    Collect the events of *cycle* and of its authority's registry from *entries*.
+    Collect from the log entries the events of one cycle (a cluster's year) and of its authority's registry of units.
 
-    If *cycle* is a registry's subject, only the registry's events are collected.
+    If the argument *cycle* names a registry instead of a cycle, only the registry's events are collected.
     """
     history, authority = [], registry_of(cycle)
     for position, raw in entries:

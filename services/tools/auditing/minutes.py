@@ -1,4 +1,8 @@
-"""``thidua minutes``: a ballot's counting minutes, regenerated from an archive folder to match the public page."""
+"""
+``thidua minutes``: the command that regenerates the minutes of a vote count from an archived copy of the log.
+
+The result matches the minutes on the public web page.
+"""
 
 from __future__ import annotations
 

@@ -17,9 +17,10 @@ if TYPE_CHECKING:
 
 def explain_no_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
     """
-    Add the entries that explain why a unit was not proposed for a title, and set the reason as the conclusion.
+    Add to the explanation the log entries that show why a unit was not proposed for an award.
 
-    Records a finding if the unit does not exist or the year's regulation has no such title.
+    The reason becomes the explanation's conclusion. If the unit or the award does not exist, record that as a
+    problem in the explanation.
     """
     titles = _titles_by_code(facts)
     registered = facts.last(u.UnitRegisteredV2, lambda data: data.unit == unit)
@@ -34,7 +35,7 @@ def explain_no_award(facts: CycleEvents, chain: Chain, unit: str, title: str) ->
         )
         return
     reason = (
-        _ballot_reason(facts, chain, unit, title)
+        _reason_for_losing_ballot(facts, chain, unit, title)
         or _ineligibility_reason(facts, chain, unit, title)
         or _exclusion_reason(facts, chain, unit, titles[title], titles)
         or _nomination_reason(facts, chain, unit, title)
@@ -52,8 +53,10 @@ def _titles_by_code(facts: CycleEvents) -> dict[str, Title]:
     return {title.code: title for title in rules.data.titles} if rules is not None else {}
 
 
-def _ballot_reason(facts: CycleEvents, chain: Chain, unit: str, title: str) -> BilingualText | None:
-    """Return why the last ballot in which the unit was a nominee did not select it, or ``None`` if it was never a nominee."""
+def _reason_for_losing_ballot(
+    facts: CycleEvents, chain: Chain, unit: str, title: str
+) -> BilingualText | None:
+    """Return why a unit did not win the last ballot in which it was nominated, or ``None`` if it was never nominated."""
     opened = facts.last(b.BallotOpened, lambda data: data.about == title and unit in data.nominees)
     if opened is None:
         return None
@@ -118,7 +121,11 @@ def _ineligibility_reason(
 def _exclusion_reason(
     facts: CycleEvents, chain: Chain, unit: str, title: Title, titles: dict[str, Title]
 ) -> BilingualText | None:
-    """Return a reason if the unit was already proposed for a title that excludes this one, otherwise ``None``."""
+    """
+    Return a message if the unit was already proposed for another award that cannot be combined with this one.
+
+    Otherwise return ``None``.
+    """
     ballot = facts.last(b.BallotOpened, lambda data: data.about == title.code)
     earlier = facts if ballot is None else facts.before(ballot.position)
     for proposal in earlier.all(b.ProposalRecorded, lambda data: data.unit == unit):

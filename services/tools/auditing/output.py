@@ -33,7 +33,11 @@ def format_fingerprints(
     compared: Prints | None,
     release: str | None = None,
 ) -> str:
-    """Format each read model's fingerprint, and whether it matches the one published by the software version *release*."""
+    """
+    Format the fingerprint (content hash) of each read model, and whether it matches the published fingerprint.
+
+    The argument *release* is the software version that published the fingerprints.
+    """
     lines = [*_header_lines(position, checkpoint_id), ""]
     marks = _comparison_marks(compared) if compared else {}
     for name, value in fingerprints.items():
@@ -101,7 +105,11 @@ def format_changes(first: int, second: int, changes: Sequence[Change]) -> str:
 
 
 def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
-    """Format the comparison of two log copies: whether one is a prefix of the other, or where they diverge and the proof."""
+    """
+    Format the result of comparing two copies of a log.
+
+    Either one copy is a prefix of the other, or the output shows where they diverge and the proof of that.
+    """
     sizes = f"{comparison.first.size}, {comparison.second.size}"
     lines = [f"Số mục / entries: {sizes}; giống nhau / the same: {comparison.common}"]
     if not comparison.parts:
@@ -123,7 +131,7 @@ def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
 
 
 def format_chain(chain: Chain, checkpoint: Checkpoint) -> str:
-    """Format an evidence chain entry by entry, followed by its conclusion and findings."""
+    """Format the explanation of a result: each supporting log entry, then the conclusion and any problems found."""
     lines = [f"{chain.result}", ""]
     for _, link in sorted(chain.links.items()):
         lines.append(

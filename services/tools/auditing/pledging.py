@@ -1,4 +1,4 @@
-"""Explanation of a cycle's pledge (text and signatures) and of a unit (names, memberships and keys)."""
+"""Explanation for auditors of a cluster's signed pledge, and of a unit's history of names, memberships and keys."""
 
 from __future__ import annotations
 
@@ -17,7 +17,12 @@ _Answer = TypeVar("_Answer", p.PledgeSigned, p.PledgeDeclined)
 
 
 def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
-    """Add the entries of a cycle's pledge to *chain*: draft, opening, answers, conclusion, sending and revisions."""
+    """
+    Add to the explanation the log entries about a cluster's pledge for one year.
+
+    They cover the draft, the opening for signature, the units' responses, the conclusion, the sending and any
+    revised versions.
+    """
     continued = facts.last(p.PledgeContinued)
     opened = facts.last(p.PledgeOpened)
     if continued is not None and opened is None:
@@ -87,7 +92,11 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
 def _pledge_responses(
     facts: CycleEvents, kind: type[_Answer], version: int
 ) -> list[RecordedEvent[_Answer]]:
-    """Return the units' current responses (signed or declined) to one version of the pledge, without withdrawn ones."""
+    """
+    Return each unit's current response (signed or declined) to one version of the pledge.
+
+    Responses that were withdrawn are left out.
+    """
     return [answer for answer in facts.in_force(kind) if answer.data.version == version]
 
 
@@ -118,7 +127,7 @@ def _explain_continued_pledge(
 
 
 def explain_unit(facts: CycleEvents, chain: Chain, unit: str) -> None:
-    """Add the registry events about a unit to *chain*: registration, names, mergers, memberships and keys."""
+    """Add to the explanation the events about a unit: its registration, names, mergers, memberships and keys."""
     registered = facts.last(u.UnitRegisteredV2, lambda data: data.unit == unit)
     if registered is None:
         chain.add_finding(None, f"không có đơn vị {unit}", f"there is no unit {unit}")

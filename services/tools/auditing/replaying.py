@@ -1,4 +1,4 @@
-"""Read models rebuilt from a prefix of the log: their fingerprints, their rows and the changes between two positions."""
+"""Rebuilding of the read models as they were at a given log position, to inspect or compare their contents."""
 
 from __future__ import annotations
 
@@ -38,7 +38,11 @@ class NoSuchModelError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class Change:
-    """A row that differs between two log positions; ``before`` is ``None`` if it was added, ``after`` if it was removed."""
+    """
+    A read-model row that differs between two log positions.
+
+    The field ``before`` is ``None`` for an added row, and ``after`` is ``None`` for a removed row.
+    """
 
     model: str
     table: str
@@ -57,7 +61,11 @@ class Change:
 
 @contextmanager
 def replay_read_models(pages: PageReader, position: int) -> Iterator[ReadSnapshot]:
-    """Yield the read models built from the first *position* entries that *pages* returns."""
+    """
+    Replay the log up to the given position, and yield the resulting read models.
+
+    The argument *pages* is a function that returns the log entries.
+    """
     engine = read_models_as_of(pages, position)
     try:
         with read_snapshot(engine) as read:
@@ -81,7 +89,11 @@ def rows_by_primary_key(read: ReadSnapshot, table: Table) -> Rows:
 
 
 def published_fingerprints(archive: HeldFolder, position: int) -> PublishedPrints | None:
-    """Return the read-model fingerprints that the log's operator signed for *position*, or ``None`` if there are none."""
+    """
+    Return the fingerprints (content hashes) of the read models that the operator signed for a log position.
+
+    Return ``None`` if the operator published none for that position.
+    """
     try:
         note = KeptNotes(archive.folder, FOLDER).read(position)
     except ArchiveUnreadableError:

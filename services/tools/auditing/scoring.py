@@ -1,4 +1,4 @@
-"""Explanation of a unit's rank, recomputed from its score sheet, cross-check, later decisions and adjustments."""
+"""Explanation of a unit's rank, which recomputes its points from its self-assessment and every later change."""
 
 from __future__ import annotations
 
@@ -22,9 +22,10 @@ def explain_ranking(
     facts: CycleEvents, chain: Chain, *, version: int | None = None, unit: str | None = None
 ) -> RecordedEvent[u.RankingConsolidatedV2] | None:
     """
-    Add the entries that explain a ranking to *chain* and return the ranking.
+    Add to the explanation the log entries that a ranking depends on, and return the ranking.
 
-    By default this covers the latest version and all units; *version* and *unit* narrow it.
+    By default, the latest version of the ranking is explained for all units. The arguments *version* and
+    *unit* select another version or a single unit.
     """
     ranking = facts.last(
         u.RankingConsolidatedV2, lambda data: version is None or data.version == version

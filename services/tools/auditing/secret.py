@@ -60,7 +60,7 @@ def explain_secret_ballot(
 
 
 def secret_ballot_voters(facts: CycleEvents, chain: Chain, ballot: str) -> set[str]:
-    """Return the units that voted in a secret ballot, and add each vote to *chain* with its tracker."""
+    """Return the units that voted in a secret ballot, and add each vote and its tracking code to the explanation."""
     voters: set[str] = set()
     for vote in facts.all(s.SecretVoteCast, lambda data: data.ballot == ballot):
         unit, tracker = vote.event.unit or "", vote.data.tracker

@@ -13,7 +13,11 @@ if TYPE_CHECKING:
 
 
 def explain_tie(facts: CycleEvents, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]) -> None:
-    """Add the entries that broke a tie in votes: the ranking, or a decision by the conference or the chair and deputy."""
+    """
+    Add to the explanation the log entries that broke a tie in votes.
+
+    A tie is broken by the units' ranking, by the cluster's conference, or by the cluster's chair and deputy.
+    """
     data = outcome.data
     if data.tie_by == "ranking":
         _explain_tie_break_by_rank(facts.before(outcome.position), chain, outcome)

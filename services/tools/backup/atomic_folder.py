@@ -99,19 +99,19 @@ class Draft:
         error: BaseException | None,
         traceback: TracebackType | None,
     ) -> None:
-        """Delete an unfinished draft and release the lock."""
+        """Delete the temporary folder if it was not finished, and release the lock."""
         if self._lock is not None:
             shutil.rmtree(self.folder, ignore_errors=True)
             os.close(self._lock)
 
     def check_space(self, needed: int) -> None:
-        """Raise :class:`DiskSpaceError` unless *needed* bytes plus 10 % are free."""
+        """Raise :class:`DiskSpaceError` unless the disk has room for the given number of bytes plus a 10 % margin."""
         free = shutil.disk_usage(self.folder).free
         if free < needed + needed // 10:
             raise DiskSpaceError(self.target, needed, free)
 
     def copy(self, source: Path, relative: str) -> str:
-        """Copy a file into the draft and return its SHA-256."""
+        """Copy a file into the temporary folder and return its SHA-256."""
         path = self._prepare_path(relative)
         digest, size = hashlib.sha256(), 0
         with source.open("rb") as reader, path.open("xb", buffering=0) as file:
@@ -123,12 +123,12 @@ class Draft:
         return digest.hexdigest()
 
     def drop(self, relative: str) -> None:
-        """Remove a previously copied file from the draft."""
+        """Remove a previously copied file from the temporary folder."""
         (self.folder / relative).unlink()
         self.files = [entry for entry in self.files if entry.path != relative]
 
     def write(self, relative: str, content: bytes) -> None:
-        """Write *content* to a new file in the draft."""
+        """Write a new file in the temporary folder."""
         path = self._prepare_path(relative)
         path.write_bytes(content)
         self._record_file(path, relative, len(content), hashlib.sha256(content).hexdigest())

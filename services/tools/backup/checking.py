@@ -47,8 +47,9 @@ class VerifiedBackup:
     """
     A backup that passed verification.
 
-    ``equal`` lists the read models whose rebuilt fingerprints match the backup's. ``unlike`` lists those
-    whose schema differs from this release's, so that they cannot be compared.
+    The field ``equal`` lists the read models that were rebuilt and matched the content hashes in the backup.
+    The field ``unlike`` lists the read models that could not be compared, because their schema has changed
+    since the backup.
     """
 
     manifest: Manifest
@@ -60,10 +61,11 @@ class VerifiedBackup:
 
 def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> VerifiedBackup:
     """
-    Verify a backup against a trust policy that was obtained independently of it.
+    Verify a backup against a trust policy (a list of trusted keys) that does not come from the backup itself.
 
-    Read models are rebuilt and compared only if *figures* is true. Raises :class:`BackupFaultError` or an
-    archive verification error that names the file or log position.
+    If the argument *figures* is true, also rebuild the read models and compare them with the hashes in the
+    backup. Raises :class:`BackupFaultError` or an archive verification error that names the file or log
+    position.
     """
     manifest = read_manifest(folder)
     check_files(folder, manifest.files)
@@ -87,7 +89,11 @@ def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> Veri
 
 
 def read_log_page(restoration: Restoration, after: int, most: int) -> list[tuple[int, bytes]]:
-    """Return up to *most* log entries following position *after*, for rebuilding the read models."""
+    """
+    Return the next page of log entries after the given position, for rebuilding the read models.
+
+    The argument *most* is the page size.
+    """
     return list(islice(restoration.entries(after), most))
 
 
@@ -114,7 +120,11 @@ def _compare_read_models(
 
 
 def _check_evidence(folder: Path, manifest: Manifest, restoration: Restoration) -> None:
-    """Check that each evidence file is named after its hash and that every file the log records as stored is present."""
+    """
+    Check a backup's evidence files.
+
+    Each file must be named after its hash, and every file that the log lists as stored must be present.
+    """
     files = folder / EVIDENCE / "files"
     present = {path.name for path in files.rglob("*") if path.is_file()}
     for file in manifest.files:

@@ -125,11 +125,13 @@ class NestedFoldersError(RejectError):
 @dataclass(frozen=True, slots=True)
 class BackupSources:
     """
-    The data to back up.
+    The locations of the data to back up.
 
-    The log and its archive are verified against *policy*; *engine* provides the read models' fingerprints.
-    *evidence* is the evidence folder, and *bucket* the object store used instead of one. *configuration*
-    lists files without secrets.
+    - ``policy``: the trusted keys against which the log and its archive are verified.
+    - ``engine``: the database from which the read models' content hashes are read.
+    - ``evidence``: the folder of evidence files.
+    - ``bucket``: the object store for evidence files, if that is used instead of a folder.
+    - ``configuration``: the configuration files, which must contain no secrets.
     """
 
     log: RedisLog
@@ -235,10 +237,10 @@ def _write_backup(
 
 def archive_paths(public: Path, size: int) -> Iterator[str]:
     """
-    Yield the paths of the archive files that a backup of the first *size* log entries needs.
+    Yield the paths of the archive files needed to back up the first *size* log entries.
 
-    They include the stored checkpoints and fingerprints up to that size, but not the file with the current
-    checkpoint.
+    They include the historical checkpoints (signed summaries of the log) and read-model hashes for those
+    entries. The file with the current checkpoint is left out.
     """
     level = 0
     while count := size >> (LEVEL_BITS * level):
@@ -260,10 +262,10 @@ def copy_archive_files(draft: Draft, public: Path, members: Iterable[str]) -> No
 
 def back_up_keys(source: Path, target: Path, origin: str) -> KeysManifest:
     """
-    Copy all files under *source* to *target*, readable only by their owner.
+    Copy all key files to a separate backup folder, readable only by their owner.
 
-    The genesis record is kept with the keys: backups are verified against it, so it must be stored separately
-    from them. Raises the same errors as :func:`create_backup`.
+    The log's initialisation record is copied too. Backups are verified against that record, so it must not be
+    stored with them. Raises the same errors as :func:`create_backup`.
     """
     with Draft(target) as draft:
         for path in sorted(source.rglob("*")):
@@ -291,9 +293,10 @@ def read_model_schemas() -> dict[str, str]:
 
 def _latest_checkpoint(public: Path, policy: Policy) -> tuple[Checkpoint, bool]:
     """
-    Return the checkpoint to back up, and whether enough witnesses have cosigned it.
+    Return the checkpoint (signed summary of the log) to back up, and whether it is final.
 
-    The newest sufficiently cosigned checkpoint is preferred. If there is none, the newest checkpoint is used.
+    A checkpoint is final once enough independent witness servers have signed it too. The newest final
+    checkpoint is preferred. If there is none, the newest checkpoint is used.
     """
     try:
         return latest_final_checkpoint(public, policy), True
@@ -302,7 +305,11 @@ def _latest_checkpoint(public: Path, policy: Policy) -> tuple[Checkpoint, bool]:
 
 
 def _read_fingerprints(engine: Engine | None) -> ManifestFingerprints | None:
-    """Return the live read models' fingerprints, or ``None`` if the database is unavailable or from another release."""
+    """
+    Return the fingerprints (content hashes) of the read models in use.
+
+    Return ``None`` if the database is unavailable or was built by another release.
+    """
     if engine is None:
         return None
     try:
@@ -341,7 +348,12 @@ def _file_size(path: Path) -> int:
 
 
 def _evidence_files(folder: Path) -> Iterator[Path]:
-    """Yield the files of an evidence store, listing the usage records first so that the files they refer to are included."""
+    """
+    Yield the paths of all files in an evidence store.
+
+    The records of who submitted which file come first. Every evidence file that they mention is then
+    included, even if uploads continue during the backup.
+    """
     for kind in ("uses", "files"):
         for path in sorted((folder / kind).rglob("*")):
             if path.is_file():

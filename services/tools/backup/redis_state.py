@@ -1,10 +1,17 @@
 """
 Atomic snapshot and restore of the Redis data that the archive does not contain.
 
-This covers log entries that are not archived yet, pending events with their arrival times, the unread part of
-each publisher's stream, the responses sent to publishers, the payloads of events that failed schema
-validation, and the log's clocks. Each key's last event and the used event ids are rebuilt from the log
-instead.
+The snapshot contains:
+
+- log entries that are not archived yet;
+- events that await a decision, with their arrival times;
+- the unread part of each publisher's stream;
+- the responses sent to publishers;
+- the payloads of events that failed schema validation;
+- the latest arrival times.
+
+The last event of each signing key and the used event ids are not saved, because they can be rebuilt from the
+log.
 """
 
 from __future__ import annotations
@@ -82,7 +89,11 @@ def parse_snapshot(raw: bytes) -> RedisSnapshot:
 
 
 async def take_snapshot(log: RedisLog, sealed: int) -> RedisSnapshot:
-    """Take an atomic snapshot of the Redis data, omitting the first *sealed* log entries."""
+    """
+    Take an atomic snapshot of the Redis data, without the log entries that are already archived.
+
+    The argument *sealed* is the number of archived entries.
+    """
     names, client = log.names, log.client
     publishers = [
         await _key_suffixes(log, names.incoming("")),

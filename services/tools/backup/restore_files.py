@@ -154,10 +154,10 @@ async def restore_backup(
     backup: Path, checked: VerifiedBackup, place: RestoreTarget, now_ms: int, *, verify: bool = True
 ) -> RestoreSummary:
     """
-    Write the evidence files, the archive, the read models and finally Redis.
+    Restore a backup by writing the evidence files, the archive, the read models and finally Redis.
 
-    If *verify* is true and the written read models do not match the log, raises :class:`BackupFaultError`
-    before anything is written to Redis.
+    If the argument *verify* is true, the read models are checked against the log before Redis is written. A
+    mismatch raises :class:`BackupFaultError`.
     """
     restoration = checked.restoration
     redis_contents = await inspect_redis(place.log, restoration)
@@ -230,7 +230,7 @@ def _copy_file(source: Path, target: Path, mode: int) -> None:
 
 
 def _chown_to_folder_owner(folder: Path) -> None:
-    """Give the folder's owner ownership of its contents when the restore runs as root."""
+    """Change the owner of a folder's contents to the owner of the folder, if this process runs as root."""
     if os.geteuid() == 0:
         owner = folder.stat()
         for path in folder.rglob("*"):

@@ -77,7 +77,12 @@ class BackupMissingError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class BuildResult:
-    """The result of building new read models: whether any changed, the position and rate reached, and whether they are live."""
+    """
+    The result of rebuilding the read models for an upgrade.
+
+    It tells whether any read model changed, which log position the rebuild reached and at what speed, and
+    whether the new read models are in use.
+    """
 
     changed: bool
     position: int = 0

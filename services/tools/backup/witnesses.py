@@ -1,4 +1,8 @@
-"""The check, made before a restore, that no witness has seen log entries that the backup lacks."""
+"""
+A check before a restore that the backup is not missing any log entries.
+
+It asks the witnesses, which are independent servers that keep track of the log's length and hash.
+"""
 
 from __future__ import annotations
 
@@ -65,10 +69,10 @@ async def query_witnesses(
     backup: Path, policy: Policy, size: int, transport: httpx.AsyncBaseTransport | None = None
 ) -> WitnessResponses:
     """
-    Send the backup's checkpoint to every witness and classify the responses.
+    Ask every witness (an independent server that tracks the log) to confirm the backup, and group the responses.
 
-    *size* is the number of entries to be restored. Raises :class:`ArchiveFaultError` if a witness has a
-    different history, which is a fork rather than a loss.
+    The argument *size* is the number of entries to be restored. Raise :class:`ArchiveFaultError` if a witness
+    has seen different entries, which means that the log has forked.
     """
     archive = SealedLog(backup)
     async with httpx.AsyncClient(transport=transport) as client:
@@ -94,10 +98,11 @@ async def query_witnesses(
 
 def check_no_entries_lost(answers: WitnessResponses, policy: Policy, size: int) -> None:
     """
-    Raise :class:`EntriesLostError` if a witness has seen more than *size* log entries.
+    Raise an error unless the witnesses (independent servers that track the log) confirm that the backup is complete.
 
-    Raise :class:`WitnessesSilentError` if so many witnesses did not respond that they alone could have
-    cosigned a longer log.
+    Raise :class:`EntriesLostError` if a witness has seen more than *size* log entries. Raise
+    :class:`WitnessesSilentError` if too many witnesses did not respond, because those witnesses could have
+    signed a longer log without the others.
     """
     if answers.beyond:
         raise EntriesLostError(size, answers.beyond)

@@ -37,9 +37,10 @@ async def clear_archive_alarm(
     archive: SealedLog, event_log: EventLog, policy: Policy, *, reason: str, moment: str
 ) -> dict[str, object]:
     """
-    Clear the archive's alarm and return a record of the alarm, reason, time and sealed position.
+    Clear the alarm with which the archive blocks writes to the log.
 
-    Raises :class:`AlarmNotClearedError` if there is no alarm, no reason is given, or the fault persists, and
+    Return a record of the alarm, the operator's reason, the time and the last archived position. Raise
+    :class:`AlarmNotClearedError` if there is no alarm, no reason is given, or the fault persists. Raise
     ``ArchiveLockedError`` while another process is writing to the archive.
     """
     if len(reason.strip()) < MIN_REASON_LENGTH:

@@ -37,7 +37,12 @@ class RecordUnreadableError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class FoundingRecord:
-    """A log's name, number of genesis entries, root key and checkpoint key; values that were not recorded are empty."""
+    """
+    The record of how a log was initialised: its name, its number of initial entries and its public keys.
+
+    The keys are the authority's root key and the key that verifies the log's checkpoints. A value that was
+    not recorded is empty.
+    """
 
     origin: str
     entries: int

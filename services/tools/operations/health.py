@@ -64,7 +64,11 @@ class EntryPointStatus:
 
 @dataclass(frozen=True, slots=True)
 class Backup:
-    """The latest backup's log position, and the level (``tree``, ``whole`` or ``fails``) and time of its last verification."""
+    """
+    The latest backup: the log position that it covers, and the time and result of its last verification.
+
+    The field ``proof`` holds the result: ``tree`` (hashes verified), ``whole`` (fully verified) or ``fails``.
+    """
 
     folder: str
     position: int
@@ -128,9 +132,10 @@ def assess_health(
     before: HealthSnapshot, now: HealthSnapshot, expected: frozenset[str]
 ) -> HealthReport:
     """
-    Build a health report from two consecutive snapshots.
+    Build a health report from two consecutive snapshots of the processes' status.
 
-    The processes in *expected* must respond; any other that does not is only reported as unseen.
+    The argument *expected* lists the processes that must respond. If any other process does not respond, it
+    is reported as ``unseen``, which does not count as a problem.
     """
     names = (
         ("door", *DECIDING, COMBINED_REPORTING) if COMBINED_REPORTING in now.ready else PROCESSES
@@ -152,7 +157,7 @@ def assess_health(
         *(_process_problem(item) for item in processes if item.state in ("down", "not ready")),
         *_entry_point_problems(now),
         *_write_gate_problems(gate, archive),
-        *_stuck_problems(before, now),
+        *_describe_stuck_processes(before, now),
         *_parked_entry_problems(now.parked),
         *_store_problems(now, memory),
         *_backup_problems(now),
@@ -201,7 +206,7 @@ def _inbox_sizes(snapshot: HealthSnapshot) -> dict[str, int]:
     return {} if snapshot.door is None else dict(snapshot.door["inboxes"])
 
 
-def _stuck_problems(before: HealthSnapshot, now: HealthSnapshot) -> list[str]:
+def _describe_stuck_processes(before: HealthSnapshot, now: HealthSnapshot) -> list[str]:
     """Return a message for each process that is behind and made no progress between the two snapshots."""
     if before.door is None or now.door is None:
         return []

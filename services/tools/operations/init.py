@@ -254,7 +254,12 @@ async def recreate_genesis_record(home: Path, redis_url: str) -> None:
 
 
 def is_log_initialised(origin: str, redis_url: str, record: Path) -> bool:
-    """Return whether the log exists; raise if Redis contains a different log or has lost this one."""
+    """
+    Return whether the log exists.
+
+    Raise an error if Redis contains a different log, or if this log was initialised but is no longer in
+    Redis.
+    """
     existing = asyncio.run(existing_log_name(redis_url))
     if existing == origin:
         return True

@@ -72,7 +72,7 @@ def judge_version(
         steps = [
             step
             for service in SERVICES
-            for step in _pending_versions(door, publisher, service, version)
+            for step in _inactive_rule_versions(door, publisher, service, version)
         ]
         for line in _describe_changes(steps):
             typer.echo(line, err=True)
@@ -94,13 +94,13 @@ def root_publisher(home: Path, root_key: Path | None) -> Publisher:
     return Publisher(record.origin, f"/authorities/{record.authority}", record.root_kid, key)
 
 
-def _pending_versions(
+def _inactive_rule_versions(
     door: DoorClient, publisher: Publisher, service: str, version: int
 ) -> list[tuple[str, int]]:
     """
     Return the versions of a service's decision rules that are not active yet, oldest first.
 
-    A dry run of each activation shows whether it has already been done.
+    To find out whether a version is active, its activation event is submitted as a dry run.
     """
     for number in range(2, version + 1):
         reply = door.rehearse(_sign_activation(publisher, service, number))

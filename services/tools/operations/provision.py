@@ -119,10 +119,11 @@ _PUBLISHER_LINE: Final = re.compile(
 
 def publisher_rule(publisher: str, digest: str) -> str:
     """
-    Return the ACL rule that lets a publisher only append to its own stream and read its own receipts.
+    Return the Redis ACL rule for a publisher, which may only append to its own stream and read its own receipts.
 
-    *digest* is the SHA-256 of its password. The key patterns separate reading (``%R~``) from writing
-    (``%W~``), so the publisher can neither read its stream nor append to its receipts.
+    The argument *digest* is the SHA-256 of the publisher's password. The rule uses separate key patterns for
+    reading (``%R~``) and writing (``%W~``), so the publisher can neither read its stream nor append to its
+    receipts.
     """
     keys = f"%W~{Names().incoming(publisher)} %R~{Names().receipts(publisher)}"
     return f"on #{digest} resetchannels -@all {PUBLISHING} {keys}"
@@ -343,7 +344,7 @@ def password_digest(password: str) -> str:
 
 
 def _roles_sql(passwords: dict[str, str]) -> str:
-    """Return idempotent SQL that creates the unprivileged roles that own and read the read models."""
+    """Return idempotent SQL that creates the unprivileged database roles for owning and for querying the read models."""
     statements = "".join(
         _ROLE.replace("@role@", role).replace("@password@", password)
         for role, password in passwords.items()

@@ -31,11 +31,13 @@ class StoredReceipt(NamedTuple):
 @dataclass(slots=True)
 class DerivedState:
     """
-    The bookkeeping data that Redis holds besides the log entries, recomputed from the first ``position`` entries.
+    The bookkeeping data that Redis holds besides the log entries, recomputed by replaying the log.
 
-    It consists of the last event of each subject and of each key, the used event ids, the clocks and the
-    receipts. Some data cannot be derived from the log and is not included: responses to events that were
-    never logged, the payloads of events that failed schema validation, inboxes and publishers' streams.
+    It consists of the last event of each subject and of each signing key, the used event ids, the latest
+    arrival times and the receipts. The attribute ``position`` is the number of entries replayed.
+
+    Data that cannot be derived from the log is not included: queued events, responses to events that were
+    never logged, and the payloads of events that failed schema validation.
     """
 
     sandbox: bool
@@ -47,7 +49,11 @@ class DerivedState:
     receipts: dict[str, deque[StoredReceipt]] = field(default_factory=dict)
 
     def apply_entry(self, entry: Entry, authentic: Authenticity) -> None:
-        """Update the state with the next log entry. The entry verifier *authentic* must already have processed it."""
+        """
+        Update the bookkeeping data with the next log entry.
+
+        The caller must already have passed the entry to the verifier given as the argument *authentic*.
+        """
         service = judged_by(entry)
         if entry.said is not None:
             kid, event_hash = str(entry.said["kid"]), str(entry.said["hash"])
@@ -85,7 +91,7 @@ class DerivedState:
     def describe_unexplained_state(
         self, heads: dict[str, int], chains: dict[str, str], ids: dict[str, int]
     ) -> str | None:
-        """Describe the first item in the given Redis data that the replayed log entries do not explain, if there is one."""
+        """Describe the first value in Redis that is inconsistent with the replayed log, or return ``None`` if there is none."""
         for subject, position in heads.items():
             if position > self.heads.get(subject, 0):
                 return f"heads {subject}: {position}"

@@ -53,7 +53,12 @@ class AclNotSavedError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class Access:
-    """The publishers' permissions in one Redis server; ``kept`` is the ACL file to update if Redis cannot write it."""
+    """
+    A manager of the publishers' users and permissions in one Redis server.
+
+    The field ``kept`` is the path of the ACL file, which this class updates if Redis cannot write the file
+    itself.
+    """
 
     client: Any
     kept: Path | None = None
@@ -87,9 +92,10 @@ class Access:
 
     async def revoke(self, publisher: str) -> bool:
         """
-        Delete the publisher's Redis user and unread entries; return whether the log still grants it access.
+        Delete a publisher's Redis user and the unread events in its stream.
 
-        Revocation is immediate and needs no event. The publisher's receipts are kept.
+        This takes effect at once, without an event in the log. The publisher's receipts are kept. Return
+        whether the log still lists the publisher as having direct access to Redis.
         """
         await self.client.execute_command("ACL", "DELUSER", PUBLISHER + publisher)
         await self._delete_stream(publisher)

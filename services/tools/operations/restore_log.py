@@ -76,7 +76,12 @@ def archive_folder(folder: Path) -> Path:
 
 
 def final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
-    """Return an archive's latest checkpoint; raise :class:`ArchiveFaultError` if it lacks a valid signature or a quorum."""
+    """
+    Return an archive's latest checkpoint (a signed summary of the log).
+
+    Raise :class:`ArchiveFaultError` if its signature is invalid or too few independent witness servers have
+    signed it too.
+    """
     checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
     quorum = policy.check(checkpoint)
     if not quorum.reached:
@@ -102,8 +107,8 @@ class Restoration:
     """
     The contents of a log that is about to be restored: a verified archive, and the entries to append after it.
 
-    ``added`` lists the entries to append: those that were not archived yet, follow-up events that services
-    derive from them, and the ``log-restored`` event.
+    The attribute ``added`` lists the entries to append. These are the entries that were not archived yet, any
+    events that services generate in response to them, and the ``log-restored`` event.
     """
 
     files: TileFolder
@@ -120,10 +125,11 @@ class Restoration:
 
     def add_missing_derived_events(self, keys: Path) -> None:
         """
-        Add any follow-up events that are missing at the end of the archive, signed with the service keys in *keys*.
+        Add any service-generated events that are missing at the end of the archive.
 
-        A service appends an accepted event together with the events that it derives from it, but an archive
-        may end between them.
+        A service appends an accepted event together with the events that it generates in response, but an
+        archive may end between them. The argument *keys* is the folder with the service keys that sign the
+        added events.
         """
         while (derived := self.rejudging.missing()) is not None:
             path = keys / f"{derived.service}.pem"
@@ -186,9 +192,11 @@ class Restoration:
 
 def verify_for_restore(folder: Path, policy: Policy) -> Restoration:
     """
-    Verify a whole archive: checkpoint, quorum, Merkle tree, and every signature, chain and verdict.
+    Verify a whole archive before it is restored.
 
-    Raises ``ArchiveFaultError``, ``ArchiveUnreadableError``, ``NotAuthenticError`` or ``NotFollowingError``.
+    The checks cover the signed checkpoint and its witnesses' signatures, the Merkle tree, and each entry's
+    signature, link to its signer's previous event, and decision. Raises ``ArchiveFaultError``,
+    ``ArchiveUnreadableError``, ``NotAuthenticError`` or ``NotFollowingError``.
     """
     folder = archive_folder(folder)
     checkpoint = final_checkpoint(folder, policy)
@@ -207,7 +215,7 @@ def verify_for_restore(folder: Path, policy: Policy) -> Restoration:
 
 @dataclass(frozen=True, slots=True)
 class RedisContents:
-    """The part of the log still in Redis: positions ``begins`` to ``ends``, and the number of events awaiting a decision."""
+    """The range of log positions that is still in Redis, and the number of events that await a decision."""
 
     begins: int = 0
     ends: int = 0

@@ -61,9 +61,11 @@ class ReportingUnavailableError(RetryError):
 @dataclass(frozen=True, slots=True)
 class HealthPoller:
     """
-    A poller of the processes at *addresses* and of the public entry points in *ways*.
+    A client that polls the system's processes and public URLs for their health.
 
-    *marker* is the file that records the latest backup. *transport* replaces the network transport.
+    The field ``addresses`` gives the processes' URLs, and ``ways`` gives the public URLs. The field
+    ``marker`` is the file that records the latest backup. If ``transport`` is set, it replaces the default
+    HTTP transport.
     """
 
     addresses: Mapping[str, str]

@@ -47,7 +47,12 @@ def count_backed_up_entries(copy: Path, files: TileFolder, policy: Policy) -> in
 async def verify_and_get_trim_limits(
     log: RedisLog, folder: Path, policy: Policy, *, copy: Path | None, backup_position: int | None
 ) -> tuple[TileFolder, list[TrimLimit]]:
-    """Verify the archive and return its files with every limit on how far the log may be trimmed."""
+    """
+    Verify the archive before old log entries are removed from Redis.
+
+    Return the archive's files and the limits on how many entries may be removed, such as the number that are
+    backed up.
+    """
     folder = archive_folder(folder)
     final = latest_final_checkpoint(folder, policy)
     files = check_tree(folder, final)

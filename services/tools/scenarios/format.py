@@ -114,10 +114,11 @@ class Scenario:
 
 def split_scenario_before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
     """
-    Split *scenario* before a day (``2020-03-10``) or a line number (``46``); return the first part and the remaining lines.
+    Split a scenario before a day (``2020-03-10``) or a line number (``46``).
 
-    When split at a day, the first part ends with the authority advancing the log's clock to that midnight.
-    Raises ``InvalidUntilOptionError``.
+    Return the first part and the remaining lines. When the split is at a day, the first part ends with an
+    extra event that advances the simulated clock to the start of that day. Raises
+    ``InvalidUntilOptionError``.
     """
     if until.isdecimal():
         count = bisect_left(scenario.numbers, int(until))

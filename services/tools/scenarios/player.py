@@ -116,7 +116,7 @@ class Player:
         return self.played
 
     def settle(self, followers: Collection[str] = EVERYBODY) -> None:
-        """Wait until the processes in *followers* have read the whole log and no event is awaiting a decision."""
+        """Wait until the given processes have read the whole log and no event is awaiting a decision."""
         deadline = time.monotonic() + self.patience
         pause = 0.004
         while True:
@@ -157,7 +157,11 @@ class Player:
         return reply
 
     def deliver(self, jws: str, arrival: datetime) -> Reply:
-        """Send an event once the services have caught up, retrying until the response is final; resending is idempotent."""
+        """
+        Send an event once the services have read the whole log, and resend it until it is accepted or refused.
+
+        Resending an event has no further effect.
+        """
         deadline = time.monotonic() + self.patience
         while True:
             try:
@@ -178,7 +182,7 @@ class Player:
             return reply
 
     def _register_key(self, line: Line) -> None:
-        """Register a key for a newly registered unit, if that unit publishes in the scenario."""
+        """Register a signing key for a newly registered unit, if the scenario contains events from that unit."""
         code = str(line.data["unit"])
         alg = self.scenario.setup.publishers.get(code)
         if alg is None:

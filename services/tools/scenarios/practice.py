@@ -17,7 +17,11 @@ EVENT: Final = "delegate.json"
 
 
 def practice_folder(box: Sandbox, folder: Path) -> Path | None:
-    """Create the practice folder for the first unit that has a key, or return ``None`` if no unit has one yet."""
+    """
+    Create a folder with settings and a sample event, from which a user can publish to the demo by hand.
+
+    The folder is set up for the first unit that has a signing key. Return ``None`` if no unit has a key yet.
+    """
     keys = folder / "keys"
     unit = next(
         (code for code in box.scenario.setup.publishers if (keys / f"{code}.pem").exists()), None

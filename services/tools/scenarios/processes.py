@@ -43,10 +43,11 @@ def _spawn(_name: str, command: list[str], **options: Any) -> subprocess.Popen[b
 @dataclass(slots=True)
 class System:
     """
-    A Redis server and the service processes, which log to *folder*. Leaving the context stops them all.
+    A Redis server and the service processes on one machine. Leaving the ``with`` block stops them all.
 
-    ``environment`` is added to each process's environment; ``ports`` maps each name to its port.
-    ``units@2`` is a second replica of ``units``.
+    The processes write their log files to ``folder``. The variables in ``environment`` are added to each
+    process's environment, and ``ports`` maps each process name to its port. A name such as ``units@2``
+    denotes a second replica of the ``units`` service.
     """
 
     folder: Path
@@ -74,7 +75,7 @@ class System:
         return self.valkey.url
 
     def start(self, *names: str) -> None:
-        """Start the named processes, all when none is named, and return when each is ready."""
+        """Start the named processes, or all processes if no name is given, and wait until they are ready."""
         chosen = names or ALL
         self.say(f"Khởi động các tiến trình / starting the processes: {', '.join(chosen)}")
         for name in chosen:

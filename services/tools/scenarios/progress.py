@@ -32,7 +32,7 @@ class Progress:
         self._line_is_open = False
 
     def play(self, done: int, total: int, _what: str = "") -> None:
-        """Report that *done* of the scenario's *total* lines have been played."""
+        """Report how many of the scenario's lines have been played, out of the total."""
         text = f"Đang phát dòng / playing line {done}/{total}"
         if self.to.isatty():
             self._write("\r", text, "")

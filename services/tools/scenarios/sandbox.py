@@ -61,7 +61,7 @@ class Sandbox:
     """The site's URL, or an empty string if no port was requested."""
 
     def play(self, on_progress: Callable[[int, int, str], None] = lambda *_: None) -> None:
-        """Play the whole scenario through the door."""
+        """Submit all of the scenario's events through the ingestion gateway."""
         door = DoorClient(self.system.url("door"))
         try:
             self.player(door, on_progress).play()
@@ -71,7 +71,7 @@ class Sandbox:
     def player(
         self, door: DoorClient, on_progress: Callable[[int, int, str], None] = lambda *_: None
     ) -> Player:
-        """Return a player that submits the scenario's events through the gateway client *door*."""
+        """Return a player that submits the scenario's events through the given client of the ingestion gateway."""
         player = Player(
             self.scenario, door, self.founding.root, self.founding.root_kid, on_progress
         )
@@ -91,10 +91,11 @@ class Sandbox:
 
     def outcome(self, cycle: str = "") -> dict[str, Any]:
         """
-        Return the reporting API's results for *cycle* (default: the scenario's first), with two integrity checks.
+        Return the results of a cycle (a cluster's year) from the reporting API, together with two integrity checks.
 
-        ``fingerprints_equal`` is true if read models rebuilt from the log match those being served.
-        ``verified`` is true if every entry is signed and replaying the judges gives the same verdicts.
+        The default is the scenario's first cycle. In the result, ``fingerprints_equal`` is true if read
+        models rebuilt from the log match those being served. ``verified`` is true if every entry is signed
+        and replaying the log gives the same decisions.
         """
         outcome = self._get_json("/v1/outcome", cycle=cycle or self.scenario.cycle)
         served = self._get_json("/v1/fingerprints")["fingerprints"]
@@ -133,10 +134,11 @@ def sandbox(
     say: Callable[[str], None] = lambda _text: None,
 ) -> Iterator[Sandbox]:
     """
-    Initialise a log for *scenario* on an embedded Valkey, start every process, and stop them all on exit.
+    Run a complete local system with a new test log for a scenario, and stop it on exit.
 
-    If *port* is given (0 for any free port), the pages, the voting page and the door are also served there as
-    one site. *say* receives progress messages.
+    The log is stored in an embedded Valkey server. If *port* is given (0 for any free port), the web pages
+    and the ingestion gateway are also served on that port as one site. The callback *say* receives progress
+    messages.
     """
     say("Khởi động kho dữ liệu, lập sổ / starting the store, initialising the log")
     founding = plan_sandbox_log(scenario, folder)

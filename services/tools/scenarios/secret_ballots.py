@@ -191,9 +191,10 @@ class _SecretBallotConverter:
 
     def _counting_lines(self, opening: Line, votes: list[Line], silent: int) -> Iterator[Line]:
         """
-        Yield the lines that close and decrypt a ballot, and those in which voters confirm that their votes were included.
+        Yield the scenario lines that close and decrypt a secret ballot.
 
-        *silent* is the number of voters who do not confirm.
+        Also yield the lines in which voters confirm that their votes were included. The argument *silent* is
+        the number of voters who do not confirm.
         """
         name = opening.data["ballot"]
         last = max([_closing_time(opening), *(line.arrival for line in votes)])
@@ -235,7 +236,11 @@ class _SecretBallotConverter:
         return marks
 
     def _destruction_lines(self, opening: Line) -> Iterator[Line]:
-        """Yield the lines in which the trustees destroy their key shares, after the minutes and the complaint period."""
+        """
+        Yield the scenario lines in which the trustees destroy their shares of the decryption key.
+
+        They come after the minutes of the count and after the period for complaints.
+        """
         minuted = max(
             line.arrival for line in self.scenario.lines if event_of(line.type) is b.MinutesIssued
         )
@@ -276,10 +281,10 @@ class _TimedLineFactory:
 @dataclass(slots=True)
 class Desk:
     """
-    The simulated clients of all trustees and voters in a sandbox.
+    The simulated clients of all voters and trustees (holders of the decryption key) in a test run of secret ballots.
 
-    *look* fetches a ballot's set-up from the reporting API by cycle and ballot name. The response is trusted
-    only if it matches the draft and the keys generated here.
+    The function in the field ``look`` fetches a ballot's set-up from the reporting API. The response is
+    trusted only if it matches the election's draft and the keys that this object generated.
     """
 
     look: Callable[[str, str], dict[str, Any]]
@@ -351,7 +356,7 @@ class Desk:
             self._key_messages[draft.ballot, type(message), message.owner] = message
 
     def _wait_for_setup(self, subject: str, name: str, field_name: str) -> dict[str, Any]:
-        """Poll a ballot's set-up until *field_name* is present, since the read models may lag behind the services."""
+        """Poll the reporting API until a ballot's set-up contains the given field, because the API may lag behind the log."""
         deadline = time.monotonic() + _PATIENCE_SECONDS
         while (setup := self.look(subject, name))[field_name] is None:
             if time.monotonic() > deadline:

@@ -52,7 +52,7 @@ class SimulatedTrustees:
         }
 
     def source(self, owner: int) -> str:
-        """Return the CloudEvents ``source`` (unit or authority) that publishes the events of trustee *owner*."""
+        """Return the unit or authority that publishes a trustee's events, as a CloudEvents ``source``."""
         return self.seats[owner - 1].source
 
     @property
@@ -89,7 +89,7 @@ class SimulatedTrustees:
         self.trustees = rounds.trustees_of(GROUP, self.seats, by_owner, sealed, confirmed)
 
     def drill(self, name: str, uuid: str, fingerprint: str, owner: int) -> s.TrusteeDrillPassed:
-        """Return trustee *owner*'s proof that its key share works for the ballot *name*."""
+        """Return a trustee's proof that its share of the decryption key works for the named ballot."""
         passed = pass_drill(GROUP, uuid, self._ensure_trustees(), self.secrets[owner], self.chance)
         return s.TrusteeDrillPassed(
             ballot=name,
@@ -102,7 +102,7 @@ class SimulatedTrustees:
     def decrypt(
         self, name: str, election: Election, tally: EncryptedTally, owner: int
     ) -> s.PartiallyDecrypted:
-        """Return trustee *owner*'s partial decryption of *tally*."""
+        """Return one trustee's partial decryption of the encrypted vote totals."""
         partial = decrypt_partially(election, tally, self.secrets[owner], self.chance)
         return s.PartiallyDecrypted(ballot=name, owner=owner, decryption=partial.text)
 

@@ -89,7 +89,7 @@ class DataFolder:
 
     @property
     def run(self) -> Path:
-        """The folder of locks, process ids and addresses, all valid for one run only."""
+        """The folder for lock files, process ids and addresses, which are valid only until the system stops."""
         return self.path / "run"
 
     @property

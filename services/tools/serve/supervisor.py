@@ -42,7 +42,7 @@ class SettingsRejectedError(ThiduaError):
 
 
 def restart_delay(previous: float, uptime: float) -> float:
-    """Return the seconds to wait before restarting a process. The *previous* delay doubles if it keeps crashing."""
+    """Return the number of seconds to wait before restarting a process. The delay doubles if the process keeps crashing."""
     if uptime >= STABLE_SECONDS:
         return FIRST_DELAY
     return min(max(2 * previous, FIRST_DELAY), LONGEST_DELAY)

@@ -115,7 +115,7 @@ class LogAccess:
 
 def read_verified_disclosure(path: Path, receipts: RecentEvents, origin: str) -> Disclosure:
     """
-    Read a file of personal data, and check that the party that the data belongs to signed it with an active key.
+    Read a file of personal data, and check that the data's owner signed the file with an active key.
 
     Raises ``DisclosureError``, ``SignatureError`` or :class:`DisclosureRejectedError`.
     """

@@ -106,7 +106,7 @@ class VaultInUseError(RejectError):
 
 
 class RetentionNotOverError(RejectError):
-    """The error raised if a row is erased as expired before its retention period has ended."""
+    """The error raised on an attempt to erase a row on the ground that it has expired, when it has not expired yet."""
 
     remedy = "Xóa vì lý do khác thì ghi đúng lý do. / To erase it for another reason, give that reason as the ground."
 
@@ -118,7 +118,12 @@ class RetentionNotOverError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class Erasure:
-    """The record of an erased row; ``position`` is that of the log entry that records the erasure, or ``None`` until known."""
+    """
+    The record that a row of personal data was erased.
+
+    The field ``position`` is the log position of the event that records the erasure, or ``None`` until that
+    is known.
+    """
 
     ref: str
     unit: str
@@ -186,10 +191,11 @@ class Vault:
 
     def erase(self, ref: str, *, ground: str, basis: str, today: date) -> Erasure:
         """
-        Permanently delete a row and return the record of its erasure; if it is already erased, return the first record.
+        Permanently delete a row of personal data and return the record of its erasure.
 
-        Raises :class:`NotInVaultError`, or :class:`RetentionNotOverError` if the ground is ``retention-over``
-        and the retention period has not ended.
+        If the row is already erased, return the existing record. Raise :class:`NotInVaultError` if the row is
+        unknown. Raise :class:`RetentionNotOverError` if the stated reason is ``retention-over`` but the
+        retention period has not ended.
         """
         with self._transaction() as connection:
             erasure = _find_erasure(connection, ref)

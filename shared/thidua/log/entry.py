@@ -50,11 +50,11 @@ class EntryError(StopError):
 
 class Entry(NamedTuple):
     """
-    One parsed log entry. Its event was accepted if ``refused`` is ``None``.
+    One parsed log entry, which holds an event and the decision to accept or refuse it.
 
-    Otherwise ``refused`` holds the reason as ``code`` and its details as ``facts``. If the event failed
-    schema validation, ``jws`` is absent and ``said`` holds only the event's hash and envelope, without its
-    data.
+    The field ``refused`` is ``None`` for an accepted event. For a refused event, it holds the error ``code``
+    and the details (``facts``). An event that failed schema validation is not stored in the field ``jws``.
+    Instead, the field ``said`` holds the event's hash and metadata, without its data.
     """
 
     position: int
@@ -82,7 +82,7 @@ def write_refused(rx_ms: int, by: str, code: str, facts: Mapping[str, object], j
     """
     Serialise the log entry for an event that a rule refused, including the public reason.
 
-    If the reason's details (facts) make the entry too large, they are shortened deterministically or omitted.
+    If the details of the reason make the entry too large, they are shortened deterministically or omitted.
     """
     shortened = {name: _shorten_fact(fact) for name, fact in facts.items()}
     for candidate in (facts, shortened):

@@ -34,14 +34,14 @@ class Indexed(NamedTuple):
 
 
 class Place(NamedTuple):
-    """The keys under which one log entry is indexed: its chain of events (``<service>/<key id>``) and its subjects."""
+    """The index keys of one log entry: its sender (``<service>/<key id>``) and the subjects that it affects."""
 
     chain: str
     subjects: Sequence[str]
 
 
 class EntryIndex:
-    """The index of one log's entries by subject and by chain (the events that one key sent to one service)."""
+    """A Redis index that finds a log's entries by event subject, or by signing key and receiving service."""
 
     def __init__(self, client: Redis, names: Names) -> None:
         self._client: Any = client
@@ -78,7 +78,12 @@ class EntryIndex:
         return list(struct.unpack(f">{len(packed) // _POSITION_BYTES}I", packed))
 
     async def link(self, chain: str, seq: int) -> int:
-        """Return the log position of event number *seq* among those that a key sent to a service, or 0 if there is none."""
+        """
+        Return the log position of an event, or 0 if the event is not in the index.
+
+        The argument *chain* names the receiving service and the signing key, and *seq* is the event's
+        sequence number.
+        """
         end = seq * _POSITION_BYTES
         packed = await self._client.getrange(
             self._names.links(chain), end - _POSITION_BYTES, end - 1
@@ -86,15 +91,20 @@ class EntryIndex:
         return int.from_bytes(packed, "big")
 
     async def closed(self, judge: str) -> dict[str, int]:
-        """Return the cycles that a service has marked as finished, each with the position of its last log entry at that time."""
+        """
+        Return the cycles (cluster years) that a service has marked as finished.
+
+        Each cycle maps to the position that its last log entry had when the cycle was marked.
+        """
         stored = await self._client.hgetall(self._names.closed(judge))
         return {subject.decode(): int(head) for subject, head in stored.items()}
 
     async def close(self, judge: str, heads: Mapping[str, int]) -> None:
         """
-        Mark cycles as finished for one version of a service's decision rules, named by *judge*.
+        Mark cycles (cluster years) as finished.
 
-        *heads* gives the position of each cycle's last log entry. A later entry for the cycle invalidates the
-        mark.
+        The argument *judge* names the service and the version of its decision rules for which the mark is
+        valid. The argument *heads* gives the position of each cycle's last log entry. A later entry for the
+        cycle invalidates the mark.
         """
         await self._client.hset(self._names.closed(judge), mapping=dict(heads))

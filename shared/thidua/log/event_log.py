@@ -17,7 +17,7 @@ TRACEPARENT_LENGTH: Final = 55
 
 
 class Receipt(NamedTuple):
-    """The outcome of an event, as reported to its publisher. The append adds the log position."""
+    """The outcome of an event, as reported to its publisher. The log position is added when the event is written."""
 
     publisher: str
     hash: str
@@ -27,11 +27,11 @@ class Receipt(NamedTuple):
 
 class NewEntry(NamedTuple):
     """
-    An entry to append to the log: its bytes and the subjects that it affects (none if the event is refused).
+    An entry to append to the log, as bytes, with the event subjects that it affects.
 
-    ``id_key`` identifies the event and must not be in use yet. ``erasable`` holds the bytes of an event that
-    failed schema validation, which are stored outside the log. ``chain`` names the sequence of events that
-    the entry continues, as ``<service>/<key id>``.
+    A refused event affects no subjects. The field ``id_key`` identifies the event and must not be in use yet.
+    The field ``erasable`` holds the bytes of an event that failed schema validation, which are stored outside
+    the log. The field ``chain`` names the receiving service and the signing key, as ``<service>/<key id>``.
     """
 
     raw: bytes
@@ -44,7 +44,7 @@ class NewEntry(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class UnloggedAnswer:
-    """The response to an event that is not written to the log. *publisher* is empty if it is unknown."""
+    """The response to an event that is not written to the log. The field ``publisher`` is empty if the sender is unknown."""
 
     publisher: str
     hash: str
@@ -87,7 +87,7 @@ class Appended:
 
 @dataclass(frozen=True, slots=True)
 class Behind:
-    """A write rejected because a subject has changed since it was read."""
+    """The result of a write that was rejected because an event subject got a new log entry after the writer read it."""
 
     subject: str
     have: int
@@ -95,14 +95,18 @@ class Behind:
 
 @dataclass(frozen=True, slots=True)
 class Fenced:
-    """A write rejected because another process has already consumed the inbox or stream up to ``have``."""
+    """
+    The result of a write that was rejected because another process has already processed the same queued events.
+
+    The field ``have`` is the stream id up to which the events have been processed.
+    """
 
     have: str
 
 
 @dataclass(frozen=True, slots=True)
 class ChainMoved:
-    """A write rejected because a key's event chain has a different last event than expected."""
+    """The result of a write that was rejected because a signing key's last event is not the one that the writer expected."""
 
     chain: str
     have: str
@@ -152,10 +156,10 @@ class Admission:
 @dataclass(frozen=True, slots=True)
 class Drain:
     """
-    The publisher's Redis stream from which events are being moved to inboxes, with its offset before and after.
+    A request to move events from a publisher's Redis stream to the services' inboxes.
 
-    The same atomic step sends the publisher the error responses in ``answers``. It also resends the
-    ``receipts`` of events that are already in the log.
+    It holds the stream's read offset before and after the move. The same atomic step sends the publisher the
+    error responses in ``answers``. It also resends the ``receipts`` of events that are already in the log.
     """
 
     publisher: str
@@ -170,8 +174,9 @@ class Admitted:
     """
     The result of adding items to the services' inboxes.
 
-    ``places`` holds each item's id in its inbox. In a sandbox (a test log), an item dated before the
-    simulated clock is skipped; its element is then the clock's time in milliseconds.
+    The field ``places`` holds each item's id in its inbox. A sandbox (a test log) skips an item that is dated
+    before the simulated clock. For a skipped item, ``places`` holds the clock's time in milliseconds instead
+    of an id.
     """
 
     places: Sequence[str | int]
@@ -197,7 +202,11 @@ AdmitAnswer = Admitted | ClockJumped | Fenced | GateClosed | InboxFull
 
 @dataclass(frozen=True, slots=True)
 class FirstEntries:
-    """The initial (genesis) entries of a new log as (bytes, id key, subject), and the root key's resulting chain of events."""
+    """
+    The initial entries of a new log, and the last event that the root key signed among them.
+
+    Each entry is a tuple of its bytes, its event id key and its subject.
+    """
 
     origin: str
     sandbox: bool
@@ -208,7 +217,7 @@ class FirstEntries:
 
 @dataclass(frozen=True, slots=True)
 class Gate:
-    """The state of the gate that blocks writes to the log: whether it is open, and the Redis server's run id."""
+    """Whether the log is open for writing, together with the Redis server's run id, which changes at every restart."""
 
     is_open: bool
     run_id: str
@@ -225,7 +234,7 @@ class Outline:
     """The highest position ever written to the stream."""
 
     def fault(self) -> str | None:
-        """Return a message that describes the entries missing from the log, or ``None`` if none are."""
+        """Return a message that describes the entries missing from the log, or ``None`` if the log is complete."""
         if self.written != self.last:
             return f"the log ends at position {self.last}, but {self.written} was written"
         if self.length and self.length != self.last - self.first + 1:

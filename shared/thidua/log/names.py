@@ -32,7 +32,7 @@ class Names:
 
     @property
     def heads(self) -> str:
-        """The key of the hash that maps each subject to the position of its last recorded entry."""
+        """The key of the Redis hash that maps each event subject to the log position of its last accepted event."""
         return f"{self.prefix}heads"
 
     @property
@@ -60,7 +60,7 @@ class Names:
 
     @property
     def answers(self) -> str:
-        """The key of the stream with the last few thousand responses to events that were not logged."""
+        """The key of the Redis stream with the last few thousand responses to events that were not written to the log."""
         return f"{self.prefix}answers"
 
     @property
@@ -70,12 +70,12 @@ class Names:
 
     @property
     def backup(self) -> str:
-        """The key that holds the archive checkpoint covered by the last backup."""
+        """The Redis key that records how much of the log the last backup covers, as a signed checkpoint."""
         return f"{self.prefix}backup"
 
     @property
     def meta(self) -> str:
-        """The key of the hash with the log's origin and sandbox flag."""
+        """The key of the Redis hash that holds the log's name (origin) and whether it is a sandbox (a test log)."""
         return f"{self.prefix}meta"
 
     @property
@@ -135,7 +135,7 @@ class Names:
         return f"{self.prefix}indexed"
 
     def under(self, subject: str) -> str:
-        """Return the key that lists the positions of a subject's recorded entries, four bytes each."""
+        """Return the Redis key that lists the log positions of a subject's accepted events, in four bytes each."""
         return f"{self.prefix}under:{subject}"
 
     def links(self, chain: str) -> str:
@@ -148,7 +148,7 @@ class Names:
 
     def closed(self, judge: str) -> str:
         """
-        Return the key of the Redis hash that maps each finished cycle to the position of its last log entry.
+        Return the key of the Redis hash that maps each finished cycle (a cluster's year) to the position of its last log entry.
 
         There is one such hash for each version of a service's decision rules, ``<service>/<version>``.
         """

@@ -206,7 +206,7 @@ class RedisLog:
         ]
 
     async def used(self, id_keys: Sequence[str]) -> set[str]:
-        """Return the subset of *id_keys* that recorded events already use."""
+        """Return those of the given event id keys that belong to events already accepted into the log."""
         async with self.client.pipeline(transaction=False) as pipe:
             for id_key in id_keys:
                 pipe.hexists(self.names.ids(id_key[:3]), id_key[3:])
@@ -267,12 +267,12 @@ class RedisLog:
         }
 
     async def backed_up(self) -> str | None:
-        """Return the signed checkpoint covered by the last archive backup, or ``None`` if there is no backup."""
+        """Return the checkpoint (signed summary of the log) up to which the last backup reaches, or ``None`` without a backup."""
         note = await self.client.get(self.names.backup)
         return None if note is None else note.decode()
 
     async def note_backup(self, checkpoint: str) -> None:
-        """Record the checkpoint that a backup covers, so that the log can be trimmed up to it."""
+        """Record how much of the log has been backed up, so that those entries may be removed from Redis."""
         await self.client.set(self.names.backup, checkpoint)
 
     async def heads(self) -> dict[str, int]:
@@ -302,9 +302,9 @@ class RedisLog:
 
     async def why_closed(self, followed: int) -> str | None:
         """
-        Return the reason why the log cannot be written to, or ``None`` if it can.
+        Return the reason why the log cannot be written to, or ``None`` if it is writable.
 
-        *followed* is the log position that the calling process has read up to.
+        The argument *followed* is the log position that the calling process has read up to.
         """
         tail = await self.tail()
         if tail < followed:

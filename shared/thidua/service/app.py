@@ -123,7 +123,7 @@ class Deciding:
 
     async def tick(self) -> None:
         """
-        Queue a timer wake-up for each deadline that has passed.
+        Ask the service, through its inbox, to process each deadline that has passed.
 
         If Redis's reply to the last append was lost, also check whether that append succeeded.
         """
@@ -147,9 +147,10 @@ def deciding_app(
     pages: Callable[[Judging[S]], Iterable[tuple[str, ASGIApp]]] | None = None,
 ) -> AsgiFastStream:
     """
-    Create the ASGI app of a deciding service. Nothing runs until its lifespan starts.
+    Create the ASGI app of a service that accepts or refuses events. Nothing runs until the app's lifespan starts.
 
-    *pages* returns additional routes, which may read the service's state but not change it.
+    The argument *pages* is a function that returns additional routes. These may read the service's state but
+    not change it.
 
     ``/health/live`` returns 204 while Redis responds. ``/health/ready`` returns 200 while both stream readers
     run and the log is open for writing, and otherwise 503 with the reason. ``/metrics`` serves Prometheus.

@@ -37,7 +37,12 @@ class NotStartedError(StopError):
         self.code = code
 
     def diagnostics(self) -> str:
-        """Return advice: after a timeout, that the machine may be slow; after an exit, to read the process's log file."""
+        """
+        Return advice for the user.
+
+        After a timeout, the advice is that the machine may be slow. If the process exited, the advice is to
+        read its log file.
+        """
         if self.code is None:
             return (
                 "Máy đang chậm hoặc bận: đóng bớt chương trình rồi chạy lại. / "

@@ -20,10 +20,10 @@ def tell_health(
     figures: Callable[[], Awaitable[bytes]],
 ) -> None:
     """
-    Add the ``/health/live``, ``/health/ready`` and ``/metrics`` routes to *app*.
+    Add the ``/health/live``, ``/health/ready`` and ``/metrics`` routes to a FastAPI app.
 
-    *ready* returns a status line and the reasons why the process is not ready. *figures* returns the
-    Prometheus metrics page.
+    The callback *ready* returns a status line and any reasons why the process is not ready. The callback
+    *figures* returns the Prometheus metrics page.
     """
 
     @app.get("/health/live", include_in_schema=False)

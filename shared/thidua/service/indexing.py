@@ -60,9 +60,10 @@ async def entries_under(
     log: RedisLog, index: EntryIndex, subjects: Iterable[str], until: int
 ) -> AsyncIterator[Entry]:
     """
-    Yield the recorded entries of *subjects* up to position *until*, in order.
+    Yield, in log order, the entries of the accepted events about the given subjects.
 
-    Raise ``LogCorruptError`` if any of them is missing from the log.
+    The argument *until* is the last log position to include. Raise ``LogCorruptError`` if an indexed entry is
+    missing from the log.
     """
     positions = {position for subject in subjects for position in await index.under(subject)}
     wanted = sorted(position for position in positions if position <= until)
@@ -103,7 +104,7 @@ async def complete(log: RedisLog, index: EntryIndex) -> int | None:
 
 
 def place_of(entry: Entry) -> Place:
-    """Return the keys under which a log entry is indexed: its signer's chain of events and the subjects that it changes."""
+    """Return the index keys of a log entry: its receiving service and signing key, and the subjects that it changes."""
     service = judged_by(entry)
     if entry.said is not None:
         return Place(f"{service}/{entry.said['kid']}", ())

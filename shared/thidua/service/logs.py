@@ -90,13 +90,13 @@ def set_up(service: str, *, level: str = "info", stream: TextIO | None = None) -
 
 
 def logger(**bound: object) -> FilteringBoundLogger:
-    """Return a logger that adds the fields in *bound* to every line."""
+    """Return a logger that adds the given fields to every line."""
     bound_logger: FilteringBoundLogger = structlog.get_logger(**bound)
     return bound_logger
 
 
 def correlated(**bound: object) -> AbstractContextManager[None]:
-    """Return a context manager that adds the fields in *bound* to every log line, across awaits."""
+    """Return a context manager that adds the given fields to every log line written in its block, even across awaits."""
     return structlog.contextvars.bound_contextvars(**bound)
 
 

@@ -1,10 +1,12 @@
 """
 The decision loop: it reads new log entries, accepts or refuses a batch of events, and appends the results.
 
-This is the only code that writes decided events. An append is a single Lua script, so it is atomic, and it is
-retried on conflict. It succeeds only if the inbox offset is unchanged, so two replicas of a service cannot
-both append the same batch. It also requires that no subject it read has a new entry, so two services cannot
-interfere.
+This is the only code that writes decided events. Each append is one atomic Lua script, which checks two
+conditions and is retried if either fails.
+
+First, the service's read position in its inbox must be unchanged. This stops two replicas of a service from
+appending the same batch. Second, the event subjects that the decisions depend on must have no new entries.
+This stops two services from interfering with each other.
 """
 
 from __future__ import annotations
@@ -72,11 +74,14 @@ CHUNK_BYTES = 256_000
 
 class Judging(Generic[S]):
     """
-    The decision loop of one service on one log.
+    The loop in which one service reads queued events, accepts or refuses them, and appends the results to the log.
 
-    ``position`` is how far it has read the log and ``offset`` how far it has consumed its inbox. ``settled``
-    is the log position up to which all timer wake-ups have been queued. With an *index*, it keeps only
-    unfinished cycles in memory and loads others from the log on demand; without one, it keeps everything.
+    The attribute ``position`` is how far the service has read the log, and ``offset`` is how far it has
+    consumed its inbox. The attribute ``settled`` is the log position up to which all passed deadlines have
+    been queued for processing.
+
+    If an *index* is given, only unfinished cycles (cluster years) stay in memory, and others are loaded from
+    the log on demand. Otherwise all cycles stay in memory.
     """
 
     def __init__(
@@ -130,7 +135,7 @@ class Judging(Generic[S]):
         await self.ask_offset()
 
     async def ask_offset(self) -> None:
-        """Fetch the inbox offset from the log, since another replica may have advanced it."""
+        """Fetch from Redis how far this service's inbox has been consumed, since another replica may have consumed more."""
         self.offset = await self.log.offset(self.judge.service)
 
     async def catch_up(self, until: int | None = None) -> None:
@@ -230,15 +235,20 @@ class Judging(Generic[S]):
         return answer
 
     async def answered(self, question: Callable[[], T]) -> T:
-        """Call *question*, a function that reads the service's state, loading finished cycles from the log as needed."""
+        """
+        Call a function that reads the service's state, and return its result.
+
+        Any finished cycle (a cluster's year) that the function needs is loaded from the log.
+        """
         return question() if self._recall is None else await self._recall.answered(question)
 
     async def wake(self, now_ms: int) -> None:
         """
-        Queue a timer wake-up in this service's inbox for every subject that needs an automatic event at *now_ms*.
+        Queue a timer wake-up in this service's inbox for every subject for which the service must now generate an event.
 
-        A sandbox (a test log) uses its simulated clock instead of *now_ms*. The wake-up for a passed deadline
-        is dated at the deadline, or at the subject's latest arrival if that is later.
+        The argument *now_ms* is the current time; a sandbox (a test log) uses its simulated clock instead.
+        The wake-up for a passed deadline is dated at the deadline. If the subject's latest event arrived
+        after the deadline, the wake-up is dated at that arrival.
         """
         if self.sandbox:
             now_ms = self.clock_ms()
@@ -328,7 +338,11 @@ class Judging(Generic[S]):
         )
 
     def _clock_corrections(self, draft: Draft[S]) -> dict[str, int]:
-        """Return the time to which each service's arrival clock is reset, if the batch *draft* contains a clock correction."""
+        """
+        Return, for each service, the time from which arrival times continue after the server's clock was corrected.
+
+        The result is empty unless the batch contains a clock correction.
+        """
         corrections = [
             e.event for e in draft.entries if e.event and type(e.event.data) is ClockCorrected
         ]
@@ -359,7 +373,11 @@ class Judging(Generic[S]):
 
 
 def _batch_length(ready: Sequence[ReadItem], size: int) -> int:
-    """Return how many inbox items from *ready* fit in one batch: at most *size* events and ``CHUNK_BYTES`` bytes."""
+    """
+    Return how many of the parsed inbox items fit in one batch.
+
+    A batch holds at most *size* events and ``CHUNK_BYTES`` bytes.
+    """
     total = 0
     for number, read in enumerate(ready[:size]):
         total += len(read.item.jws or b"")
@@ -371,7 +389,7 @@ def _batch_length(ready: Sequence[ReadItem], size: int) -> int:
 def _parse_inbox_entries_ahead(
     ready: list[ReadItem], waiting: Sequence[InboxItem], count: int
 ) -> None:
-    """Parse inbox entries from *waiting* and add them to *ready*, until the first *count* entries are parsed."""
+    """Parse queued inbox entries in advance, until the list given as *ready* holds *count* parsed entries."""
     ready += [read_item(item) for item in waiting[len(ready) : count]]
 
 

@@ -104,8 +104,8 @@ class Metrics(Figures):
         """
         Refresh the gauges for readiness, consumer progress, halted consumers and the Redis server.
 
-        If *answers* is false, Redis was just found unreachable and is not queried, so a scrape takes a few
-        seconds at most.
+        Pass ``answers=False`` if Redis was just found unreachable. Redis is then not queried, so that a
+        scrape takes a few seconds at most.
         """
         self.ready.set(not faults)
         stopped = set(halted)
@@ -165,7 +165,7 @@ class DecidingMetrics(Metrics):
             self._answered.labels(code).inc(count)
 
     def not_appended(self, answer: AppendAnswer) -> None:
-        """Count a batch that must be decided again because its append was rejected."""
+        """Count a batch of events that could not be appended to the log and must be processed again."""
         self._retried.labels(type(answer).__name__.lower()).inc()
 
 

@@ -1,7 +1,7 @@
 """
-On-demand loading of the state that a deciding service does not keep in memory: finished cycles and old events.
+On-demand loading of the data that a service does not keep in memory: finished cycles (cluster years) and old events.
 
-They are read from the log through its index when a decision needs them.
+They are read from the log through its index when the service needs them to accept or refuse an event.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ SPARE: Final = 8
 
 
 class NotRecalledError(RetryError):
-    """Log entries are needed that were removed from Redis, but the archive that holds them is unreachable."""
+    """The error raised when old log entries are needed, but they exist only in an archive that is unreachable."""
 
     remedy = (
         "Sự kiện đó chờ đến khi đọc được kho lưu. / The event waits until the archive can be read."
@@ -44,7 +44,11 @@ class NotRecalledError(RetryError):
 
 @contextmanager
 def _retry_if_archive_unreachable() -> Iterator[None]:
-    """Make an unreachable archive a retryable error. At start-up, it is treated as a configuration error instead."""
+    """
+    Convert the error for an unreachable archive into one that causes a retry.
+
+    While the service is starting, an unreachable archive is treated as a configuration error instead.
+    """
     try:
         yield
     except LogTrimmedError as error:
@@ -90,7 +94,11 @@ class Recall(Generic[S]):
         return open_subjects
 
     async def answered(self, question: Callable[[], T]) -> T:
-        """Call *question*, a function that reads the service's state, loading finished cycles from the log as needed."""
+        """
+        Call a function that reads the service's state, and return its result.
+
+        Any finished cycle (a cluster's year) that the function needs is loaded from the log.
+        """
         fold, recalled = self._knowledge.fold, list[str]()
         try:
             while True:
@@ -135,9 +143,9 @@ class Recall(Generic[S]):
 
     async def rest(self, subjects: AbstractSet[str]) -> None:
         """
-        Mark the finished cycles among *subjects* as closed, so that their state can be evicted from memory.
+        Mark as closed those of the given cycles (cluster years) that have finished, so that they can be evicted from memory.
 
-        The caller must not pass a subject that has a pending timer.
+        The caller must not pass a cycle that has a pending timer.
         """
         fold, heads = self._knowledge.fold, self._knowledge.heads
         active = subjects & set(fold.active())
@@ -158,7 +166,7 @@ class Recall(Generic[S]):
         return len(tuple(self._knowledge.fold.active())) + SPARE
 
     async def _replay_cycle(self, subject: str) -> None:
-        """Replay one cycle from the log, including entries that are recorded during the replay."""
+        """Rebuild the state of one cycle (a cluster's year) from the log, including entries that are added meanwhile."""
         heads, folded, until = self._knowledge.heads, Knowledge(self._judge), -1
         while until != heads[subject]:
             folded, until = Knowledge(self._judge), heads[subject]

@@ -89,15 +89,20 @@ class Follower:
     """
     A reader that consumes one Redis stream in order, without a consumer group.
 
-    *position* returns the stream id to resume from. *take* receives batches of at most *most* entries. If it
-    raises, the same entries are delivered again with increasing back-off. A ``StopError`` halts the reader:
-    it stays up but processes nothing more, and ``halted`` holds the reason. ``beats`` counts the processed
-    batches as a liveness signal.
+    The constructor takes these arguments:
 
-    *who* names the reader in the AsyncAPI document if a process has several for one stream. With *bell*,
-    entries serve only as notifications: the handler reads the stream itself, and the reader always resumes
-    from *position*. After a batch of several entries, the reader pauses for *gather* seconds so that the next
-    ones arrive in one batch. A single entry causes no pause.
+    - *take*: the handler, which receives each batch of entries.
+    - *position*: a function that returns the stream id to resume from.
+    - *most*: the maximum number of entries in a batch.
+    - *who*: the reader's name in the AsyncAPI document, if a process has several readers for one stream.
+    - *bell*: if true, entries serve only as notifications, and the handler reads the stream itself. The
+      reader then always resumes from the id that *position* returns.
+    - *gather*: the seconds to pause after a batch of several entries, so that the next ones arrive in one
+      batch. A single entry causes no pause.
+
+    If the handler raises an exception, the same entries are delivered again with increasing back-off. A
+    ``StopError`` halts the reader: it stays up but processes nothing more, and ``halted`` holds the reason.
+    The attribute ``beats`` counts the processed batches as a liveness signal.
     """
 
     def __init__(

@@ -87,10 +87,10 @@ class Tracing:
     @classmethod
     def of(cls, settings: Settings, service: str, *, share: float | None = None) -> Self | None:
         """
-        Create the tracer that *settings* describe, or return ``None`` if no collector is configured.
+        Create the tracer that the settings describe, or return ``None`` if no trace collector is configured.
 
-        With *share*, this process samples that fraction of traces by trace id, ignoring the sender's sampling
-        decision.
+        If the argument *share* is given, this process records that fraction of all traces, chosen by trace
+        id. The sender's sampling decision is then ignored.
         """
         if settings.otlp_endpoint is None:
             return None
@@ -120,9 +120,10 @@ class Tracing:
         kind: SpanKind = SpanKind.INTERNAL,
     ) -> Span:
         """
-        Start a span at time *at* under the parent *after*, a span or a ``traceparent``. The caller must end it.
+        Start a tracing span, which the caller must end.
 
-        A missing or invalid ``traceparent`` starts a new trace.
+        The argument *at* is the start time. The argument *after* is the parent: a span or a ``traceparent``
+        header value. A missing or invalid ``traceparent`` starts a new trace.
         """
         return self._tracer.start_span(name, _parent_context(after), kind, facts, start_time=at)
 
@@ -203,7 +204,7 @@ class Judged:
         return by_number
 
     def answered(self, answer: AppendAnswer) -> None:
-        """End the ``append`` spans with the result. A rejected batch gets new spans when it is retried."""
+        """End the tracing spans for an append to the log, recording its result. A retried append gets new spans."""
         now = self._tracing.now()
         for number, span in self._appending.items():
             if isinstance(answer, Appended):
@@ -225,7 +226,11 @@ class Judged:
 
 
 class Followed:
-    """The tracing spans of a log consumer: one for each traced entry that it processes. *done* is the name of the spans."""
+    """
+    A recorder of tracing spans for a log consumer, with one span for each traced entry that the consumer processes.
+
+    The argument *done* is the name to give the spans.
+    """
 
     def __init__(self, tracing: Tracing, event_log: EventLog, done: str) -> None:
         self._tracing, self._log, self._done = tracing, event_log, done

@@ -29,7 +29,7 @@ class Sealed(Protocol):
     """A source of archived log entries. Read failures raise ``ArchiveUnreadableError`` or ``ArchiveFaultError``."""
 
     async def bundle(self, index: int) -> list[bytes]:
-        """Return the log entries that are archived so far in bundle file number *index*."""
+        """Return the log entries in one bundle, which is a numbered archive file. The last bundle may be incomplete."""
 
 
 class SealedFolder:
@@ -46,7 +46,7 @@ class SealedFolder:
         return subfolder if subfolder.is_dir() else self._base_folder
 
     async def bundle(self, index: int) -> list[bytes]:
-        """Return the log entries that are archived so far in bundle file number *index*."""
+        """Return the log entries in one bundle, which is a numbered archive file. The last bundle may be incomplete."""
         return await asyncio.to_thread(self._read_entry_bundle, index)
 
     def _read_entry_bundle(self, index: int) -> list[bytes]:
@@ -65,7 +65,7 @@ class SealedSite:
         self._transport = transport
 
     async def bundle(self, index: int) -> list[bytes]:
-        """Return the log entries that are archived so far in bundle file number *index*."""
+        """Return the log entries in one bundle, which is a numbered archive file. The last bundle may be incomplete."""
         import httpx  # noqa: PLC0415 - most processes read a folder and start faster without it
 
         try:
@@ -88,10 +88,10 @@ class SealedSite:
 
 class WholeLog(RedisLog):
     """
-    A Redis log that falls back on the archive for old entries that were trimmed from Redis.
+    A Redis log that falls back on the archive for old entries that were removed from Redis.
 
-    *sealed* is the archive. ``read`` raises :class:`LogTrimmedError` if it needs the archive and that is
-    missing or unreadable.
+    The argument *sealed* is the archive. The ``read`` method raises :class:`LogTrimmedError` if it needs the
+    archive and the archive is missing or unreadable.
     """
 
     def __init__(self, client: Redis, names: Names, sealed: Sealed | None) -> None:
@@ -129,7 +129,7 @@ class WholeLog(RedisLog):
         return [found[position] for position in positions if position in found]
 
     async def _read_archived_entries(self, after: int, begins: int) -> list[Entry]:
-        """Return at least one archived entry after position *after*, all from the same bundle."""
+        """Return the archived entries that follow the given log position: at least one, and all from the same archive file."""
         entries = (await self._bundle_containing(after + 1, begins))[after % WIDTH :]
         return [
             read_entry(position, raw)
@@ -138,7 +138,11 @@ class WholeLog(RedisLog):
         ]
 
     async def _bundle_containing(self, position: int, begins: int) -> list[bytes]:
-        """Return the archive bundle that contains *position*, refetching it if the cached copy ends earlier."""
+        """
+        Return the bundle (archive file) that contains a log position.
+
+        The bundle is fetched again if the cached copy ends before that position.
+        """
         index, offset = divmod(position - 1, WIDTH)
         if self._held[0] != index or len(self._held[1]) <= offset:
             self._held = (index, await self._read_entry_bundle(index, begins))

@@ -161,7 +161,11 @@ def payload_of(token: bytes) -> bytes:
 
 
 def possession_message(origin: str, kid: str, spki: str) -> bytes:
-    """Return the message that a new key signs as proof of possession, bound to one log and one key id."""
+    """
+    Return the message that the holder of a new key signs to prove possession of the private key.
+
+    The message names the log and the key id, so the proof cannot be reused elsewhere.
+    """
     return f"thidua-key-possession\n{origin}\n{kid}\n{spki}".encode()
 
 
@@ -172,7 +176,7 @@ def possession_proof(key: SigningKey, origin: str, kid: str) -> str:
 
 
 def check_possession(proof: str, key: VerifyingKey, origin: str, kid: str) -> None:
-    """Raise SignatureError unless *proof* is *key*'s proof of possession for *origin* and *kid*."""
+    """Raise SignatureError unless the proof shows possession of the private key, for the given log name and key id."""
     try:
         signature = decode_base64url(proof)
     except ValueError:

@@ -41,8 +41,8 @@ class Key:
     """
     A public key registered in the log.
 
-    Events signed with the key must name *owner* as their ``source``. If *suspect_from* is set, the key's
-    events from that day on are flagged for review, but not removed.
+    Events signed with the key must name the key's ``owner`` as their ``source``. If the date ``suspect_from``
+    is set, the key's events from that day on are flagged for review, but not removed.
     """
 
     kid: str
@@ -106,7 +106,12 @@ class KeyRing(Mapping[str, Key]):
     def with_key(
         self, *, kid: str, owner: str, alg: Algorithm | str, spki: str, registered_by: str
     ) -> KeyRing:
-        """Return a ring with a new key. *registered_by* is the id of the registering key; the first key registers itself."""
+        """
+        Return a copy of the key ring with a new key added.
+
+        The argument *registered_by* is the id of the key that signed the registration. A log's first key
+        registers itself.
+        """
         if kid in self._keys:
             raise KeyUsedError(kid, "name")
         if spki in self._material:
@@ -123,7 +128,7 @@ class KeyRing(Mapping[str, Key]):
         spki: str,
         ends: tuple[ChainEnd, ...] = (),
     ) -> KeyRing:
-        """Return a ring in which *kid* is retired and its successor is registered for the same owner."""
+        """Return a copy of the key ring in which a key is retired and its successor is registered for the same owner."""
         old = self._keys[kid]
         retired = replace(old, status=KeyStatus.RETIRED, replaced_by=new_kid, ends=ends)
         return self._with_updated_key(retired).with_key(
@@ -138,7 +143,11 @@ class KeyRing(Mapping[str, Key]):
         suspect_from: date | None = None,
         ends: tuple[ChainEnd, ...] = (),
     ) -> KeyRing:
-        """Return a ring in which *kid* is revoked by the key *revoked_by*. A retired key can also be revoked."""
+        """
+        Return a copy of the key ring in which a key is revoked. A retired key can also be revoked.
+
+        The argument *revoked_by* is the id of the key that signed the revocation.
+        """
         old = self._keys[kid]
         return self._with_updated_key(
             replace(

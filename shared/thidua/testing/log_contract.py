@@ -50,7 +50,11 @@ def entry(number: int, *subjects: str, key: str | None = None) -> NewEntry:
 
 
 def request(**given: Any) -> AppendRequest:
-    """Build a request to append to the test log of :meth:`LogContract.founded`; *given* overrides the default fields."""
+    """
+    Build a request to append to the test log that :meth:`LogContract.founded` sets up.
+
+    Keyword arguments override the request's default fields.
+    """
     defaults = {"service": "units", "expected_offset": "0-0", "new_offset": "1-0", "followed": 2}
     return AppendRequest(**{**defaults, **given})
 

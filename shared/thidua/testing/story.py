@@ -118,7 +118,7 @@ class Story(Generic[S]):
         return judgement
 
     def due(self, subject: str | None = None, at: str | datetime | None = None) -> list[EventData]:
-        """Record and return all events that the service must generate for *subject* by the time *at*."""
+        """Record and return the events that the service must generate by itself for a subject, up to the given time."""
         due_subject = subject or self.cycle
         rx = local(at) if isinstance(at, str) else (at or self.events[-1].rx)
         recorded: list[EventData] = []
@@ -156,7 +156,7 @@ def told_once(tell: Callable[P, Story[S]]) -> Callable[P, Story[S]]:
     """
     Decorate a function that builds a test scenario, so that it runs once and each caller gets a copy of the result.
 
-    The cache is used only if all arguments are ``None``.
+    A call with any argument other than ``None`` bypasses the cache and builds a new scenario.
     """
     cached = cache(tell)
 

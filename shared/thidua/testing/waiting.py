@@ -28,7 +28,11 @@ MOST_PAUSE: Final = 0.1
 
 
 def wait_until(look: Callable[[], T], what: What) -> T:
-    """Poll *look* until it returns a truthy value and return that value. Raise ``AssertionError`` on timeout."""
+    """
+    Call a function repeatedly until it returns a truthy value, and return that value.
+
+    Raise ``AssertionError`` on timeout.
+    """
     deadline, pause = time.monotonic() + PATIENCE, PAUSE
     while not (result := look()):
         if time.monotonic() > deadline:
@@ -39,7 +43,7 @@ def wait_until(look: Callable[[], T], what: What) -> T:
 
 
 async def until(look: Callable[[], Awaitable[T] | T], what: What) -> T:
-    """Poll like :func:`wait_until` from a coroutine. *look* may be synchronous or asynchronous."""
+    """Poll like :func:`wait_until`, but from a coroutine. The polled function may be synchronous or asynchronous."""
     deadline, pause = time.monotonic() + PATIENCE, PAUSE
     while not (result := await _await_if_needed(look())):
         if time.monotonic() > deadline:
@@ -50,7 +54,11 @@ async def until(look: Callable[[], Awaitable[T] | T], what: What) -> T:
 
 
 def judged(door: DoorClient, jws: str, arrival: datetime | None = None) -> Reply:
-    """Submit an event repeatedly, which is idempotent, until it has been decided, and return the gateway's reply."""
+    """
+    Resend an event until it is accepted or refused, and return the ingestion gateway's reply.
+
+    Resending an event has no further effect.
+    """
     last: list[Reply] = []
 
     def send_and_get_decision() -> Reply | None:
