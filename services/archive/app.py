@@ -1,4 +1,4 @@
-"""Composition root of the archive service, the only process that holds the checkpoint key and writes the archive."""
+"""Assembly of the archive service, the only process that writes the log's archive and holds the key to sign it."""
 
 from __future__ import annotations
 
@@ -38,7 +38,8 @@ def create_archive(settings: ReportingSettings | None = None) -> FastAPI:
     """
     Create the app of the standalone archive process.
 
-    The process controls the gate that blocks writes to the log. It has read-only access to the read models.
+    The process decides whether new events may be written to the log. It has read-only access to the read
+    models.
     """
     settings = settings or ReportingSettings.from_environment()
     side, engine, metrics = (
@@ -94,10 +95,11 @@ def _create_cosigner(archive: Archive, policy: Policy) -> CosignatureCollector:
 
 class ArchiveComponent:
     """
-    The process component that runs the archive.
+    The process component that keeps a signed copy of the event log on disk (the archive).
 
-    It seals the log into tiles and checkpoints, operates the write gate, collects witness cosignatures,
-    publishes the read models' fingerprints, and verifies the archive.
+    It copies new log entries to the archive, and blocks writes to the log while the two differ. It asks
+    independent servers (witnesses) to sign the archive too. It also publishes hashes of the read models and
+    verifies the archive.
     """
 
     name = "archive"
@@ -141,7 +143,7 @@ class ArchiveComponent:
 
     @property
     def position(self) -> int:
-        """The position of the last log entry that is sealed (stored in the archive under a signed checkpoint)."""
+        """The position of the last log entry that has been archived and signed."""
         return self.sealing.position
 
     @property
@@ -163,7 +165,12 @@ class ArchiveComponent:
         await self.sealing.try_become_writer()
 
     def background_tasks(self) -> Sequence[Coroutine[None, None, None]]:
-        """Return the background tasks: write gate, fingerprint publication, self-check, compaction and cosigning."""
+        """
+        Return the archive's background tasks.
+
+        They allow or block writes to the log, publish hashes of the read models, verify the archive, compact
+        its files, and collect signatures from independent servers (witnesses).
+        """
         polling = () if self._position_poller is None else (self._position_poller.poll_forever(),)
         return (
             self.sealing.run(),
@@ -175,7 +182,7 @@ class ArchiveComponent:
         )
 
     async def release_resources(self) -> None:
-        """Close the witness connections and release the archive's writer lock."""
+        """Close the connections to the servers that countersign the archive, and release the archive's writer lock."""
         await asyncio.gather(*(cosigner.close() for cosigner in self._cosigners))
         self.archive.stop()
 

@@ -40,7 +40,11 @@ MIN_TRIM_DIVISOR: Final = 10
 
 
 class AutoTrimmer:
-    """A trimmer that keeps the latest *recent* entries in Redis, plus any older ones that are not yet safe to remove."""
+    """
+    A task that removes old log entries from Redis once it is safe to do so.
+
+    The argument *recent* is the number of newest entries that always stay in Redis.
+    """
 
     def __init__(
         self, archive: SealedLog, event_log: RedisLog, policy: Policy, recent: int
@@ -93,9 +97,11 @@ class AutoTrimmer:
 
     def _read_trim_limits(self, note: str) -> tuple[TileFolder, tuple[Checkpoint, TrimLimit]]:
         """
-        Return the archive's files, its latest checkpoint that enough witnesses cosigned, and the last backup's trim limit.
+        Return the data that determines how many old log entries may be removed from Redis.
 
-        Raise :class:`NotTrimmedError` if the backup's entries differ from the archive's.
+        The result has three parts: the archive's files, the latest checkpoint that enough independent servers
+        (witnesses) have signed, and the limit set by the last backup. Raise :class:`NotTrimmedError` if the
+        backup's entries differ from the archive's.
         """
         final = latest_final_checkpoint(self._archive.public, self._policy)
         files, copy = self._archive.files(), read_checkpoint(note)

@@ -94,9 +94,9 @@ def check_from_report(document: dict[str, Any], at: str, witnesses: tuple[str, .
 
 def status_indicators(check: Check | None) -> list[StatusIndicator]:
     """
-    Return the three status indicators that summarise the verification *check*.
+    Return the three status indicators that summarise one verification of the archive for web pages.
 
-    If no verification has run yet, each has the state ``stored``.
+    If no verification has run yet, each has the state ``stored``, meaning archived but not verified.
     """
     if check is None:
         return [StatusIndicator(name, "stored") for name in INDICATOR_CHECKS]

@@ -40,9 +40,10 @@ EVERY_SECONDS: Final = 300.0
 
 class ArchiveCompactor:
     """
-    The compaction task of the archive's writer process.
+    A task that saves disk space by deleting superseded archive files and merging small ones.
 
-    *seconds* is a monotonic clock, so that changes to the system time do not age files.
+    It runs in the process that writes the archive. The argument *seconds* is a monotonic clock, so that
+    changing the system time does not make files seem older.
     """
 
     def __init__(self, archive: Archive, seconds: Callable[[], float]) -> None:
@@ -61,7 +62,9 @@ class ArchiveCompactor:
         if moment > now - AGE_SECONDS:
             return 0
         removed = delete_partials(self._archive.public, until)
-        return removed + sum(self._pack_notes(folder, until) for folder in self._packed_until)
+        return removed + sum(
+            self._merge_signed_files(folder, until) for folder in self._packed_until
+        )
 
     async def run(self, *, every: float = EVERY_SECONDS) -> None:
         """Compact periodically until cancelled, whenever this process is the archive's writer."""
@@ -78,11 +81,12 @@ class ArchiveCompactor:
                 if removed:
                     log.info("archive_shrunk", files=removed)
 
-    def _pack_notes(self, folder: str, until: int) -> int:
+    def _merge_signed_files(self, folder: str, until: int) -> int:
         """
-        Merge the signed notes in *folder* up to log position *until* into pack files, and return how many were merged.
+        Merge a folder's small signed files, such as checkpoints, into larger files, and return how many were merged.
 
-        The last note of each day remains a separate file.
+        Only files up to the log position given by the argument *until* are merged. The last file of each day
+        stays separate.
         """
         notes, removed = KeptNotes(self._archive.public, folder), 0
         unprocessed = range(self._packed_until[folder], self._archive.position + 1)
@@ -99,7 +103,11 @@ class ArchiveCompactor:
 
 
 def _skip_last_of_each_day(files: TileFolder, positions: list[int], until: int) -> Iterator[int]:
-    """Yield the log *positions* up to *until*, skipping the last one of each day. Days follow Vietnamese time."""
+    """
+    Yield the given log positions up to a limit (*until*), skipping the last position of each day.
+
+    Days follow Vietnamese time.
+    """
     bundle = lru_cache(maxsize=2)(files.bundle)
 
     @lru_cache(maxsize=2)
@@ -113,6 +121,6 @@ def _skip_last_of_each_day(files: TileFolder, positions: list[int], until: int) 
 
 
 def _group_by_pack(positions: Iterator[int]) -> Iterator[list[int]]:
-    """Group *positions* by the pack file that they belong to."""
+    """Group log positions by the merged file (pack) in which their signed files are stored."""
     for _, group in groupby(positions, lambda position: position // PACKED):
         yield list(group)

@@ -31,12 +31,14 @@ DAY_SECONDS: Final = 86_400.0
 
 class WitnessPoller:
     """
-    A client that asks the witnesses in a policy how much of the log they have seen.
+    A client that asks independent servers (witnesses) how much of the log they have seen.
 
-    ``ahead`` lists the witnesses that have seen more than the archive contains. That means the archive was
-    restored from an old copy or forked, and it must not continue until an operator has investigated.
-    ``seen_sizes`` is the log size that each responding witness has seen. ``diverged`` lists the witnesses that
-    have seen a different history.
+    The attribute ``seen_sizes`` holds the log size that each responding witness has seen, and ``diverged``
+    lists the witnesses that have seen a different history.
+
+    The attribute ``ahead`` lists the witnesses that have seen more than the archive contains. If there are
+    any, the archive was restored from an old copy or forked. It must not continue until an operator has
+    investigated.
     """
 
     def __init__(self, archive: SealedLog, policy: Policy, client: httpx.AsyncClient) -> None:
@@ -50,15 +52,16 @@ class WitnessPoller:
 
     @property
     def largest_size_ahead(self) -> int:
-        """The largest log size reported by a witness that is ahead of the archive, or 0 if none is."""
+        """The largest log size that an independent server (witness) has seen beyond the archive's end, or 0 if none has."""
         return max(self.ahead.values(), default=0)
 
     async def query_witnesses(self) -> dict[str, str]:
         """
-        Submit the latest checkpoint to the witnesses to learn how much they have seen, before anything is written.
+        Ask the independent servers that countersign the log (witnesses) how much of it they have seen.
 
-        Return the cosignature line of each witness that is not ahead, by name. The cosignatures are not
-        stored.
+        This submits the latest checkpoint to them, before anything is written. Return each witness's
+        signature line by name, omitting witnesses that have seen more than the archive contains. The
+        signatures are not stored.
         """
         checkpoint = self.archive.checkpoint()
         if checkpoint is None:
@@ -125,14 +128,14 @@ class WitnessPoller:
 
 
 class CosignatureCollector(WitnessPoller):
-    """A witness client that collects cosignatures for the archive's writer and stores them with the checkpoints."""
+    """A client that asks independent servers (witnesses) to sign the log's checkpoints, and stores their signatures."""
 
     def __init__(self, archive: Archive, policy: Policy, client: httpx.AsyncClient) -> None:
         super().__init__(archive, policy, client)
         self._writer_archive = archive
 
     async def collect(self, checkpoint: Checkpoint) -> Checkpoint:
-        """Request cosignatures from all witnesses, then store and return *checkpoint* with those received."""
+        """Ask all witness servers to sign a checkpoint of the log, then store and return it with the signatures received."""
         urls = dict(self._witness_urls())
         bare = checkpoint.only([checkpoint.origin])
         lines = await asyncio.gather(
@@ -160,9 +163,9 @@ class CosignatureCollector(WitnessPoller):
 
     async def run(self, *, every: float = POLL_SECONDS) -> None:
         """
-        Request witness cosignatures for each new checkpoint, retrying until enough witnesses have signed.
+        Ask the witness servers to sign each new checkpoint of the log, retrying until enough of them have signed.
 
-        While the log is idle, the cosignatures are renewed daily.
+        While the log is idle, the signatures are renewed daily.
         """
         last_size, final, idle_seconds = -1, False, 0.0
         while True:

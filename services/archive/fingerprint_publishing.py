@@ -32,7 +32,7 @@ IDLE_SECONDS: Final = 2.0
 
 async def publish_when_idle(engine: Engine, archive: Archive) -> None:
     """
-    Publish the read models' fingerprints whenever the log is idle, until cancelled.
+    Publish the read models' content hashes (fingerprints) whenever the log is idle, until cancelled.
 
     They are published once per log position, after both the archive and the read models have reached it.
     """
@@ -54,16 +54,16 @@ async def publish_when_idle(engine: Engine, archive: Archive) -> None:
 
 
 def are_fingerprints_published(archive: SealedLog, position: int) -> bool:
-    """Return whether the fingerprints for the latest *position* were published, possibly by an earlier process."""
+    """Return whether the read models' content hashes were published for the latest log position, by any process."""
     return (archive.public / FOLDER / f"{position:012d}").exists()
 
 
 def live_fingerprints_at(engine: Engine, position: int) -> dict[str, str] | None:
     """
-    Return the fingerprints of the live read models at log *position*.
+    Return the content hashes (fingerprints) of the live read models, if they are at the given log position.
 
     Return ``None`` if the read models are unreadable or at another position. Also return ``None`` if another
-    software release built them, because their fingerprints would be attributed to this release.
+    software release built them, because their hashes would be attributed to this release.
     """
     try:
         with read_snapshot(engine) as read:
@@ -81,7 +81,11 @@ def live_fingerprints_at(engine: Engine, position: int) -> dict[str, str] | None
 def publish_fingerprints(
     archive: Archive, position: int, prints: dict[str, str]
 ) -> PublishedPrints:
-    """Write a signed file with the read models' fingerprints and versions at *position*, which must be archived already."""
+    """
+    Write a signed file with the read models' content hashes and versions at a log position.
+
+    The log must already be archived up to that position.
+    """
     published = PublishedPrints(archive.signer.name, position, prints, versions())
     path = archive.public / published.path
     if not path.exists():

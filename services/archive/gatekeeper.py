@@ -71,14 +71,16 @@ def _first_differing_position(
 
 class Gatekeeper:
     """
-    The controller that opens and closes the write gate of the log that this process archives.
+    The controller that allows writes to the log only while the log in Redis matches its archive.
 
-    ``check`` is called frequently, and costs two Redis requests while nothing has changed. ``compare_next_slice``
-    compares a slice of the sealed entries on each call, to detect changes while the server runs.
+    ``check`` is called frequently, and costs two Redis requests while nothing has changed.
+    ``compare_next_slice`` compares some of the archived entries on each call, to detect changes while the
+    server runs.
 
-    *followers* provides the positions that other processes have reached. If the log ends before one of them,
-    new entries would reuse positions that the process has already read. *history* returns an error message if
-    a process has consumed a different log. *trimming* keeps the log in Redis short.
+    The argument *followers* provides the positions that other processes have reached. If the log ends before
+    one of them, new entries would reuse positions that the process has already read. The argument *history*
+    returns an error message if a process has consumed a different log. The argument *trimming* removes old
+    entries from Redis.
     """
 
     def __init__(
@@ -97,7 +99,7 @@ class Gatekeeper:
         self._patrol_position = 0
 
     async def check(self) -> bool:
-        """Open the gate that blocks writes to the log if that is safe, and return whether it is open."""
+        """Allow writes to the log if that is safe, and return whether they are allowed."""
         gate = await self.log.gate()
         stored_gate = self.archive.gate()
         is_verified = gate.is_open and stored_gate.is_open and stored_gate.run_id == gate.run_id
@@ -171,9 +173,9 @@ class Gatekeeper:
 
     async def run(self, *, every: float = 0.5) -> None:
         """
-        Periodically update the write gate, look for altered entries and trim the log, until cancelled.
+        Periodically allow or block writes to the log, look for altered entries and remove old entries from Redis.
 
-        The loop continues while Redis is unreachable.
+        The loop runs until it is cancelled, even while Redis is unreachable.
         """
         while True:
             try:

@@ -1,4 +1,4 @@
-"""A check that the read models were projected from this log's history."""
+"""A check that the read models were built from this event log and not from a different one."""
 
 from __future__ import annotations
 

@@ -65,7 +65,7 @@ class SealedState:
 
     def resume(self, authentic: Authenticity, files: TileFolder) -> None:
         """
-        Load the cached state into the entry verifier *authentic*, if the cache matches the archive's *files*.
+        Load the cached state into the verifier of log entries, if the cache matches the archive's files.
 
         From then on, the verifier stores and looks up used event ids in this cache.
         """
@@ -78,15 +78,15 @@ class SealedState:
             self.close()
             self._path.unlink(missing_ok=True)
         else:
-            authentic.resume(document, lambda position: _entry_at(files, position))
+            authentic.resume(document, lambda position: _read_entry_at_position(files, position))
         self._saved_position = authentic.position
         authentic.ids = self
 
     def save(self, authentic: Authenticity, tree: bytes, *, at_once: bool = False) -> None:
         """
-        Save the state of the entry verifier *authentic* if enough entries were added since the last save.
+        Save the state of the verifier of log entries if enough entries were added since the last save.
 
-        *at_once* forces a save. *tree* is the current Merkle root hash.
+        The argument *at_once* forces a save, and *tree* is the archive's current Merkle root hash.
         """
         if authentic.position - self._saved_position < (1 if at_once else SAVE_INTERVAL):
             return
@@ -139,6 +139,6 @@ def _encode_id(used: int) -> bytes:
     return used.to_bytes(_ID_BYTES, "big")
 
 
-def _entry_at(files: TileFolder, position: int) -> Any:
+def _read_entry_at_position(files: TileFolder, position: int) -> Any:
     [(_, raw)] = files.entries(position - 1, position)
     return read_entry(position, raw)

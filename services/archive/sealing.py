@@ -1,7 +1,7 @@
 """
-The loop that seals new log entries: copies them to the archive and signs a checkpoint that covers them.
+The loop that copies new log entries to the archive and signs a checkpoint that covers them (seals them).
 
-One process does this and controls the gate that blocks writes to the log. Its replicas stand by.
+Only one process does this, and it also decides whether writes to the log are allowed. Its replicas stand by.
 """
 
 from __future__ import annotations
@@ -39,10 +39,10 @@ SEAL_SECONDS: Final = 0.2
 
 class Sealer:
     """
-    The task that seals log entries into the archive, either as the writer or as a standby replica.
+    The task that copies log entries to the archive and signs them, or stands by while another replica does so.
 
-    ``fault`` is the reason why this process has stopped sealing. It is ``None`` for a healthy standby
-    replica.
+    The attribute ``fault`` is the reason why this process has stopped archiving. It is ``None`` for a healthy
+    standby replica.
     """
 
     def __init__(
@@ -102,7 +102,7 @@ class Sealer:
 
     async def run(self) -> None:
         """
-        Control the gate that blocks writes to the log, until cancelled.
+        Keep deciding whether writes to the log are allowed, until cancelled.
 
         A standby replica first waits until it can take over as the archive's writer.
         """

@@ -47,8 +47,8 @@ async def verify_when_idle(archive: Archive, policy: Policy, now: Callable[[], d
     """
     Verify the archive whenever the log is idle, and again periodically, until cancelled.
 
-    Verification waits until the read models' fingerprints have been published. Only the archive's writer
-    verifies; replicas display its results.
+    Verification waits until the read models' content hashes have been published. Only the process that writes
+    the archive verifies it; replicas display that process's results.
     """
     last = -1
     while True:
@@ -69,7 +69,7 @@ async def verify_when_idle(archive: Archive, policy: Policy, now: Callable[[], d
 
 async def verify_archive(archive: SealedLog, policy: Policy, now: Callable[[], datetime]) -> Check:
     """
-    Run ``thidua verify`` on the archive under *policy*, then store and return the result.
+    Run ``thidua verify`` on the archive with the given trust policy, then store and return the result.
 
     Raise :class:`SelfCheckError` if the command produces no report. The subprocess is killed if this task is
     cancelled.
@@ -109,7 +109,7 @@ def _is_verification_due(archive: SealedLog, position: int, now: datetime) -> bo
 
 
 def _cosigning_witnesses(archive: SealedLog, policy: Policy) -> tuple[str, ...]:
-    """Return the names of the witnesses in *policy* that have cosigned the latest checkpoint."""
+    """Return the names of the trusted witness servers that have added their signature to the log's latest checkpoint."""
     checkpoint = archive.checkpoint()
     try:
         return tuple(policy.check(checkpoint).cosigned) if checkpoint else ()

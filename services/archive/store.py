@@ -1,10 +1,10 @@
 """
-The archive store, which seals log entries into Merkle tiles and signed checkpoints in a single-writer directory.
+The directory that stores the permanent, signed copy of the event log. Only one process writes to it.
 
-An entry is sealed once it and all tiles above it are on disk, have been read back, and are covered by a
-signed checkpoint. Sealed entries never change. Each entry's signature, key and chain are checked before
-sealing, so an entry that was tampered with in Redis is caught here. Anyone can verify a copy of the directory
-without this program.
+Entries are stored with the files of a Merkle tree (tiles). An entry is *sealed* once it and its tiles are on
+disk, have been read back, and are covered by a signed checkpoint. Sealed entries never change. Each entry's
+signature, key and link to the previous event are checked before sealing, so an entry that was tampered with
+in Redis is caught here. Anyone can verify a copy of the directory without this program.
 """
 
 from __future__ import annotations
@@ -74,9 +74,9 @@ class ForeignArchiveError(StopError):
 @dataclass(frozen=True, slots=True)
 class GateState:
     """
-    The state of the gate that blocks writes to the log: whether it is open, and for which run of the Redis server.
+    The record of whether writes to the log are allowed, and for which run of the Redis server.
 
-    ``alarm`` is an error that keeps the gate closed until an operator has investigated it.
+    The field ``alarm`` is an error that keeps writes blocked until an operator has investigated it.
     """
 
     run_id: str | None = None
@@ -86,14 +86,14 @@ class GateState:
 
 
 class SealedLog:
-    """A read-only view of an archive: the latest checkpoint, the entries that it covers, and the write gate's state."""
+    """A read-only view of the log's archive: its latest checkpoint, its entries, and whether log writes are allowed."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.public = folder / PUBLIC
 
     def checkpoint(self) -> Checkpoint | None:
-        """Return the latest checkpoint, or ``None`` before the first entry is sealed."""
+        """Return the latest checkpoint (the log's signed size and root hash), or ``None`` if nothing is archived yet."""
         if not (self.public / CHECKPOINT).exists():
             return None
         return read_checkpoint(read_inside(self.public, CHECKPOINT, MOST_NOTE_BYTES))
@@ -110,7 +110,7 @@ class SealedLog:
         return TileFolder(self.public, (newest.size if newest else 0) if size is None else size)
 
     def gate(self) -> GateState:
-        """Return the last stored state of the gate that blocks writes to the log."""
+        """Return the last stored record of whether writes to the log are allowed."""
         try:
             return GateState(**json.loads((self.folder / _GATE_FILE).read_bytes()))
         except FileNotFoundError:
@@ -127,9 +127,9 @@ class SealedLog:
 
     def lift_alarm(self, lifted: Mapping[str, object]) -> None:
         """
-        Clear the archive's alarm after an operator has investigated it.
+        Clear the error (alarm) that blocks writes to the log, after an operator has investigated it.
 
-        Writes to the log stay blocked until the log next matches the archive. *lifted* records who
+        Writes stay blocked until the log next matches the archive. The argument *lifted* records who
         investigated and what they found, and is stored permanently next to the archive. Call this only while
         no process is writing.
         """
@@ -242,7 +242,7 @@ class Archive(SealedLog):
         return self._gate.alarm
 
     def store_cosigned(self, checkpoint: Checkpoint) -> None:
-        """Store one of this archive's checkpoints with its additional cosignatures."""
+        """Store one of this archive's checkpoints again, with the signatures that witness servers have added to it."""
         with self._thread_lock:
             raw = checkpoint.note.encode()
             write_whole(self.public / kept_path(checkpoint.size), raw)
@@ -250,7 +250,7 @@ class Archive(SealedLog):
                 write_whole(self.public / CHECKPOINT, raw)
 
     def pack(self, notes: KeptNotes, positions: Sequence[int]) -> None:
-        """Pack stored checkpoints into one file, holding the lock so that they are not cosigned in the meantime."""
+        """Merge stored checkpoints into one file, holding the lock so that no signatures are added to them meanwhile."""
         with self._thread_lock:
             if self._writer is None:
                 raise ArchiveLockedError(self.folder)
@@ -259,7 +259,7 @@ class Archive(SealedLog):
     def _verify_entries(
         self, new_entries: list[tuple[int, bytes]]
     ) -> tuple[list[bytes], LogCorruptError | NotAuthenticError | None]:
-        """Return the leading entries that pass verification, and the error for the first entry that fails."""
+        """Verify log entries in order. Return those before the first invalid entry, and the error for that entry."""
         verified: list[bytes] = []
         parsed = self._authentic.read_ahead(new_entries)
         for expected_position, (position, raw) in enumerate(new_entries, self.position + 1):
@@ -336,7 +336,11 @@ class SealedHead:
 def sealed_pages(
     archive: SealedLog, page: int, begins: int = 0
 ) -> Iterator[tuple[int, list[bytes]]]:
-    """Yield the archived entries after position *begins* in pages, each with the position before its first entry."""
+    """
+    Yield the archived log entries in batches, each with the log position before its first entry.
+
+    Reading starts after the position given by the argument *begins*.
+    """
     files = archive.files()
     for after in range(begins, files.size, page):
         yield after, [raw for _, raw in files.entries(after, after + page)]

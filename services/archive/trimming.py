@@ -1,8 +1,9 @@
 """
-Safe trimming of the log in Redis.
+Safe removal (trimming) of old log entries from Redis.
 
-An entry may be removed only if it is archived, cosigned by enough witnesses, backed up, processed by every
-service, and identical to its archived copy.
+An entry may be removed only if it is archived and identical to its archived copy. It must also be backed up,
+processed by every service, and covered by a checkpoint that enough independent servers (witnesses) have
+signed.
 """
 
 from __future__ import annotations
@@ -31,7 +32,7 @@ PAGE: Final = 1000
 
 
 class NotTrimmedError(ThiduaError):
-    """An error that explains why nothing was trimmed."""
+    """An error that explains why no old log entries were removed from Redis."""
 
     remedy = "Chưa cắt gì. / Nothing was trimmed."
 
@@ -41,7 +42,7 @@ class NotTrimmedError(ThiduaError):
 
 @dataclass(frozen=True, slots=True)
 class TrimLimit:
-    """A limit on how far the log may be trimmed, with its reason in Vietnamese and English."""
+    """A log position beyond which entries must stay in Redis, with the reason in Vietnamese and English."""
 
     position: int
     vi: str
@@ -49,7 +50,7 @@ class TrimLimit:
 
 
 def latest_final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
-    """Return the newest stored checkpoint that enough witnesses have cosigned."""
+    """Return the newest stored checkpoint of the log that enough independent servers (witnesses) have signed."""
     newest = read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES)
     stored = (note.raw for note in KeptNotes(folder, KEPT).every(newest_first=True))
     for raw in chain([newest], stored):
@@ -60,7 +61,12 @@ def latest_final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
 
 
 async def trim_limits(log: RedisLog, final: Checkpoint, backup: TrimLimit) -> list[TrimLimit]:
-    """Return all limits on how far the log may be trimmed. *final* marks how far it is archived and cosigned."""
+    """
+    Return all limits on which old log entries may be removed from Redis.
+
+    The argument *final* marks how far the log is archived and signed by enough independent servers
+    (witnesses).
+    """
     followed = await log.followed()
     slowest = min(FOLLOWERS, key=lambda name: followed.get(name, 0))
     return [
@@ -74,7 +80,7 @@ async def trim_limits(log: RedisLog, final: Checkpoint, backup: TrimLimit) -> li
 
 async def trim_log_to(log: RedisLog, files: TileFolder, to: int) -> int:
     """
-    Trim the log up to position *to*, and return the number of entries removed.
+    Remove the log entries up to the given position from Redis, and return how many were removed.
 
     Raise :class:`NotTrimmedError` if an entry in Redis differs from the archive, because it must be kept as
     evidence.

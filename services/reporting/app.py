@@ -1,4 +1,4 @@
-"""Composition root of the projector, the only process that writes the read models."""
+"""Assembly of the projector, the process that applies the event log to the read models and alone writes them."""
 
 from __future__ import annotations
 
@@ -83,7 +83,11 @@ class ProjectorComponent:
         return self.follower.halted is not None
 
     async def prepare_to_consume(self) -> None:
-        """Wait for the database, find the position to resume from, and project entries that were trimmed from Redis."""
+        """
+        Wait for the database and find the log position to resume from.
+
+        Then apply any missed entries that are no longer in Redis, reading them from the archive.
+        """
         deadline = time.monotonic() + DATABASE_WAIT_SECONDS
         while True:
             try:

@@ -139,14 +139,14 @@ def event_hash(name: str = "hash", vi: str = "", en: str = "") -> Column[Any]:
     """
     Return a column for an event hash.
 
-    The column is marked as dependent on log order, because the hash of an event that a service generates
-    depends on that service's earlier events.
+    The column is marked as dependent on the order of the log. When a service generates an event, the hash
+    depends on the events that the service generated before.
     """
     return log_dependent(_column(name, Text, "hash", vi, en))
 
 
 def log_dependent(column: Column[Any]) -> Column[Any]:
-    """Mark *column* as dependent on the order of entries in a particular log, and return it."""
+    """Mark a column as one whose values depend on the order of the log's entries, and return it."""
     column.info[LOG_DEPENDENT] = True
     return column
 

@@ -130,8 +130,8 @@ def write_transaction(engine: Engine, *, lasting: bool = True) -> Iterator[Conne
     """
     Open a write transaction that commits on exit.
 
-    With ``lasting=False``, a server crash may lose the whole transaction. That is safe for data that can be
-    replayed from the log.
+    If the argument *lasting* is false, a crash of the database server may lose the whole transaction. That is
+    safe for data that can be rebuilt from the log.
     """
     with (
         engine.connect().execution_options(**{_BEGIN_IMMEDIATE_OPTION: True}) as connection,
@@ -154,14 +154,18 @@ def read_transaction(engine: Engine) -> Iterator[Connection]:
 
 
 def create_bookkeeping_tables(engine: Engine) -> None:
-    """Create the tables that track the read models' generations and progress, if they do not exist."""
+    """Create the tables that track each set of read-model tables and its progress, if they do not exist."""
     with write_transaction(engine) as connection:
         lock_generations(connection)
         BOOKKEEPING_METADATA.create_all(connection)
 
 
 def has_bookkeeping_tables(engine: Engine) -> bool:
-    """Return whether the bookkeeping tables exist. If they do not, no projector has run yet."""
+    """
+    Return whether the tables that track the read models' progress exist.
+
+    If they do not, nothing has written read models to this database yet.
+    """
     return inspect(engine).has_table(generations.name)
 
 
@@ -190,7 +194,7 @@ def live_generation(connection: Connection) -> Generation | None:
 
 
 def table_in_generation(number: int, table: Table) -> Table:
-    """Return the copy of *table* in the set of read-model tables with generation *number*."""
+    """Return the copy of a table that belongs to one generation (a numbered, complete set of read-model tables)."""
     metadata = _METADATA_BY_GENERATION.setdefault(number, MetaData())
     name = f"g{number}_{table.name}"
     if name in metadata.tables:
@@ -221,7 +225,7 @@ def create_generation(connection: Connection, state: State, version: str) -> Gen
 
 def create_missing_indexes(connection: Connection, generation: Generation) -> None:
     """
-    Create any indexes that the read-model tables of *generation* lack because an older release built them.
+    Add the indexes that are missing from a set of read-model tables built by an older release.
 
     Indexes change neither the rows nor the read models' versions, so no rebuild is needed.
     """

@@ -34,9 +34,10 @@ UNCACHED_MAX_SECONDS: Final = 1.0
 
 def is_built_by_this_release(read: ReadSnapshot) -> bool:
     """
-    Return whether the read models were built by this release.
+    Return whether the read models were built by this release of the software.
 
-    Read models from another release are being replaced, and their fingerprints are not comparable.
+    Read models built by another release are being replaced, and their content hashes cannot be compared with
+    this release's.
     """
     return read.version == ProjectionPlan(ALL).version
 
@@ -57,12 +58,14 @@ def fingerprints_of_snapshot(
     elsewhere: Mapping[str, RowDigests] = MappingProxyType({}),
 ) -> dict[str, str]:
     """
-    Return the fingerprint of each read model in the snapshot *read*.
+    Return the content hash (fingerprint) of each read model in a database snapshot.
 
-    *elsewhere* supplies the row digests of tables that are not stored in the database.
+    The argument *elsewhere* supplies the row hashes of tables that are not stored in the database.
     """
     return {
-        projection.name: _fingerprint(read, projection.tables, elsewhere, bound_to_log=bound_to_log)
+        projection.name: _compute_fingerprint(
+            read, projection.tables, elsewhere, bound_to_log=bound_to_log
+        )
         for projection in projections
     }
 
@@ -84,11 +87,11 @@ class FingerprintSnapshot(NamedTuple):
 
 class FingerprintCache:
     """
-    A cache that limits the time spent computing fingerprints for API clients.
+    A cache that limits the time spent computing the read models' content hashes (fingerprints) for API clients.
 
-    Fingerprints are recomputed for each request while that takes under a second. For a longer log, the result
-    is reused long enough that requests use at most a tenth of the server's time. *seconds* is a monotonic
-    clock.
+    The hashes are recomputed for each request while that takes under a second. If it takes longer, the result
+    is reused for long enough that hashing uses at most a tenth of the server's time. The argument *seconds*
+    is a monotonic clock.
     """
 
     def __init__(self, seconds: Callable[[], float] = time.monotonic) -> None:
@@ -97,7 +100,7 @@ class FingerprintCache:
         self._lock = threading.Lock()
 
     def of(self, read: ReadSnapshot, *, bound_to_log: bool = True) -> FingerprintSnapshot:
-        """Return the fingerprints of the snapshot *read*, or a recent cached result."""
+        """Return the content hashes of the read models in a database snapshot, or a recent cached result."""
         if read.is_earlier:
             return FingerprintSnapshot(
                 read.position, fingerprints_of_snapshot(read, bound_to_log=bound_to_log)
@@ -152,7 +155,7 @@ class RowDigests:
 _DIGEST_SIZE: Final = hashlib.sha256().digest_size
 
 
-def _fingerprint(
+def _compute_fingerprint(
     read: ReadSnapshot,
     tables: Iterable[Table],
     elsewhere: Mapping[str, RowDigests],

@@ -44,7 +44,11 @@ log = structlog.get_logger(__name__)
 
 @dataclass(frozen=True, slots=True)
 class LogConnections:
-    """A process's two Redis connections to the log: the broker delivers entries, the client runs scripts and queries."""
+    """
+    A process's two connections to the event log in Redis.
+
+    The field ``broker`` delivers log entries, and ``log`` runs scripts and queries.
+    """
 
     broker: RedisBroker
     log: RedisLog
@@ -53,7 +57,7 @@ class LogConnections:
 
     @classmethod
     def from_settings(cls, settings: Settings, who: str) -> Self:
-        """Create the connections from *settings*. *who* is the process's client name in Redis."""
+        """Create the Redis connections from the settings. The argument *who* is the process's client name in Redis."""
         url, names = settings.redis_url.get_secret_value(), Names(settings.partition)
         log = RedisLog(new_client(url), names)
         return cls(new_broker(url, who), log, names, Tracing.of(settings, who))

@@ -36,10 +36,11 @@ _TIMESTAMP_PATTERN: Final = r"^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9
 
 class ProjectedEntry(NamedTuple):
     """
-    A log entry with its event's envelope fields and typed data.
+    A log entry with its event's metadata and parsed data.
 
-    ``rx`` and ``time`` are strings as they appear in the log. For an event that failed schema validation, the
-    log stores only a summary: ``source`` and ``time`` are empty and ``data`` is ``None``.
+    The fields ``rx`` (the arrival time) and ``time`` are strings as they appear in the log. For an event that
+    failed schema validation, the log stores only a summary. Then ``source`` and ``time`` are empty and
+    ``data`` is ``None``.
     """
 
     position: int
@@ -81,7 +82,7 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def authority(self) -> str:
-        """The authority code in the event's subject."""
+        """The code of the authority that the event concerns, taken from the event's ``subject`` field."""
         return self.subject.partition("/")[0]
 
     @property
@@ -115,7 +116,7 @@ def read_batch(
     entries: Sequence[tuple[int, bytes]], left_out: Container[int]
 ) -> Iterator[ProjectedEntry]:
     """
-    Parse and yield *entries*, skipping the positions in *left_out*.
+    Parse and yield log entries, skipping those whose positions are listed in the argument *left_out*.
 
     Raise :class:`UnprojectableError` for a malformed entry.
     """
@@ -132,14 +133,15 @@ def read_batch(
 
 def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedEntry:
     """
-    Return *entry* with its typed event, parsing the event unless *opened* already contains it.
+    Convert a log entry to the parsed form that the read models' event handlers use.
 
-    The event is not verified again: the door checked its signature and text, and auditors recheck them.
+    A caller that has already parsed the event can pass it as the argument *opened*. The event is not verified
+    again. The ingestion gateway checked its signature and text, and auditors recheck them.
     """
     position, _, by, raw, jws, refused, summary = entry
     rx = raw[_ARRIVAL_TIME_SLICE].decode()
     if summary is not None:
-        return _from_summary(entry, summary, rx)
+        return _entry_from_summary(entry, summary, rx)
     fields: _EventFields | Envelope
     if opened is None:
         kid, event_hash, payload = believe_jws(jws or b"")
@@ -170,7 +172,7 @@ def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedE
     )
 
 
-def _from_summary(entry: Entry, summary: Mapping[str, Any], rx: str) -> ProjectedEntry:
+def _entry_from_summary(entry: Entry, summary: Mapping[str, Any], rx: str) -> ProjectedEntry:
     refused = entry.refused or {}
     return ProjectedEntry(
         position=entry.position,

@@ -50,9 +50,10 @@ class Projection:
         self, *kinds: type[D], fills: bool = True
     ) -> Callable[[Callable[[ProjectedEntry, D, Rows], None]], None]:
         """
-        Register the decorated function as the handler for recorded events of these types.
+        Register the decorated function as the handler for recorded events of the given types.
 
-        Pass ``fills=False`` if handling such an event may leave the read model empty.
+        By default, such an event is expected to put rows in the read model. Pass ``fills=False`` if it may
+        not.
         """
 
         def register(handler: Callable[[ProjectedEntry, D, Rows], None]) -> None:

@@ -64,7 +64,7 @@ class DatabaseUnavailableError(RetryError):
 
 
 class TooManyParkedError(StopError):
-    """An error raised when so many entries cannot be projected that the cause must be systematic."""
+    """An error raised when so many log entries cannot be applied to the read models that the cause must be systematic."""
 
     remedy = "Read the table of parked entries, correct the projection, and start again."
 
@@ -131,7 +131,7 @@ class Projector:
 
     def apply(self, entries: Sequence[tuple[int, bytes]]) -> None:
         """
-        Project *entries* in order and advance the position, atomically.
+        Apply log entries to the read models in order and advance the stored log position, in one transaction.
 
         Entries at or before the current position are skipped. Raise ``FencedError`` if another replica has
         advanced the position; the projector then resumes from that replica's position.
@@ -244,7 +244,11 @@ class Backlog:
 
     @property
     def fault(self) -> str | None:
-        """A message that states how far the read models are behind the log as it was at startup, or ``None`` if caught up."""
+        """
+        A message that states how many of the entries present at startup the read models still lack.
+
+        It is ``None`` once the read models have caught up.
+        """
         position = self.projector.position
         if position >= self.until or self.projector.generation.state == "building":
             return None

@@ -70,9 +70,9 @@ class RebuildResult:
 
 def switch_generation(connection: Connection, new: Generation) -> None:
     """
-    Switch readers to the read-model tables of generation *new*, in this transaction.
+    Switch readers to a new set of read-model tables, within the current transaction.
 
-    The previous generation is kept for rollback, and older ones are dropped.
+    The previous set is kept for rollback, and older sets are dropped.
     """
     lock_generations(connection)
     for old in all_generations(connection):
@@ -137,7 +137,7 @@ def build_next_generation(
 
 
 def switch_if_caught_up(engine: Engine, built: RebuildResult) -> bool:
-    """Switch readers to the newly *built* read-model tables if they have caught up, and return whether it was done."""
+    """Switch readers to newly built read-model tables if those have caught up, and return whether the switch happened."""
     with write_transaction(engine) as connection:
         generation = next(g for g in all_generations(connection) if g.number == built.generation)
     return _go_live_if_caught_up(engine, generation, built.position)
@@ -178,7 +178,7 @@ def _fill_and_go_live(
     engine: Engine, pages: PageReader, plan: ProjectionPlan, new: Generation
 ) -> int:
     """
-    Fill the read-model tables of generation *new* from the log, and switch readers to them.
+    Fill a new set of read-model tables from the log, and switch readers to it.
 
     If the live tables advance in the meantime, read the additional entries and try again.
     """

@@ -17,8 +17,8 @@ def releases_text(release: str) -> str:
     """
     Return the JSON text that lists the read-model versions of each software release.
 
-    The current versions are listed under the name *release*, unless another release already has the same
-    versions.
+    The argument *release* names the release under which the current versions are added. They are not added if
+    another release already has the same versions.
     """
     listed = {
         name: release_versions

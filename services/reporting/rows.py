@@ -46,8 +46,8 @@ class Rows:
         """
         Create an empty row cache.
 
-        *elsewhere* maps the names of append-only tables to callbacks. Rows of those tables go to the callback
-        instead of the database.
+        The argument *elsewhere* maps the names of append-only tables to callbacks. Rows of those tables go to
+        the callback instead of the database.
         """
         self._stores = {
             table.name: _TableCache(

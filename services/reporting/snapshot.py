@@ -76,7 +76,12 @@ class ReadSnapshot:
     def newest(
         self, table: Table, by: str, *, most: int, before: int | None = None, **equals: object
     ) -> list[Row]:
-        """Return up to *most* rows in descending order of column *by*, optionally only those below *before*."""
+        """
+        Return a table's rows in descending order of one column.
+
+        The argument *by* names the column, and *most* limits the number of rows. If *before* is given, only
+        rows with a smaller value in that column are returned.
+        """
         if not self.has_table(table):
             return []
         column = self.table(table).c[by]
@@ -125,7 +130,7 @@ def _equality_conditions(
 
 @contextmanager
 def read_snapshot(engine: Engine) -> Iterator[ReadSnapshot]:
-    """Yield a snapshot of the live read models. Raise ``NothingYetError`` if the projector has never started."""
+    """Yield a consistent snapshot of the live read models. Raise :class:`NoReadModelsError` if none has been built yet."""
     with read_transaction(engine) as connection:
         generation = live_generation(connection)
         if generation is None:

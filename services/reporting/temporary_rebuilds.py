@@ -77,7 +77,7 @@ class TemporaryRebuild:
         self.versions = versions()
 
     def take(self, entry: Entry, opened: Opened | None = None) -> None:
-        """Add the next log entry, parsing its event unless *opened* already contains it."""
+        """Add the next log entry. A caller that has already parsed its event can pass that as the argument *opened*."""
         try:
             self._batch.append(to_projected_entry(entry, opened))
         except (RejectError, EnvelopeError, FormError) as error:
@@ -86,7 +86,7 @@ class TemporaryRebuild:
             self._flush_batch()
 
     def prints(self) -> dict[str, str]:
-        """Return the fingerprint of each read model for the entries added so far."""
+        """Return the content hash (fingerprint) of each read model, covering the log entries added so far."""
         self._flush_batch()
         with read_snapshot(self._engine) as read:
             return fingerprints_of_snapshot(read, elsewhere=self._digests)
@@ -119,9 +119,10 @@ class TemporaryRebuild:
 
 def fingerprints_at(pages: PageReader, position: int) -> dict[str, str]:
     """
-    Return the fingerprint of each read model after the first *position* entries from *pages*.
+    Rebuild the read models up to a log position, and return the content hash (fingerprint) of each.
 
-    Raise ``LogCorruptError`` if there are fewer entries. Errors from parsing a malformed entry propagate.
+    The argument *pages* supplies the log entries. Raise ``LogCorruptError`` if it ends before that position.
+    Errors from parsing a malformed entry propagate.
     """
     with temporary_rebuild() as rebuild:
         after = 0
@@ -136,7 +137,7 @@ def fingerprints_at(pages: PageReader, position: int) -> dict[str, str]:
 
 
 def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
-    """Return the fingerprint of each read model built from exactly these *entries*."""
+    """Build the read models from exactly the given log entries, and return the content hash (fingerprint) of each."""
     with temporary_rebuild() as rebuild:
         for entry in entries:
             rebuild.take(entry)

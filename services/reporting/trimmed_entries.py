@@ -1,4 +1,4 @@
-"""Projection of the entries that were trimmed from Redis and remain only in the archive."""
+"""Updating of the read models with old log entries that were removed from Redis and remain only in the archive."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ async def project_trimmed_entries(
     event_log: EventLog, archive_dir: Path, projector: Projector
 ) -> None:
     """
-    Project the entries that were trimmed from Redis, reading them from the archive.
+    Apply to the read models the old log entries that were removed from Redis, reading them from the archive.
 
     Raise ``LogTrimmedError`` if the archive ends before the first entry that is still in Redis.
     """

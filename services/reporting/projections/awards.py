@@ -278,7 +278,11 @@ def _on_notice_withdrawn(entry: ProjectedEntry, item: b.ResultNotified, rows: Ro
 def lapsing_proposals(
     entry: ProjectedEntry, item: b.BallotOpened | b.TieDecided | b.TitleAgreed, rows: Rows
 ) -> list[Row]:
-    """Return the award proposals that are cancelled by annulling *item*: a ballot, a tie decision or a consensus."""
+    """
+    Return the award proposals that are cancelled when the result they rest on is annulled.
+
+    The argument *item* identifies that result: a ballot, a decision on a tie, or a consensus.
+    """
     resulting = rows.where(proposals, cycle=entry.subject, ballot=item.ballot)
     ballot = rows.get(ballots, entry.subject, item.ballot)
     kept = ballot["passed"] if ballot is not None and isinstance(item, b.TieDecided) else ()

@@ -366,7 +366,7 @@ def _on_nomination_withdrawn(
 
 @BALLOTS.on_withdrawn(b.BallotOpened)
 def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: Rows) -> None:
-    """Void the ballot and drop its outcome; the votes and the tally stay visible."""
+    """Mark an annulled ballot as void and remove its outcome. Its votes and totals stay visible."""
     rows.change(
         ballots,
         entry.subject,

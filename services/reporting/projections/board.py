@@ -199,9 +199,10 @@ def _build_cell(step: str, row: Row | None, deadline: Deadline | None, today: da
 
 def _waive_unneeded_dossier(cell: Cell, unit: str, proposed: set[str]) -> Cell:
     """
-    Return a unit's dossier cell on the progress board, marked as not needed if the unit is not proposed for an award.
+    Mark a unit's dossier step on the progress board as not needed if the unit is not proposed for an award.
 
-    No dossier counts as late before the cluster has made its first proposal.
+    Return the resulting cell of the board. No dossier counts as late before the cluster has made its first
+    proposal.
     """
     if cell.step != "dossier" or cell.rx is not None or unit in proposed:
         return cell

@@ -96,10 +96,10 @@ class Classes:
 
 def classes_of(read: ReadSnapshot, cycle: str, version: int | None = None) -> Classes | None:
     """
-    Return a year's performance classes, or ``None`` if the cluster has adopted none.
+    Return the rating categories of a year and the units in each, or ``None`` if the cluster uses no categories.
 
-    Units are classified by their points in ranking *version* (default: the latest). An explicit decision
-    overrides points.
+    A unit's category follows from its points in the ranking, unless an explicit decision overrides it. The
+    argument *version* selects the version of the ranking (default: the latest).
     """
     row = read.one(class_lists, cycle=cycle)
     if row is None:

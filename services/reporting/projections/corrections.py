@@ -62,7 +62,7 @@ CORRECTIONS = Projection(
 
 
 def is_self_superseding(kind: type[EventData]) -> bool:
-    """Return whether a new event of type *kind* replaces an earlier event of that type about the same thing."""
+    """Return whether an event of the given type replaces any earlier event of that type about the same fact."""
     remedy = REMEDIES.get(kind)
     return isinstance(remedy, Remedy) and kind in remedy.superseded_by
 
@@ -118,7 +118,11 @@ class Replacement:
 
 
 def replacements_at(read: ReadSnapshot, positions: Collection[int]) -> list[Replacement]:
-    """Return every correction, withdrawal and supersession of the facts recorded by the log entries at *positions*."""
+    """
+    Return the changes made to the facts that the log entries at the given positions record.
+
+    A change is a correction, a withdrawal, or a replacement by a newer event.
+    """
     columns = read.table(item_events).alias().c
     items = select(columns.subject, columns.item).where(columns.position.in_(positions))
     outer = read.table(item_events).c
@@ -167,9 +171,9 @@ def _read_item_histories(
 
 def _find_replacements(history: Iterable[Row]) -> Iterator[Replacement]:
     """
-    Yield the corrections, withdrawals and supersessions in the history of one recorded fact.
+    Yield each change in the history of one recorded fact: a correction, a withdrawal or a replacement.
 
-    Each replaces the latest event that was still in force at that point.
+    Each change applies to the latest event that was still in force at that point.
     """
     in_force: list[int] = []
     for row in history:

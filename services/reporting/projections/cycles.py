@@ -209,7 +209,7 @@ def _on_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) 
 
 @CYCLES.on(p.PledgeContinued)
 def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
-    """Count the signatures from a multi-year pledge's first year as this year's pledge step."""
+    """Mark units as having signed this year's pledge if they signed it in its first year as a multi-year pledge."""
     _record_milestone(entry, MILESTONES[p.PledgeContinued], rows)
     for unit in data.signed:
         _record_step(entry, rows, unit, "pledge", {"version": data.version, "signed": True})
@@ -251,7 +251,7 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Row
 
 @CYCLES.on(p.PledgeDraftedV2, fills=False)
 def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: Rows) -> None:
-    """Clear the signatures and milestones of a pledge that was open for signing when a new draft replaces it."""
+    """Handle a new draft of a pledge. If the previous draft was open for signing, clear its signatures and milestones."""
     for row in rows.where(steps, cycle=entry.subject, step="pledge"):
         rows.delete(steps, entry.subject, row["unit"], "pledge")
     for kind in (p.PledgeOpened, p.PledgeContinued, p.PledgeConcluded):
@@ -415,7 +415,11 @@ def all_cycles(read: ReadSnapshot) -> list[Cycle]:
 
 
 def cycle_of(read: ReadSnapshot, cycle: str) -> Cycle | None:
-    """Return a cycle, or ``None`` if it has not been opened and has no elected officer."""
+    """
+    Return a cycle (a cluster's year), or ``None`` if it is unknown.
+
+    A cycle is known once it has been opened or an officer has been elected for it.
+    """
     row = read.one(cycles, cycle=cycle)
     return None if row is None else _build_cycle(row)
 

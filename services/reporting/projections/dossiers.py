@@ -79,9 +79,9 @@ def _document_rows(documents: tuple[b.Document, ...]) -> list[dict[str, Any]]:
 
 def _step_columns(entry: ProjectedEntry, step: str) -> dict[str, object]:
     """
-    Return the column values that record a dossier's processing *step*.
+    Return the column values that record one step in the processing of an award dossier.
 
-    A correction leaves the dossier's state and the step's time unchanged.
+    If the event only corrects an earlier one, the dossier's state and the step's time stay unchanged.
     """
     reached = {"state": step, step: entry.rx} if entry.correction is None else {}
     return {**reached, "last_at": entry.position}
@@ -291,7 +291,11 @@ class _DeadlineCalculator:
             self.add_deadline("notify", "authority", decided, days.notify_within, notified)
 
     def add_deadline(self, step: str, by: str, since: str, within: int, done: str | None) -> None:
-        """Add a deadline that falls *within* working days after the date *since*."""
+        """
+        Add a deadline that falls a number of working days after a start date.
+
+        The argument *within* is the number of days, and *since* is the start date.
+        """
         first = date.fromisoformat(since)
         last = add_working_days(first, within, self.days_off, self.worked_days)
         until = last.isoformat()

@@ -154,7 +154,7 @@ def examples_of(read: ReadSnapshot, cycle: str) -> list[GoodExample]:
 def filter_examples(
     candidates: Iterable[GoodExample], field: str | None, place: str | None
 ) -> list[GoodExample]:
-    """Filter examples by *field* and *place*. An empty filter matches every example."""
+    """Filter good-practice examples by field of activity and by place. An empty filter matches every example."""
     return [
         example
         for example in candidates

@@ -1,4 +1,4 @@
-"""The signing keys read model: each key's owner and validity period, and the latest event in its hash chains."""
+"""The read model of signing keys: each key's owner, its validity period and the latest events that it signed."""
 
 from __future__ import annotations
 

@@ -108,8 +108,14 @@ def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.RecognitionRefused, row
     _delete_steps(rows, entry.subject, item.office, item.unit, "refused")
 
 
-def _steps_since(rows: Rows, cycle: str, office: str, unit: str, status: str) -> list[int]:
-    """Return the log positions of an officer's status changes, starting with the latest change to *status*."""
+def _status_change_positions_since(
+    rows: Rows, cycle: str, office: str, unit: str, status: str
+) -> list[int]:
+    """
+    Return the log positions of an officer's status changes since the officer last entered the given status.
+
+    The change to that status is included.
+    """
     steps = rows.where(officer_steps, cycle=cycle, office=office, unit=unit)
     first = max((step["position"] for step in steps if step["status"] == status), default=None)
     return (
@@ -120,7 +126,7 @@ def _steps_since(rows: Rows, cycle: str, office: str, unit: str, status: str) ->
 
 
 def _delete_steps(rows: Rows, cycle: str, office: str, unit: str, status: str) -> None:
-    for step in _steps_since(rows, cycle, office, unit, status):
+    for step in _status_change_positions_since(rows, cycle, office, unit, status):
         rows.delete(officer_steps, cycle, office, step)
 
 
@@ -134,7 +140,7 @@ def _put_officer_step(
     **columns: object,
 ) -> None:
     if entry.correction is not None:
-        for original in _steps_since(rows, cycle, office, unit, status)[:1]:
+        for original in _status_change_positions_since(rows, cycle, office, unit, status)[:1]:
             rows.change(officer_steps, cycle, office, original, **columns)
         return
     rows.put(
@@ -205,7 +211,7 @@ def officers_of(read: ReadSnapshot, cycle: str) -> Officers:
 
 
 def officer_frame(read: ReadSnapshot, cycle: str) -> Frame:
-    """Return a cycle's officers as a :class:`Frame`, the cycle state that the event validation rules use."""
+    """Return a year's chair and deputies in the form that the event validation rules use, a :class:`Frame`."""
     frame = Frame(cycle)
     for step in _read_officer_steps(read, cycle):
         status: Any = step.status  # this read model uses the same status codes as the judges
@@ -222,7 +228,12 @@ def _read_officer_steps(read: ReadSnapshot, cycle: str) -> list[OfficerStep]:
 
 
 def _with_display_status(step: OfficerStep, leadership: str) -> OfficerStep:
-    """Replace the status ``carried-over`` with the appointment method if the cluster does not elect its officers."""
+    """
+    Return an officer's status change with the status that pages should display.
+
+    If the cluster does not elect its officers, the status ``carried-over`` (kept from the previous year) is
+    replaced by the way in which the officer was appointed.
+    """
     unvoted = step.status == "carried-over" and leadership != "vote"
     return replace(step, status=leadership) if unvoted else step
 

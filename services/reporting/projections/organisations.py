@@ -77,7 +77,11 @@ def shared_terms(read: ReadSnapshot) -> Terms:
 
 
 def terms_of(read: ReadSnapshot, subject: str) -> Terms:
-    """Return the terminology of a cluster. *subject* is a cluster code or a cycle."""
+    """
+    Return the words that a cluster uses for itself and its offices.
+
+    The argument *subject* is the code of the cluster or of one of its years.
+    """
     authority, cluster, year = subject.split("/") if "/" in subject else (None, subject, None)
     organised = organisation(read, cluster, int(year) if year else None, authority)
     if organised is not None:

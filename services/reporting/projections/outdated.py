@@ -91,10 +91,11 @@ class OutdatedResult:
 
 def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
     """
-    Return a cycle's outdated ballots, proposals, approvals, minutes, cluster report and awards, in log order.
+    Return a year's results that are based on a replaced ranking or an annulled ballot, in log order.
 
-    A result stops being outdated when the cluster repeats it, or when the authority decides on it afterwards:
-    by conferring, correcting, refusing, revoking or withdrawing the award.
+    A result is a ballot, a proposal, an approval, minutes, the cluster's report or an award. It stops being
+    outdated when the cluster repeats it. It also stops being outdated when the authority later confers,
+    corrects, refuses, revokes or withdraws the award.
     """
     versions = [row for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
     annulled = list(read.rows(annulments, cycle=cycle))
@@ -123,7 +124,11 @@ class _CycleResults:
     report: Row | None
 
     def basis_position(self, proposal: Row) -> int:
-        """Return the log position at which the vote behind an award proposal began, or its consensus was recorded."""
+        """
+        Return the log position of the vote or consensus on which an award proposal is based.
+
+        For a vote, this is the position at which voting began.
+        """
         ballot = next((row for row in self.ballots if row["ballot"] == proposal["ballot"]), None)
         return int((ballot or proposal)["position"])
 
@@ -141,7 +146,8 @@ class _CycleResults:
         """
         Return whether the authority has dealt with an award proposal.
 
-        It has if it ended the proposal, or decided on it after the log position *since*.
+        That is the case if the authority ended the proposal, or decided on it after the log position given by
+        the argument *since*.
         """
         return any(
             proposal in self.proposals_behind(award)
@@ -150,11 +156,15 @@ class _CycleResults:
         )
 
     def awards_before(self, since: int) -> list[Row]:
-        """Return the awards in force that were last decided or corrected before the log position *since*."""
+        """Return the awards still in force that were last decided or corrected before the given log position."""
         return [row for row in self.awards if row["state"] == "decided" and row["position"] < since]
 
     def minutes_before(self, since: int) -> list[Row]:
-        """Return the cycle's conference minutes, or an empty list if newer minutes were issued after log position *since*."""
+        """
+        Return the cycle's conference minutes, unless newer minutes were issued after the given log position.
+
+        In that case, return an empty list.
+        """
         return [] if any(row["minutes_at"] > since for row in self.minutes) else self.minutes
 
 

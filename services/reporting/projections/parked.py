@@ -1,4 +1,4 @@
-"""The parked entries: log entries that could not be projected and were skipped, with their positions and reasons."""
+"""The read model of log entries that were skipped (parked) because they could not be applied to the read models."""
 
 from __future__ import annotations
 
@@ -41,5 +41,5 @@ class ParkedEntry:
 
 
 def parked_entries(read: ReadSnapshot) -> list[ParkedEntry]:
-    """Return all parked entries in log order."""
+    """Return, in log order, the entries that were skipped because they could not be applied to the read models."""
     return [ParkedEntry(row["position"], row["reason"]) for row in read.rows(parked)]

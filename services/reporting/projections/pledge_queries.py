@@ -144,7 +144,11 @@ def pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
 
 
 def movement_launch(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:
-    """Return the emulation movement launched in a cycle (theme, contents, waves, place, publisher, time), or ``None``."""
+    """
+    Return the details of the emulation campaign that a cluster launched for a year, or ``None`` if it launched none.
+
+    The details are the theme, contents, phases, place, publisher and time.
+    """
     row = read.one(launches, cycle=cycle)
     return None if row is None else dict(row)
 

@@ -1,4 +1,4 @@
-"""The pledges read model: drafts, signatures, target revisions and results, and the launch of the movement."""
+"""The read model of pledges: their drafts, signatures, targets and results, and the launch of the year's campaign."""
 
 from __future__ import annotations
 
@@ -169,9 +169,9 @@ def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -
 
 def _serialise_target(target: p.TargetV2) -> dict[str, Any]:
     """
-    Serialise a pledge target, omitting ``years`` when it has the default value ``each``.
+    Serialise a pledge target in a format that is compatible with the first release.
 
-    This keeps the format of the first release, which had no such field.
+    That release had no field ``years``, so the field is omitted when it has its default value, ``each``.
     """
     fields = target.model_dump(mode="json")
     return {name: value for name, value in fields.items() if (name, value) != ("years", "each")}

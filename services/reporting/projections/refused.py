@@ -100,7 +100,7 @@ def refused_events(
     filters = {} if subject is None else {"subject": subject}
     rows = read.newest(refusals, "position", most=most, before=before, **filters)
     terms = {
-        row_subject: _subject_terms(read, row_subject)
+        row_subject: _terminology_for_subject(read, row_subject)
         for row_subject in {row["subject"] for row in rows}
     }
     return [_build_refused_event(row, terms[row["subject"]]) for row in rows]
@@ -109,11 +109,15 @@ def refused_events(
 def refused_at(read: ReadSnapshot, position: int) -> RefusedEvent | None:
     """Return the refused event at a log position, or ``None`` if there is none."""
     row = read.one(refusals, position=position)
-    return None if row is None else _build_refused_event(row, _subject_terms(read, row["subject"]))
+    return (
+        None
+        if row is None
+        else _build_refused_event(row, _terminology_for_subject(read, row["subject"]))
+    )
 
 
-def _subject_terms(read: ReadSnapshot, subject: str) -> Terms:
-    """Return the terminology of the cluster in an event's *subject*."""
+def _terminology_for_subject(read: ReadSnapshot, subject: str) -> Terms:
+    """Return the terminology of the cluster that an event concerns."""
     return terms_of(read, subject) if "/" in subject else CLUSTER
 
 

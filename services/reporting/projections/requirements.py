@@ -67,7 +67,11 @@ def required_documents(read: ReadSnapshot, cycle: str) -> tuple[u.RequiredPaper,
 def missing_required_documents(
     required: Iterable[u.RequiredPaper], titles: Collection[str], kinds: Collection[str]
 ) -> list[u.RequiredPaper]:
-    """Return the documents that are required for *titles* and whose kind is not among *kinds*."""
+    """
+    Return the documents that an award dossier still needs for the given titles.
+
+    The argument *kinds* lists the kinds of document that the dossier already contains.
+    """
     return [
         paper
         for paper in required

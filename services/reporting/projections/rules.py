@@ -312,7 +312,11 @@ def cycle_regulation(read: ReadSnapshot, cycle: str) -> u.RegulationIssuedV3 | N
 
 
 def days_late(read: ReadSnapshot, cycle: str, name: DeadlineName, rx: str | None) -> int:
-    """Return by how many days an event that arrived at *rx* missed the cycle's deadline *name*; 0 if it did not."""
+    """
+    Return the number of days by which an event missed a deadline, or 0 if it was on time.
+
+    The argument *rx* is the event's arrival time, and *name* is the name of the deadline.
+    """
     rules = cycle_regulation(read, cycle)
     deadline: Deadline | None = None if rules is None else getattr(rules.deadlines, name)
     return 0 if rx is None or deadline is None else deadline.days_late(local_day(parse_instant(rx)))
@@ -354,7 +358,11 @@ def worked_weekends(read: ReadSnapshot, authority: str) -> frozenset[date]:
 
 
 def conferring_bodies(read: ReadSnapshot, cycle: str) -> dict[str, str]:
-    """Return the body that confers each title, by title code; titles that the cluster's authority confers are omitted."""
+    """
+    Return the organisation that awards each title, by title code.
+
+    Titles that the cluster's own authority awards are omitted.
+    """
     rules = cycle_regulation(read, cycle)
     titles = rules.titles if rules else ()
     return {title.code: title.authority_vi for title in titles if title.authority_vi}

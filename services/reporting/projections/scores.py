@@ -196,7 +196,7 @@ def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows:
 
 
 def _put_current_report(entry: ProjectedEntry, rows: Rows, unit: str, kind: str) -> bool:
-    """Store the latest report that *unit* has not withdrawn as its current report; return whether there is one."""
+    """Make a unit's latest report that is not withdrawn its current report, and return whether such a report exists."""
     report = latest_active_report(rows, entry.subject, unit, kind)
     if report is not None:
         rows.put(reports, **report, state="submitted")
@@ -436,10 +436,10 @@ def _on_answer_withdrawn(entry: ProjectedEntry, item: u.ProtestResolved, rows: R
 
 def _reset_protested_points(entry: ProjectedEntry, rows: Rows, protest: Row) -> None:
     """
-    Undo the change of points made by the earlier answer to a score *protest*.
+    Undo the change in points that resulted from an earlier answer to a unit's protest against its score.
 
-    A protested bonus or penalty reverts to the points of its latest upheld protest, or else to its original
-    points.
+    If the protest concerns a bonus or penalty, the points revert to those of the latest upheld protest
+    against it. Without such a protest, they revert to their original value.
     """
     unit, name = protest["unit"], protest["adjustment"]
     if name is None:
@@ -479,9 +479,10 @@ def _put_points_change(
     **details: str | None,
 ) -> None:
     """
-    Store a change to a unit's points for one criterion, under *key* (unit, kind of change, name).
+    Store a change to a unit's points for one scoring criterion.
 
-    The change sets the current points unless an existing change takes precedence.
+    The argument *key* identifies the change by unit, kind of change and name. The change sets the current
+    points unless an existing change takes precedence.
     """
     unit, ground, name = key
     change = {
@@ -516,8 +517,9 @@ def _delete_points_changes(entry: ProjectedEntry, rows: Rows, unit: str, **match
 
 def _change_precedence(change: Row) -> tuple[bool, int]:
     """
-    Return the sort key that determines which change to a criterion's points is current.
+    Return the sort key that decides which of several changes to a criterion's points applies.
 
-    Any decision overrides the cross-check's finding, and a later decision overrides an earlier one.
+    An explicit decision overrides the points found when other units checked the score. A later decision
+    overrides an earlier one.
     """
     return change["ground"] != "cross-check", change["position"]

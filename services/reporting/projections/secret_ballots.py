@@ -1,5 +1,5 @@
 """
-The secret ballots read model: setup, voter credentials, vote trackers and trustee messages.
+The read model of secret ballots: their setup, voter credentials, hashes of votes and key holders' messages.
 
 It never contains a voter's choice, because the log does not.
 """

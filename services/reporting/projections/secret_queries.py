@@ -1,4 +1,4 @@
-"""Queries on the secret ballots read model: election setup, vote trackers and the progress of key generation."""
+"""Queries on secret ballots: their setup, the hashes of the encrypted votes and the progress of key generation."""
 
 from __future__ import annotations
 
@@ -143,7 +143,7 @@ def secret_election(read: ReadSnapshot, cycle: str, ballot: str) -> SecretElecti
         complaint_days=row["complaint_days"],
         fingerprint=row["fingerprint"],
         election=row["election_text"],
-        trustees=_trustees_text(read, row) if row["fingerprint"] else None,
+        trustees=_trustee_key_data_text(read, row) if row["fingerprint"] else None,
         credentials=roll_text([int(credential) for credential in on_roll]) if opened else None,
         registered=registered,
         drilled=[share["trustee"] for share in shares if share["drilled"]],
@@ -193,7 +193,11 @@ def checked_trackers(read: ReadSnapshot, cycle: str, ballot: str) -> CheckedTrac
 
 
 def upcoming_elections(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
-    """Return a cycle's drafted but unopened secret ballots, each with its fingerprint (if any) and registered voters."""
+    """
+    Return a cycle's secret ballots that are drafted but not open yet.
+
+    Each comes with its registered voters and, if already known, the hash (fingerprint) of its setup.
+    """
     upcoming = [
         row for row in read.rows(elections, cycle=cycle) if row["state"] in _UNOPENED_STATES
     ]
@@ -211,10 +215,10 @@ def upcoming_elections(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
 
 def reusable_keys(read: ReadSnapshot, cycle: str) -> ReusableKeys | None:
     """
-    Return the cycle's latest election keys that a later ballot may reuse, or ``None``.
+    Return a cycle's latest ballot encryption keys that another secret ballot may reuse; ``None`` if there are none.
 
-    Keys are reusable if key generation is complete, no share was destroyed, and no ballot that used them was
-    voided after its ballot box opened.
+    Keys are reusable only if their generation is complete and no key share was destroyed. They are not
+    reusable if a ballot that used them was voided after voting had begun.
     """
     rows = sorted(read.rows(elections, cycle=cycle), key=lambda row: row["position"], reverse=True)
     key_sources = {row["ballot"]: row["keys_of"] for row in rows}
@@ -235,7 +239,11 @@ def reusable_keys(read: ReadSnapshot, cycle: str) -> ReusableKeys | None:
 
 
 def key_generation(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrusteeShare] | None:
-    """Return each trustee's messages, ordered by trustee number, or ``None`` if there is no such secret ballot."""
+    """
+    Return the messages that each key holder (trustee) published while generating a secret ballot's key.
+
+    They are ordered by trustee number. Return ``None`` if there is no such secret ballot.
+    """
     if read.one(elections, cycle=cycle, ballot=ballot) is None:
         return None
     return [
@@ -255,11 +263,11 @@ def key_generation(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrusteeS
     ]
 
 
-def _trustees_text(read: ReadSnapshot, row: Row) -> str:
+def _trustee_key_data_text(read: ReadSnapshot, row: Row) -> str:
     """
-    Return the trustees' key data exactly as the election archive contains it.
+    Return the key data of a secret ballot's key holders (trustees), exactly as the ballot's export file has it.
 
-    It is built from the ballot for which the keys were generated.
+    The data comes from the ballot for which the keys were generated.
     """
     while row["keys_of"] is not None:
         earlier = read.one(elections, cycle=row["cycle"], ballot=row["keys_of"])

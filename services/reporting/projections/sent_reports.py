@@ -1,8 +1,8 @@
 """
-The read model of submitted reports that were not withdrawn, used to restore the previous one on withdrawal.
+The read model of units' submitted reports, used to restore the previous report when the latest is withdrawn.
 
-It is projected before the cycles and scores read models, because they call :func:`latest_active_report` to
-find the report that remains after a withdrawal.
+It is updated before the cycles and scores read models, because they call :func:`latest_active_report` to find
+the report that remains after a withdrawal.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The current holders of a cluster's titles. A unit keeps a rotating flag until the flag is awarded again."""
+"""The current holders of a cluster's titles, such as a flag that passes from one year's winner to the next."""
 
 from __future__ import annotations
 

@@ -41,14 +41,18 @@ class TrackerSearch:
 
 
 def parse_tracker_prefix(text: str) -> str | None:
-    """Return *text* as a tracker or tracker prefix, or ``None`` if it is too short or malformed."""
+    """
+    Parse user input as the hash (tracker) of an encrypted vote, or as the start of such a hash.
+
+    Return ``None`` if the input is too short or malformed.
+    """
     # URL decoding turns an unescaped plus sign into a space.
     prefix = text.strip().replace(" ", "+")
     return prefix if _PREFIX_PATTERN.fullmatch(prefix) else None
 
 
 def find_tracker(read: ReadSnapshot, cycle: str, ballot: str, prefix: str) -> TrackerSearch | None:
-    """Return the votes whose tracker starts with *prefix*, or ``None`` if there is no such secret ballot."""
+    """Return the encrypted votes whose hash (tracker) starts with *prefix*; ``None`` if the secret ballot is unknown."""
     election = secret_election(read, cycle, ballot)
     votes = trackers_of(read, cycle, ballot)
     if election is None or votes is None:

@@ -308,7 +308,7 @@ def _undo_restructuring(_entry: ProjectedEntry, item: Restructuring, rows: Rows)
 
 
 def _restore_lineage(rows: Rows, undone: Row) -> None:
-    """Recompute a unit's end date, successors and predecessors after the restructuring *undone* was withdrawn."""
+    """Recompute a unit's end date, successors and predecessors after a restructuring, such as a merger, is withdrawn."""
     unit = undone["unit"]
     if undone["change"] in {"merged", "split", "dissolved"} and rows.where(
         units, unit=unit, ended=undone["on"]
