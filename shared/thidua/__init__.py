@@ -1,4 +1,9 @@
-"""The library for publishers and auditors of an emulation cluster's ledger: signed events, the log and its proofs."""
+"""
+The library for sending signed events to, and auditing, the tamper-evident log of an emulation cluster.
+
+An emulation cluster (*cụm thi đua*) is a group of Vietnamese organisations that are scored and ranked each
+year.
+"""
 
 import sys
 

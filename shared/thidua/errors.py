@@ -44,7 +44,7 @@ class StopError(ThiduaError):
 
 
 class BehindError(RetryError):
-    """Another process appended an event for the same subject after this process had read that subject's state."""
+    """A write conflict: another process appended an event about the same subject after this process had read its state."""
 
     def __init__(self, subject: str) -> None:
         super().__init__(f"the head of {subject} moved: catch up and judge again")

@@ -95,10 +95,10 @@ class Authenticity:
 
     def read_ahead(self, entries: Sequence[tuple[int, bytes]]) -> Iterator[Entry]:
         """
-        Parse (position, bytes) pairs into entries for :meth:`take`; raise ``EntryError`` for an invalid entry.
+        Parse (position, bytes) pairs into log entries that :meth:`take` can check.
 
-        Events are decoded in batches, which is about 10% faster because it makes better use of the CPU
-        caches.
+        Raise ``EntryError`` for an invalid entry. Events are decoded in batches, which is about 10% faster
+        because it makes better use of the CPU caches.
         """
         for first in range(0, len(entries), _READ_AHEAD_BATCH):
             batch = entries[first : first + _READ_AHEAD_BATCH]
@@ -135,21 +135,21 @@ class Authenticity:
                 self._raise_not_authentic(
                     entry, "key", f"{summary['kid']}: khóa soạn / is a prepare-only key"
                 )
-            self._advance_key_chain(
+            self._check_and_record_event_sequence(
                 entry, service, summary["kid"], summary["seq"], summary["prev"], summary["hash"]
             )
             self._check_arrival_order(entry, service, summary["subject"])
-            self._check_deciding_service(entry, None)
+            self._check_service_and_rules_version(entry, None)
             self.position = entry.position
             return None
         parsed, opened = self._decode_event(entry)
         self._check_key(entry, parsed, opened, signatures=signatures)
         envelope = opened.envelope
-        self._advance_key_chain(
+        self._check_and_record_event_sequence(
             entry, service, parsed.kid, envelope.seq, envelope.prev, parsed.hash
         )
         self._check_arrival_order(entry, service, envelope.subject)
-        self._check_deciding_service(entry, opened)
+        self._check_service_and_rules_version(entry, opened)
         if envelope.seen is not None:
             self.seen.setdefault((envelope.seen.size, envelope.seen.root), entry.position)
         if entry.is_recorded:
@@ -174,8 +174,8 @@ class Authenticity:
         """
         Return the checker's state as JSON, so that :meth:`resume` can continue from it.
 
-        Used event ids are omitted. Each authority's registry is stored as the positions of the entries that
-        built it.
+        The ids of events already seen are omitted. An authority's registry (its record of units, clusters and
+        keys) is not copied either: the JSON lists the log positions of the entries from which to rebuild it.
         """
         return {
             "position": self.position,
@@ -199,7 +199,7 @@ class Authenticity:
         self.arrivals = Arrivals.read(document["arrivals"])
 
     def head(self, service: str, kid: str) -> ChainHead:
-        """Return the last link in the chain of events that a key sent to a service."""
+        """Return a reference to the latest event that a signing key sent to a service."""
         return self._heads.get((service, kid), _EMPTY_HEAD)
 
     def key(self, kid: str) -> Key | None:
@@ -269,11 +269,11 @@ class Authenticity:
             )
         return key
 
-    def _check_deciding_service(self, entry: Entry, opened: Opened | None) -> None:
+    def _check_service_and_rules_version(self, entry: Entry, opened: Opened | None) -> None:
         """
-        Check that the entry names the service, and the version of its decision rules, that had to decide on the event.
+        Check that a log entry names the right service and rules version as having accepted or refused its event.
 
-        The check uses the root authority's registry as it was before the entry.
+        The expected values come from the top-level authority's registry, as it was before the entry.
         """
         root = self._registries.get(self._root) or Registry(self._root)
         if problem := self._judge_checker.fault(entry, opened, root):
@@ -289,7 +289,7 @@ class Authenticity:
             )
         return Key(data.root_kid, opened.event.source, data.root_alg, data.root_spki)
 
-    def _advance_key_chain(
+    def _check_and_record_event_sequence(
         self, entry: Entry, service: str, kid: str, seq: int, prev: str, event_hash: str
     ) -> None:
         head = self.head(service, kid)
@@ -301,10 +301,10 @@ class Authenticity:
 
     def _check_arrival_order(self, entry: Entry, service: str, subject: str) -> None:
         """
-        Check that arrival times never decrease, except after an event that corrects the server's clock.
+        Check that an event did not arrive earlier than the previous event sent to the same service.
 
-        The order is checked separately for each service's inbox. In a sandbox (a test log), it is checked
-        separately for each subject in that inbox.
+        An earlier time is allowed after an event that corrects the server's clock. In a sandbox (a test log),
+        only events about the same subject are compared.
         """
         scope = f"{service} {subject}" if self._sandbox else service
         if not self.arrivals.take(scope, entry.rx_ms):

@@ -17,8 +17,9 @@ class Compared:
     """
     The result of comparing two verified copies of a log.
 
-    ``common`` is the number of leading entries that are identical. If ``parts`` is true, the copies diverge.
-    Their two signed checkpoints then prove that the operator signed two different histories (a split view).
+    ``common`` is the number of leading entries that are identical. The property ``parts`` is true if the
+    copies diverge. Their two signed checkpoints then prove that the log's operator signed two different
+    histories.
     """
 
     common: int

@@ -44,7 +44,7 @@ Of = tuple[str, str, str]
 
 
 class DisclosedTo(NamedTuple):
-    """An unverified personal-data disclosure supplied by an auditor, with the name of its file."""
+    """A file of personal data that an auditor supplied for checking against the log, with the file's name."""
 
     name: str
     disclosure: Disclosure
@@ -123,7 +123,11 @@ class _CommitmentIndex:
                 pass
 
     def signature_error(self, supplied: DisclosedTo) -> str | None:
-        """Return the reason why a disclosure is not signed by a valid key of its publisher, or ``None`` if it is."""
+        """
+        Check that a file of disclosed personal data is signed with a valid key of its publisher.
+
+        Return an error message if it is not, or ``None`` if the signature is valid.
+        """
         kid = supplied.jws.kid
         key = self.keys.get(kid)
         if key is None or key.owner != supplied.disclosure.by or kid in self.revoked:
@@ -135,7 +139,11 @@ class _CommitmentIndex:
         return None
 
     def row_error(self, row: DisclosedRow, by: str) -> str | None:
-        """Return why a row of personal data matches no commitment (salted hash) in the log, or ``None`` if it matches one."""
+        """
+        Check that a row of personal data matches a salted hash (commitment) in the log.
+
+        Return an error message if it does not, or ``None`` if it does.
+        """
         if by not in row.speakers:
             return f"{row.ref}: {by} không được cung cấp dữ liệu của / does not disclose for {row.unit}"
         if not row.holds:
@@ -160,7 +168,7 @@ def hold(
     """
     Check every row of disclosed personal data against the log and return the valid rows.
 
-    The result of the check is recorded in *found*.
+    The outcome is also added to the collector of check results, the argument *found*.
     """
     if not brought:
         found.nothing("V19", "không đưa dữ liệu cá nhân nào / no personal data was disclosed")

@@ -53,7 +53,7 @@ def fetch(
     Raises ``ArchiveFaultError`` if verification fails or the download does not extend the local copy, and
     :class:`ArchiveAwayError` if the server is unavailable. An interrupted download resumes where it stopped.
     """
-    local_size = _read_local_size(folder, policy)
+    local_size = _count_local_log_entries(folder, policy)
     with httpx.Client(
         base_url=url.rstrip("/") + "/", timeout=SECONDS, transport=transport
     ) as client:
@@ -72,8 +72,8 @@ def fetch(
     return hold(folder, policy)
 
 
-def _read_local_size(folder: Path, policy: Policy) -> int:
-    """Return the number of entries in the local copy, according to its checkpoint."""
+def _count_local_log_entries(folder: Path, policy: Policy) -> int:
+    """Return the number of entries in the local copy of the log, as stated in its checkpoint file."""
     if not (folder / CHECKPOINT).exists():
         return 0
     checkpoint = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES))
@@ -82,7 +82,7 @@ def _read_local_size(folder: Path, policy: Policy) -> int:
 
 
 def _fetch_entries(client: httpx.Client, after: int, size: int) -> list[bytes]:
-    """Download the log entries that follow position *after*, up to the end of the bundle file that contains them."""
+    """Download the next file of log entries and return the entries in it whose position is greater than *after*."""
     index = after // WIDTH
     width = min(WIDTH, size - index * WIDTH)
     where = bundle_path(index, width)

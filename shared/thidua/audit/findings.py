@@ -21,7 +21,7 @@ class Findings:
         self._results: dict[str, Result] = {}
 
     def holds(self, check: str, count: int | None = None, vi: str = "", en: str = "") -> None:
-        """Record that *check* passed for *count* more items, with an optional note in Vietnamese and English."""
+        """Record that a verification check passed for *count* more items, with an optional note in Vietnamese and English."""
         previous = self._results.get(check)
         if previous is None:
             self._results[check] = Result(check, Verdict.HOLDS, vi, en, count=count)
@@ -40,10 +40,10 @@ class Findings:
 
     def nothing(self, check: str, what: str, en: str | None = None) -> None:
         """
-        Record that the log contained nothing for a check to examine.
+        Record that the log contained nothing for a verification check to examine.
 
-        *what* is the reason in both Vietnamese and English. If *en* is passed, *what* is only the Vietnamese
-        text.
+        The argument *what* gives the reason in both Vietnamese and English. Alternatively, pass the
+        Vietnamese text as *what* and the English text as *en*.
         """
         self._results.setdefault(check, Result(check, Verdict.NOTHING, what, en or what))
 
@@ -81,9 +81,9 @@ class ResumeFileError(StopError):
 
 class Done:
     """
-    The progress file of a verification: the ranges of log entries whose signatures are already verified.
+    The progress file of a log verification: the ranges of entries whose signatures are already verified.
 
-    The ranges are valid only for the Merkle root under which they were verified.
+    The saved progress applies only while the log has the same Merkle root hash.
     """
 
     def __init__(self, path: Path | None, head: str, shares: set[str]) -> None:

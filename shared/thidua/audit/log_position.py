@@ -70,11 +70,7 @@ def read_moment(text: str) -> int | datetime:
 
 
 def position_before(entries: Iterable[tuple[int, bytes]], moment: datetime) -> int:
-    """
-    Return the log position that corresponds to the time *moment*.
-
-    This is the position just before the first of *entries* that arrived after *moment*.
-    """
+    """Convert a time to a log position: the position just before the first entry that arrived after that time."""
     last, limit = 0, to_ms(moment)
     for position, raw in entries:
         if read_entry(position, raw).rx_ms > limit:

@@ -33,7 +33,7 @@ _KEY_EVENT_TYPES: Final = wire_names(LogOpened, KeyRegisteredV2, KeyRotated)
 def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
     """Return every key ever registered, by key id. A separate check covers whether a key was valid when used."""
     keys: dict[str, KeyLine] = {}
-    for entry in _key_entries(TileFolder(folder, size)):
+    for entry in _key_registration_entries(TileFolder(folder, size)):
         data = recorded_event(entry).data
         match data:
             case LogOpened():
@@ -47,8 +47,12 @@ def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
     return keys
 
 
-def _key_entries(files: TileFolder) -> Iterator[Entry]:
-    """Yield the recorded entries that register a key. Unparsable entries are skipped; the format check reports them."""
+def _key_registration_entries(files: TileFolder) -> Iterator[Entry]:
+    """
+    Yield the log entries that register a public key.
+
+    Entries that cannot be parsed are skipped here, because another verification check reports them.
+    """
     for position, raw in files.entries():
         try:
             entry = read_entry(position, raw)

@@ -61,7 +61,7 @@ class Rejudged:
 
 @dataclass(frozen=True, slots=True)
 class _DerivedEventAuthor:
-    """The service name and log identifier needed to rebuild the payload of a service-generated event, without its key."""
+    """The service name and log identifier needed to rebuild an event that a service generated itself."""
 
     service: str
     origin: str
@@ -69,7 +69,11 @@ class _DerivedEventAuthor:
 
 @dataclass(slots=True)
 class _PendingEvents:
-    """The events that a service must generate next, in order, with the hash and arrival time of the event that caused them."""
+    """
+    The events that a service must generate next in response to an earlier event.
+
+    The earlier event's hash and arrival time are stored with them.
+    """
 
     cause: str
     rx_ms: int
@@ -176,9 +180,9 @@ class Rejudging:
 
     def missing(self) -> Missing | None:
         """
-        Return the next service-generated event that is missing from the end of the log, or ``None`` if none is.
+        Return the event that a service should have generated next, or ``None`` if the log is complete.
 
-        Such events are missing if the log was cut off in the middle of an append.
+        Such an event is missing if the log was cut off in the middle of an append.
         """
         for service, pending in self._pending.items():
             if pending.events:

@@ -53,7 +53,11 @@ def archives_in(entries: Iterable[Entry]) -> Archives:
 
 
 def _is_secret_ballot_entry(entry: Entry) -> bool:
-    """Return whether an entry may belong to a secret ballot. Most do not, and this avoids parsing them fully."""
+    """
+    Return whether a log entry might belong to a secret ballot.
+
+    This quick test avoids fully parsing the many entries that do not.
+    """
     if not entry.is_recorded or not entry.by.startswith("ballots/"):
         return False
     return _SECRET_BALLOT_TYPES.match(type_of(payload_of(entry.jws or b""))) is not None
@@ -69,7 +73,12 @@ class Telling:
 
     @contextmanager
     def noting(self) -> Iterator[None]:
-        """Catch errors from reading and verifying, and store their messages in ``fault`` or ``unreadable``."""
+        """
+        Catch errors raised in the ``with`` block and store their messages.
+
+        A verification failure is stored in the attribute ``fault``, and a read error in the attribute
+        ``unreadable``.
+        """
         try:
             yield
         except ArchiveUnreadableError as error:
@@ -96,7 +105,7 @@ def telling_part(folder: Path, size: int) -> Telling:
 
 
 def hold_secret_ballots(told: Telling, found: Findings, jobs: int = 0) -> None:
-    """Verify the proofs of every secret ballot in *told* and record the result in *found*."""
+    """Verify the proofs of every secret ballot in the collected log entries, and record the outcome."""
     verified_count = 0
     if told.fault is None and told.unreadable is None:
         with told.noting():
@@ -150,7 +159,7 @@ def _verify_ballot(exported: Exported, jobs: int) -> None:
 
 
 def _check_published_result(exported: Exported, verified: Verified, path: str) -> None:
-    """Check that the published totals and each nominee's counts match what the trustees decrypted."""
+    """Check that the published vote counts equal the counts that the election's key holders (trustees) decrypted."""
     if exported.published is None:
         return
     result = verified.result

@@ -38,7 +38,7 @@ class HeldFolder:
 
     @property
     def size(self) -> int:
-        """The number of entries that the checkpoint covers."""
+        """The number of log entries in the verified archive."""
         return self.checkpoint.size
 
     def entries(self, after: int = 0, until: int | None = None) -> Iterator[tuple[int, bytes]]:
@@ -49,19 +49,26 @@ class HeldFolder:
             yield position, raw
 
     def pages(self, after: int, most: int) -> list[tuple[int, bytes]]:
-        """Return at most *most* entries after the position *after*."""
+        """
+        Return one page of log entries.
+
+        The argument *after* is the position that precedes the page, and *most* is the maximum number of
+        entries.
+        """
         return list(self.entries(after, min(after + most, self.size)))
 
     def proof(self, position: int) -> EntryProof:
-        """Return the inclusion proof of the entry at *position* under the checkpoint."""
+        """Return the Merkle proof that the entry at *position* is included in the verified log."""
         return prove(self.files, position, self.checkpoint)
 
     def position(self, asked: str) -> int:
         """
-        Resolve *asked* to a log position. It may be a position, a time, ``checkpoint`` or a checkpoint file.
+        Convert a user's description of a point in the log to a log position.
 
-        Raises ``MomentError`` for any other text, a position past the end of the log or a file that is not a
-        checkpoint. Raises :class:`ArchiveFaultError` for a checkpoint from a different history.
+        The argument *asked* may be a position, a time, the path of a checkpoint file, or the word
+        ``checkpoint`` for the end of the verified log. Raise ``MomentError`` for any other text, a position
+        past the end of the log or a file that is not a checkpoint. Raise :class:`ArchiveFaultError` for a
+        checkpoint from a different history.
         """
         if asked == NEWEST:
             return self.size
@@ -90,10 +97,11 @@ class HeldFolder:
 
 def hold(folder: Path, policy: Policy) -> HeldFolder:
     """
-    Verify an archive folder's signature, witness quorum and root against *policy*.
+    Verify an archive folder against a trust policy and open it for reading.
 
-    Raises :class:`ArchiveFaultError` if a check fails, or ``ArchiveUnreadableError`` if a file cannot be
-    read.
+    The log's operator and enough independent witnesses must have signed the archive's Merkle root, and the
+    stored tree must match that root. Raise :class:`ArchiveFaultError` if a check fails, or
+    ``ArchiveUnreadableError`` if a file cannot be read.
     """
     if not folder.is_dir():
         raise ArchiveUnreadableError(str(folder), "không phải thư mục / is not a folder")

@@ -92,8 +92,8 @@ class Task:
     """
     The input and options of a log verification.
 
-    ``judges`` (the decision rules) and ``rebuilding`` (the read-model rebuilder) come from the installed
-    services package.
+    Two fields come from the installed services package. ``judges`` holds the rules that accept or refuse
+    events, and ``rebuilding`` rebuilds the read models from the log.
     """
 
     folder: Path
@@ -144,7 +144,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
     if checkpoint.size == 0:
         findings.fails("V01", None, "sổ trống, không có gì để kiểm / the log is empty")
     if quorum is not None:
-        _report_quorum(task, quorum, findings)
+        _report_witness_quorum(task, quorum, findings)
     _check_stored_checkpoints(task, checkpoint, findings)
     published = _read_published_fingerprints(task, checkpoint, findings)
     counts = _run_workers(task, checkpoint, published, findings, progress)
@@ -158,7 +158,7 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
 def _check_checkpoint(task: Task, findings: Findings) -> tuple[Checkpoint | None, Quorum | None]:
     try:
         raw = read_inside(task.folder, CHECKPOINT, MOST_NOTE_BYTES)
-        checkpoint = read_checkpoint(_require_complete_note(raw, CHECKPOINT))
+        checkpoint = read_checkpoint(_reject_truncated_signed_note(raw, CHECKPOINT))
     except ArchiveFaultError as error:
         findings.fails("V03", None, str(error))
         return None, None
@@ -178,14 +178,14 @@ def _check_checkpoint(task: Task, findings: Findings) -> tuple[Checkpoint | None
         return checkpoint, None
 
 
-def _require_complete_note(note: bytes, where: str) -> bytes:
-    """Return the signed note, or raise ``ArchiveCutError`` if a missing final newline shows that it was truncated."""
+def _reject_truncated_signed_note(note: bytes, where: str) -> bytes:
+    """Return a signed text file unchanged; raise ``ArchiveCutError`` if a missing final newline shows it is truncated."""
     if not note.endswith(b"\n"):
         raise ArchiveCutError(where, "no last newline")
     return note
 
 
-def _report_quorum(task: Task, quorum: Quorum, findings: Findings) -> None:
+def _report_witness_quorum(task: Task, quorum: Quorum, findings: Findings) -> None:
     if not task.policy.witnesses:
         findings.nothing("V04", "chính sách không nêu nhân chứng / the policy names no witness")
     elif quorum.reached:
@@ -196,7 +196,11 @@ def _report_quorum(task: Task, quorum: Quorum, findings: Findings) -> None:
 
 
 def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings) -> None:
-    """Check that every older checkpoint in the archive is signed by the log and consistent with the latest one (check V05)."""
+    """
+    Check that the archive's older checkpoints (signed Merkle roots) agree with its latest one.
+
+    Each must also be signed with the log's key. This is verification check V05.
+    """
     files, count = TileFolder(task.folder, newest.size), 0
     try:
         for note in KeptNotes(task.folder, KEPT).every():
@@ -212,7 +216,7 @@ def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings
 
 def _check_checkpoint_is_prefix(task: Task, note: KeptNote, files: TileFolder) -> None:
     where, size = note.where, note.position
-    checkpoint = read_checkpoint(_require_complete_note(note.raw, where))
+    checkpoint = read_checkpoint(_reject_truncated_signed_note(note.raw, where))
     if size != checkpoint.size or checkpoint.size > files.size:
         raise ArchiveFaultError(where, f"size {size}, at most {files.size}", f"{checkpoint.size}")
     if checkpoint.origin != task.policy.log.name or not checkpoint.signed_by(task.policy.log)[0]:
@@ -236,7 +240,7 @@ def _read_published_fingerprints(
                 "V15", "kho lưu không có mã băm công bố", "no published fingerprints"
             )
             return None
-        prints = read_prints(_require_complete_note(note.raw, note.where), task.policy.log)
+        prints = read_prints(_reject_truncated_signed_note(note.raw, note.where), task.policy.log)
     except ArchiveFaultError as error:
         findings.fails("V15", None, str(error))
         return None
@@ -264,11 +268,11 @@ def _run_workers(
     futures: dict[Future[Parts], str | None] = {}
     done = Done.at(task.resume, checkpoint)
     with _reduce_garbage_collection(), parts.workers(jobs) as pool:
-        for work in _sequential_jobs(task, jobs, size, published, findings):
+        for work in _jobs_reading_log_in_order(task, jobs, size, published, findings):
             futures[pool.submit(*work)] = None
         futures[pool.submit(parts.root_part, folder, size, checkpoint.root)] = None
         ballot_entries = pool.submit(telling_part, folder, size)
-        keys = _load_keys(task, size, findings)
+        keys = _load_signature_verification_keys(task, size, findings)
         bundles, step = -(-size // WIDTH), SHARE // WIDTH
         for first in range(0, bundles, step):
             last = min(first + step, bundles)
@@ -289,7 +293,7 @@ def _run_workers(
     return counts
 
 
-def _sequential_jobs(
+def _jobs_reading_log_in_order(
     task: Task, jobs: int, size: int, published: PublishedPrints | None, findings: Findings
 ) -> Iterator[tuple[Any, ...]]:
     """Yield the jobs that must read the entries in order: replaying decisions and rebuilding the read models."""
@@ -319,7 +323,9 @@ def _sequential_jobs(
         yield parts.rebuilt_part, folder, size, context, rebuilding
 
 
-def _load_keys(task: Task, size: int, findings: Findings) -> dict[str, KeyLine] | None:
+def _load_signature_verification_keys(
+    task: Task, size: int, findings: Findings
+) -> dict[str, KeyLine] | None:
     """
     Return the public keys for verifying event signatures.
 

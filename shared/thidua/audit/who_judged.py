@@ -1,9 +1,9 @@
 """
-Validation of a log entry's ``by`` field, which names the service and rules version that decided on the event.
+Validation of a log entry's ``by`` field, which names the service and rules version that accepted or refused the event.
 
-The program that writes the log also writes ``by``. Without this check, it could record an event that the
-decision rules would refuse. It would only have to label the event as one of the log's initial (genesis)
-entries, or name a version of the rules that was never activated.
+The program that writes the log also writes this field, so it could lie. For example, it could label an event
+as one of the log's initial (genesis) entries, or name a version of the rules that was never activated.
+Without this check, either lie would let it record an event that the rules forbid.
 """
 
 from __future__ import annotations
@@ -31,9 +31,10 @@ class WhoJudged:
 
     def fault(self, entry: Entry, opened: Opened | None, root: Registry) -> str | None:
         """
-        Return why the entry's ``by`` field (the deciding service and version) is invalid, or ``None`` if it is valid.
+        Check a log entry's ``by`` field, which names the service and rules version that accepted or refused the event.
 
-        *opened* is the entry's event, or ``None`` if it failed schema validation. *root* is the root
+        Return an error message, or ``None`` if the field is valid. The argument *opened* is the entry's
+        event, or ``None`` if the event failed schema validation. The argument *root* is the top-level
         authority's registry as it was before the entry.
         """
         if entry.by == GENESIS:
@@ -57,10 +58,11 @@ class WhoJudged:
 
 def _refusal_stage_error(entry: Entry) -> str | None:
     """
-    Return an error message if a refused event is stored in the wrong way for its refusal code.
+    Check that the log stores a refused event in the form that the reason for its refusal requires.
 
-    An event that failed schema validation must be stored without its bytes. An event that a business rule or
-    the current state ruled out must be stored with them.
+    An event that failed schema validation must be stored without its content. An event that a business rule
+    or the current state ruled out must be stored with its content. Return an error message, or ``None`` if
+    the entry is correct.
     """
     if entry.refused is None:
         return None

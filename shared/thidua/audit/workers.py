@@ -37,10 +37,14 @@ class Rebuild(Protocol):
         """The version of the code (projection) that builds each read model, keyed by the model's name."""
 
     def take(self, entry: Entry, opened: Opened | None = None) -> None:
-        """Apply the next log entry. Pass *opened* if its event has already been decoded."""
+        """
+        Apply the next log entry to the read models.
+
+        If the caller has already decoded the entry's event, it can pass the event as the argument *opened*.
+        """
 
     def prints(self) -> Mapping[str, str]:
-        """Return the fingerprint of each read model after the entries applied so far."""
+        """Return a hash (fingerprint) of each read model's current content."""
 
 
 Rebuilding = Callable[[], AbstractContextManager[Rebuild]]
@@ -118,9 +122,10 @@ def share_part(
     folder: Path, size: int, first: int, last: int, keys: Mapping[str, KeyLine] | None
 ) -> WorkerFindings:
     """
-    Check the log entries in bundle files *first* to *last* against their Merkle leaf hashes (check V01).
+    Check a range of log entries against their stored Merkle hashes (verification check V01).
 
-    If *keys* is given, also verify their signatures (check V06).
+    Entries are stored in numbered files, and the arguments *first* and *last* select the range of files. If
+    public *keys* are given, also verify the entries' signatures (check V06).
     """
     part, files = (
         WorkerFindings(("V01",) if keys is None else ("V01", "V06")),
@@ -153,7 +158,7 @@ def share_part(
 def _check_leaf_hashes(
     part: WorkerFindings, entries: Sequence[bytes], hashes: Sequence[bytes], after: int
 ) -> None:
-    """Record a failure for the first of a bundle's *entries* that differs from its leaf hash."""
+    """Record a failure for the first entry of a file that does not match its stored Merkle hash."""
     for offset, entry in enumerate(entries):
         if leaf_hash(entry) != hashes[offset]:
             what = "mục khác lá / the entry differs from its leaf"
@@ -164,7 +169,7 @@ def _check_leaf_hashes(
 def _verify_signatures(
     part: WorkerFindings, entries: Sequence[bytes], after: int, keys: Mapping[str, KeyLine]
 ) -> int:
-    """Verify a bundle's signatures, stopping at the first invalid one, and return the number that are valid."""
+    """Verify the signatures in one file of log entries and return the number of valid ones, stopping at the first invalid one."""
     count = 0
     for position, raw in enumerate(entries, after + 1):
         token = read_entry(position, raw).jws
@@ -288,9 +293,9 @@ def authentic_part(folder: Path, size: int, origin: str, root_spki: str | None) 
 
 def _mark_checks_passed(part: WorkerFindings, checks: Sequence[str], events: int) -> None:
     """
-    Mark all *checks* as passed if the worker finished without error.
+    Mark the given verification checks as passed, unless the worker found a failure or an unreadable file.
 
-    *events* is the number of events to report for the check of the event format.
+    The argument *events* is the number of events that the report shows for check V12 (event format).
     """
     if part.is_whole:
         part.held = {**dict.fromkeys(checks), "V12": events}
@@ -299,7 +304,11 @@ def _mark_checks_passed(part: WorkerFindings, checks: Sequence[str], events: int
 def _check_seen_checkpoints(
     part: WorkerFindings, authentic: Authenticity, files: TileFolder
 ) -> None:
-    """Check that this log extends every checkpoint that a publisher reported having seen (check V11)."""
+    """
+    Check that the log still contains every earlier state (checkpoint) that a publisher reported having seen.
+
+    This is verification check V11.
+    """
     was_clean = part.is_whole
     with _catch_and_record_errors(part):
         for (size, root), position in authentic.seen.items():
@@ -315,7 +324,7 @@ def _check_seen_checkpoints(
 
 @contextmanager
 def _catch_and_record_errors(part: WorkerFindings) -> Iterator[None]:
-    """Catch errors from reading and verifying entries, and record them in *part*."""
+    """Catch errors from reading and verifying log entries, and add them to the worker's results."""
     try:
         yield
     except NotAuthenticError as error:

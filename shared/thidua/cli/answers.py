@@ -198,7 +198,7 @@ def fail(error: ThiduaError) -> Exit:
 
 
 def held_line(service: str, reason: str) -> str:
-    """Format the reason why the queued events for a service have not been sent: an error's title or a connection error."""
+    """Format the error that explains why the queued events for a service have not been sent."""
     refusal = next((row for code, row in CATALOGUE.items() if code == reason), None)
     if refusal is None:
         return f"{service}: {reason}"

@@ -129,7 +129,7 @@ class Where:
 
 @dataclass(frozen=True, slots=True)
 class Read:
-    """A copy of the log that was verified against its policy, with one cycle's secret ballots."""
+    """A copy of the log that was verified against a trust policy, with the secret ballots of one cluster's year."""
 
     held: HeldFolder
     ballots: SecretBallots
@@ -137,7 +137,7 @@ class Read:
     """Whether every decision was replayed with the rules of the installed application."""
 
     def print_warning(self) -> None:
-        """Print a warning if only the signatures were verified and the decisions were not replayed."""
+        """Print a warning if the log's signatures were verified but its decisions to accept or refuse events were not."""
         if not self.judged:
             note(
                 "Chữ ký đã kiểm; quy tắc chưa xét lại (cần cài thidua-services). / "
@@ -147,9 +147,10 @@ class Read:
 
 def read_log(settings: Identity, cycle: str, *, judged: bool = False) -> Read:
     """
-    Verify the configured archive against its policy and read the secret ballots of *cycle*.
+    Verify the configured archive against its trust policy and read the secret ballots of one cycle (a cluster's year).
 
-    With *judged*, every decision is also replayed if the application is installed.
+    If the argument *judged* is true and the services package is installed, also recheck every decision to
+    accept or refuse an event.
     """
     archive, policy = settings.need("archive"), Path(settings.need("policy"))
     verified = held_log(archive, policy, settings.custody_folder)
@@ -159,16 +160,17 @@ def read_log(settings: Identity, cycle: str, *, judged: bool = False) -> Read:
 
 
 def store_name(settings: Identity, desk: Path) -> str:
-    """Return the name under which the OS key store keeps the passphrase of the workspace folder *desk*."""
+    """Return the name under which the OS key store keeps the passphrase for a voter's or key holder's folder of secrets."""
     return f"{settings.need('origin')}{settings.need('source')}/{desk.parent.name}/{desk.name}"
 
 
 def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bool) -> str:
     """
-    Return the passphrase of the workspace folder *desk*, which is never accepted on the command line.
+    Return the passphrase for a voter's or key holder's folder of secrets.
 
-    It is read from *file*, else from the OS key store if configured, else from a prompt. A *new* passphrase
-    is generated (key store) or asked for twice (prompt).
+    The passphrase is never accepted on the command line. It is read from *file* if that is given, otherwise
+    from the OS key store if that is configured, and otherwise from a prompt. If the argument *new* is true,
+    the key store generates a passphrase, or the prompt asks for it twice.
     """
     if file is None and settings.uses_key_store:
         return passphrase_in_store(store_name(settings, desk), secrets.token_bytes, new=new)

@@ -121,7 +121,7 @@ def rotate(
                 "alg": public.alg.value,
                 "spki": public.spki,
                 "proof": possession_proof(new_key, settings.need("origin"), new_kid),
-                "heads": _fetch_chain_heads(client.door, settings.need("kid")),
+                "heads": _fetch_last_event_per_service(client.door, settings.need("kid")),
             }
             rotation = client.publish(KeyRotated.TYPE, authority, data, event_id=event_id)
         elif rotation.is_unsent:
@@ -133,8 +133,8 @@ def rotate(
     raise typer.Exit(outcome_of([rotation]))
 
 
-def _fetch_chain_heads(door: DoorClient, kid: str) -> list[dict[str, Any]]:
-    """Fetch the last event that the old key sent to each service before the key is replaced."""
+def _fetch_last_event_per_service(door: DoorClient, kid: str) -> list[dict[str, Any]]:
+    """Fetch the last event that the outgoing signing key sent to each service, in preparation for replacing that key."""
     heads = {service: door.head(kid, service) for service in SERVICES}
     return [
         {"service": service, "seq": head.seq, "hash": head.hash}

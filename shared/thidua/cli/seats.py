@@ -1,4 +1,4 @@
-"""The context of a trustee command: the verified log, the trustee's place in the election and a locked workspace."""
+"""The shared set-up of the commands for a trustee, who holds a share of an election's decryption key."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ class NotATrusteeError(RejectError):
 
 @dataclass(slots=True)
 class Seat:
-    """The state of a running trustee command: settings, verified log, place in the election and local workspace."""
+    """The state of a running ``thidua trustee`` command: settings, verified log, the key holder's position and its secrets."""
 
     settings: Identity
     log: Read
@@ -66,7 +66,7 @@ class Seat:
         return f"{action}:{self.ballot.draft.uuid}:{self.place.owner}"
 
 
-def _find_place(keys: Told, source: str, office: str | None) -> Place:
+def _find_trustee_position(keys: Told, source: str, office: str | None) -> Place:
     holders = [holder for group in keys.draft.trustees for holder in group.holders]
     matches = [
         (place, holder.office)
@@ -81,16 +81,17 @@ def _find_place(keys: Told, source: str, office: str | None) -> Place:
 @contextmanager
 def seated(options: Where, cycle: str, ballot: str, office: str | None) -> Iterator[Seat]:
     """
-    Load the verified log and the state of one trustee for a command, and lock the trustee's local workspace.
+    Prepare a command for a trustee (key holder): verify the log, then load and lock the trustee's local folder.
 
-    The trustee is identified by the configured publisher and, if that holds several key shares, by *office*.
+    The trustee is the publisher named in the settings. One publisher can hold key shares for several offices;
+    the argument *office* then selects which share to use.
     """
     settings = options.settings()
     source = settings.need("source")
     log = read_log(settings, cycle, judged=True)
     secret_ballot = log.ballots.named(ballot)
     keys = log.ballots.keys_for(secret_ballot)
-    place = _find_place(keys, source, office)
+    place = _find_trustee_position(keys, source, office)
     folder = settings.custody_folder / keys.draft.uuid / f"trustee-{place.owner}"
     desk = TrusteeDesk(folder, secrets.token_bytes, custody.COST)
     with desk.alone():

@@ -72,7 +72,7 @@ def verify_folder(
             folder,
             trust_policy,
             judges=tuple(point.load() for point in entry_points(group="thidua.judges")),
-            rebuilding=_find_rebuilder(),
+            rebuilding=_find_read_model_rebuilder(),
             signatures=signatures,
             jobs=jobs,
             resume=resume,
@@ -150,7 +150,7 @@ class _LazyRebuilder:
         return rebuilding
 
 
-def _find_rebuilder() -> _LazyRebuilder | None:
+def _find_read_model_rebuilder() -> _LazyRebuilder | None:
     points = [*entry_points(group="thidua.rebuild")]
     return _LazyRebuilder(points[0]) if points else None
 

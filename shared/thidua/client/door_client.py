@@ -129,7 +129,7 @@ class Publisher:
         )
 
     def entered(self, wire_type: str, jws: str) -> None:
-        """Record that an event is now in the log, whether accepted or refused, so that the next event is chained to it."""
+        """Record that an event is now in the log, whether accepted or refused, so that the next event signed refers to it."""
         service = service_of(wire_type) or ""
         head = self.heads.get(service, ChainHead())
         self.heads[service] = ChainHead(head.seq + 1, parse_jws(jws).hash)
@@ -210,7 +210,7 @@ class DoorClient:
         ]
 
     def head(self, kid: str, service: str) -> ChainHead:
-        """Fetch the latest sequence number and hash in the chain of events that a key sent to a service."""
+        """Fetch the sequence number and hash of the latest event that a signing key sent to a service."""
         reply = self._request("GET", f"/v1/keys/{kid}/head", params={"service": service})
         if reply.status != _OK:
             raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)

@@ -37,7 +37,7 @@ CHUNK: Final = 1 << 20
 
 
 class UploadStatement(Value):
-    """A unit's signed request to upload a file for a cycle, valid until *exp* (Unix time)."""
+    """A unit's signed request to upload an evidence file; the field ``exp`` is its expiry as a Unix time."""
 
     aud: Annotated[str, StringConstraints(min_length=3, max_length=128)]
     unit: UnitCode
@@ -54,7 +54,7 @@ class UploadStatement(Value):
 
 
 class DownloadStatement(Value):
-    """A key owner's signed request to download a file by its hash, valid until *exp* (Unix time)."""
+    """A signed request to download an evidence file by its hash; the field ``exp`` is its expiry as a Unix time."""
 
     aud: Annotated[str, StringConstraints(min_length=3, max_length=128)]
     hash: Sha256
@@ -104,9 +104,9 @@ def say(
 
 def heard(header: str | None, kind: type[S]) -> tuple[S, ParsedJws]:
     """
-    Parse the statement in an ``Authorization`` header without verifying its signature.
+    Parse the signed request in an ``Authorization`` header without verifying its signature.
 
-    Raises :class:`MalformedError` if the header does not contain a statement of the given *kind*.
+    Raises :class:`MalformedError` if the header does not contain a request of the expected class, *kind*.
     """
     typ, error_code = _JWS_TYPES[kind], _ERROR_CODES[kind]
     scheme, _, token = (header or "").partition(" ")
@@ -164,9 +164,10 @@ def sha256_of(path: Path) -> str:
 
 def upload_of(path: Path, *, aud: str, unit: str, subject: str, exp: int) -> UploadStatement:
     """
-    Build the upload statement of *unit* for a local file.
+    Build the request, not yet signed, with which a unit asks to upload a local file as evidence.
 
-    Raises :class:`EvidenceFileError` if the file cannot be read or its name, *unit* or *subject* is invalid.
+    Raises :class:`EvidenceFileError` if the file cannot be read, or if its name or the argument *unit* or
+    *subject* is invalid.
     """
     name = unicodedata.normalize("NFC", path.name)
     if name_error := name_fault(name):

@@ -214,7 +214,7 @@ class Identity:
         return self.state_home.expanduser() / "thidua" / name / folder
 
     def outbox(self) -> Outbox:
-        """Open the publisher's outbox."""
+        """Open the publisher's outbox, its local queue of outgoing events."""
         return Outbox(self.outbox_folder)
 
     def key(self) -> SigningKey:
@@ -260,9 +260,9 @@ class Identity:
 
 def read_key(path: Path, ask: Callable[[Path], str] | None = None) -> SigningKey:
     """
-    Read a private key from a file, calling *ask* for the passphrase if the key is encrypted.
+    Read a private key from a file; raise ``KeyFileError`` on failure.
 
-    Raises ``KeyFileError``.
+    If the key is encrypted, the callback *ask* is called to obtain the passphrase.
     """
     try:
         pem = as_utf8(path.read_bytes())

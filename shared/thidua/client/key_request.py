@@ -108,10 +108,10 @@ class KeyRequest:
 
     def data_by(self, source: str) -> EventData:
         """
-        Return the data of the event with which the publisher *source* registers the requested key.
+        Return the event data that registers the requested public key.
 
-        If an authority registers a signing key, version 1 of the event is used, since it has all the
-        necessary fields.
+        The argument *source* is the publisher that will send the event. If an authority registers a signing
+        key, version 1 of the event is used, since it has all the necessary fields.
         """
         use_version_1 = source.startswith("/authorities/") and self.key.use == "sign"
         return taken_by(self.key, 1) if use_version_1 else self.key

@@ -145,7 +145,7 @@ class Outbox:
             return _load_item(connection, number)
 
     def head(self, kid: str, service: str) -> ChainHead:
-        """Return the last event that a key is known to have in the log for one service (the head of its chain)."""
+        """Return a reference to the last event that is known to be in the log for one signing key and service."""
         with self._store.reading() as connection:
             return _load_chain_head(connection, kid, service)
 
@@ -164,7 +164,12 @@ class Outbox:
             return connection.execute(query, (kid, service)).fetchone() is not None
 
     def after(self, kid: str, service: str, head: ChainHead) -> list[Item]:
-        """Return the events that follow *head* in a key's chain and that the outbox has marked as logged."""
+        """
+        Return the events that the outbox has marked as logged and that were signed after a given event.
+
+        The argument *head* refers to that event. Only events of the same signing key and service are
+        returned.
+        """
         chain = "s.kid = ? AND s.service = ? AND s.seq > ?"
         return self._select_items(
             f"WHERE {chain} AND {_IN_LOG} ORDER BY e.n", kid, service, head.seq
@@ -192,7 +197,7 @@ class Outbox:
         if service is None:
             raise NoTypeError(wire_type)
         text = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
-        if (size := len(text.encode()) + _size_in_envelope(correction)) > MOST_DATA:
+        if (size := len(text.encode()) + _correction_reason_size_in_bytes(correction)) > MOST_DATA:
             raise MalformedError(
                 Code.TOO_LARGE,
                 "/data",
@@ -234,8 +239,9 @@ class Outbox:
         """
         Return the next batch of events to send, in order and all for the same service.
 
-        The services in *held* are skipped. So is a service that permanently rejected an event signed with the
-        current key. An event that was rejected under a different key is tried again.
+        The services listed in the argument *held* are skipped. A service is also skipped if it permanently
+        rejected an event signed with the current key. An event that was rejected under a different key is
+        tried again.
         """
         blocked = set(held)
         run: list[Item] = []
@@ -258,7 +264,7 @@ class Outbox:
 
     def sign(self, run: Sequence[Item], publisher: Publisher) -> list[Version]:
         """
-        Sign the batch of events *run*, chaining each to the previous one and reusing signatures that are still valid.
+        Sign a batch of events so that each refers to the previous one, reusing signatures that are still valid.
 
         The signatures are on disk when this returns.
         """
@@ -306,15 +312,16 @@ class Outbox:
             _update_item(connection, number, State.STUCK, problem)
 
     def adopt(self, kid: str, service: str, head: ChainHead) -> None:
-        """Accept *head* as a key's last logged event and continue from it, even if another system signed that event."""
+        """Make the next signed event follow the given logged event, even if another system signed that one."""
         with self._store.changing() as connection:
             _store_chain_head(connection, kid, service, head)
 
     def lost(self, kid: str, service: str, head: ChainHead) -> list[Item]:
         """
-        Mark the events that follow *head* as unsent because the log has lost them, and return those events.
+        Mark events as unsent because the server's log has lost them, and return those events.
 
-        The same signed bytes are sent again.
+        The argument *head* refers to the last event that the log still has. The later events are sent again
+        with the same signed bytes.
         """
         lost_items = self.after(kid, service, head)
         with self._store.changing() as connection:
@@ -341,10 +348,9 @@ class Outbox:
 
     def confirm(self, kid: str, service: str) -> list[int]:
         """
-        Mark the events that :meth:`reopen` marked as unsent as logged again, and return their numbers.
+        Undo :meth:`reopen` for one signing key and service: mark its events as logged again and return their numbers.
 
-        This applies to the events of one key and service. Call it once the log is known to contain all of
-        them.
+        Call this once the log is known to contain all of those events.
         """
         with self._store.reading() as connection:
             reopened = connection.execute(_SELECT_REOPENED, (kid, service)).fetchall()
@@ -378,7 +384,7 @@ class Outbox:
             ]
 
 
-def _size_in_envelope(correction: str | None) -> int:
+def _correction_reason_size_in_bytes(correction: str | None) -> int:
     return 0 if correction is None else len(json.dumps(correction, ensure_ascii=False).encode())
 
 
@@ -414,7 +420,11 @@ def _update_item(
     *,
     signed: str | None = None,
 ) -> None:
-    """Update an event's state and stored response, and its signature hash if *signed* is given."""
+    """
+    Update a queued event's state and stored server response.
+
+    If the argument *signed* is given, also update the hash of the event's signed form.
+    """
     answer_json = None if answer is None else json.dumps(answer, ensure_ascii=False)
     connection.execute(
         "UPDATE events SET state = ?, answer = ?, signed = coalesce(?, signed) WHERE n = ?",
@@ -431,14 +441,14 @@ def _load_chain_head(connection: sqlite3.Connection, kid: str, service: str) -> 
 def _store_chain_head(
     connection: sqlite3.Connection, kid: str, service: str, head: ChainHead
 ) -> None:
-    """Store *head* as the last logged event that a key sent to a service."""
+    """Store a reference to the last logged event that a signing key sent to a service."""
     connection.execute(
         "INSERT OR REPLACE INTO heads VALUES (?, ?, ?, ?)", (kid, service, head.seq, head.hash)
     )
 
 
 def _is_next_in_chain(version: Version, head: ChainHead, publisher: Publisher) -> bool:
-    """Return whether an already signed event directly follows *head* in its key's chain, and so need not be signed again."""
+    """Return whether a signed event directly follows its key's last logged event, so that it need not be signed again."""
     link = (version.kid, version.seq, version.prev)
     if link != (publisher.kid, head.seq + 1, head.hash):
         return False

@@ -1,4 +1,4 @@
-"""The state of an outbox (events, signatures and chain heads), and its reconstruction from a journal."""
+"""The state of an outbox (a local queue of outgoing events), and its reconstruction from a journal file."""
 
 from __future__ import annotations
 
@@ -133,7 +133,7 @@ class Holding:
                 self._store_item(
                     replace(item, state=state, signed=version, answer=record["receipt"])
                 )
-                self._advance_head(version.kid, version.service, version.link)
+                self._update_last_logged_event(version.kid, version.service, version.link)
             case "answered":
                 item = self.items[record["n"]]
                 self._store_item(replace(item, state=State.STUCK, answer=record["problem"]))
@@ -159,6 +159,6 @@ class Holding:
             if is_out_of_order:
                 self.unsent = dict.fromkeys(sorted(self.unsent))
 
-    def _advance_head(self, kid: str, service: str, link: ChainHead) -> None:
+    def _update_last_logged_event(self, kid: str, service: str, link: ChainHead) -> None:
         if link.seq > self.heads.get((kid, service), ChainHead()).seq:
             self.heads[kid, service] = link

@@ -352,7 +352,7 @@ def import_package(package: Package, door: DoorClient, *, wait: int = 10) -> lis
     """
     replies: dict[int, Reply] = {}
     blocked_services: set[str] = set()
-    for run in _request_batches(package):
+    for run in _batch_events_into_requests(package):
         service = service_of(package.manifest.events[run[0]].type) or ""
         if service in blocked_services:
             continue
@@ -371,7 +371,7 @@ def import_package(package: Package, door: DoorClient, *, wait: int = 10) -> lis
     ]
 
 
-def _request_batches(package: Package) -> Iterator[list[int]]:
+def _batch_events_into_requests(package: Package) -> Iterator[list[int]]:
     """Yield batches of event indexes; each batch holds consecutive events for one service and is one request."""
     run: list[int] = []
     for index, event in enumerate(package.manifest.events):

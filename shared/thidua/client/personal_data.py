@@ -86,11 +86,12 @@ Salt = Annotated[
 
 class DisclosedRow(Value):
     """
-    One personal value with its salt, which together reproduce a commitment (salted hash) in the log.
+    One item of personal data with its salt, from which the salted hash (commitment) in the log can be recomputed.
 
-    *unit* published the commitment under *subject*, a registry or a cycle. *basis* is the legal basis for
-    storing the value, and *keep_until* is the last day of retention. Fields that identify the person are
-    excluded from ``repr`` so that they cannot leak into messages.
+    The field ``unit`` names the publisher of the hash, and ``subject`` the registry or cycle under which it
+    was published. ``basis`` is the legal basis for storing the value, and ``keep_until`` is the last day of
+    retention. Fields that identify the person are excluded from ``repr`` so that they cannot leak into
+    messages.
     """
 
     ref: Ref
@@ -115,16 +116,20 @@ class DisclosedRow(Value):
 
 
 def speakers(unit: str, subject: str) -> tuple[str, str]:
-    """Return the publishers that may disclose or erase personal data of *unit*: the unit and the authority of *subject*."""
+    """
+    Return the publishers that may disclose or erase a unit's personal data: the unit itself and its authority.
+
+    The authority is the one that the argument *subject* belongs to.
+    """
     return f"/units/{unit}", f"/authorities/{subject.split('/', maxsplit=1)[0]}"
 
 
 class Disclosure(Value):
     """
-    Personal data that the publisher *by* discloses to a recipient on a stated legal basis.
+    Personal data that a publisher discloses to a recipient on a stated legal basis.
 
     A unit discloses data to the vault (the store of personal data), and the vault's keeper discloses it to an
-    auditor. *aud* names the log that contains the data's commitments (salted hashes).
+    auditor. The field ``by`` names the publisher, and ``aud`` the log that contains the data's salted hashes.
     """
 
     v: Literal[1]

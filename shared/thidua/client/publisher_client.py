@@ -1,9 +1,9 @@
 """
-A publishing client that combines an outbox, a signing key and the door (ingestion gateway).
+A client that queues events on disk, signs them and sends them to the server.
 
-No event is lost when the connection or the machine fails. Events are sent in order for each deciding service.
-While one service is unavailable, only its own events wait; while all respond, events are decided in the order
-in which they were queued.
+No event is lost when the connection or the machine fails. Each event is addressed to one service, and a
+service receives its events in order. While one service is unavailable, only its own events wait. While all
+services respond, events are processed in the order in which they were queued.
 """
 
 from __future__ import annotations
@@ -198,10 +198,11 @@ class PublisherClient:
 
     def confirmed(self, item: Item) -> Item:
         """
-        Check an outbox item against the log and return it, marked as unsent again if the log lacks any of its key's events.
+        Check that an event marked as logged really is in the server's log, and return its outbox item.
 
-        An outbox may hold a receipt from another log, or from a log that has since lost its latest entries.
-        The next flush checks again.
+        The stored receipt may come from another log, or from a log that has since lost its latest entries. If
+        the log lacks any event of the same key and service, the item is marked as unsent, and the next flush
+        checks it again.
         """
         if item.state not in IN_LOG or item.signed is None:
             return item
@@ -209,12 +210,12 @@ class PublisherClient:
         if chain not in self._confirmed_chains | self._unconfirmed_chains:
             (
                 self._confirmed_chains
-                if self._log_contains_chain(*chain)
+                if self._log_contains_all_sent_events(*chain)
                 else self._unconfirmed_chains
             ).add(chain)
         return item if chain in self._confirmed_chains else self.outbox.reopen(item.n)
 
-    def _log_contains_chain(self, kid: str, service: str) -> bool:
+    def _log_contains_all_sent_events(self, kid: str, service: str) -> bool:
         """
         Return whether the log contains every event that the outbox has marked as logged for one key and service.
 
@@ -230,10 +231,11 @@ class PublisherClient:
 
     def flush(self, *, patience: float = 0.0, adopt: bool = False) -> Flushed:
         """
-        Send all unsent events, retrying transient failures for up to *patience* seconds.
+        Send all unsent events; the argument *patience* is the number of seconds for which to retry transient failures.
 
-        Raises ``LockedError`` while another process is sending, and ``ForkedError`` if another system uses
-        the key. With *adopt*, the chain continues from its last event in the log.
+        Raises ``LockedError`` while another process is sending. Raises ``ForkedError`` if another system has
+        used the same signing key, unless *adopt* is true; sending then continues after the key's last event
+        in the log.
         """
         settled, held = self._send_with_retries(patience=patience, adopt=adopt)
         return Flushed(tuple(self.outbox.item(n) for n in settled), tuple(self.outbox.unsent), held)
@@ -242,9 +244,10 @@ class PublisherClient:
         self, *, patience: float, adopt: bool
     ) -> tuple[list[int], dict[str, str]]:
         """
-        Send the unsent events; return the numbers of those that reached the log and the reason why each blocked service waits.
+        Send the unsent events, retrying transient failures.
 
-        The events that remain unsent are not returned, because an outbox may contain very many.
+        Return the numbers of the events that reached the log and, for each service that could not be sent to,
+        the reason. The events that remain unsent are not returned, because an outbox may contain very many.
         """
         settled: list[int] = []
         deadline = self.clock() + patience
@@ -329,7 +332,9 @@ class PublisherClient:
                 progress.settled.append(version.n)
             return
         self._confirmed_chains.clear()
-        if log_head.seq < known.seq and self._is_head_signed_by_this_outbox(log_head, kid, service):
+        if log_head.seq < known.seq and self._is_last_event_signed_by_this_outbox(
+            log_head, kid, service
+        ):
             self.outbox.lost(kid, service, log_head)
         elif adopt or not self.outbox.has_signed(kid, service):
             if known.seq and self._fetch_receipt(known.hash) is None:
@@ -365,9 +370,10 @@ class PublisherClient:
         self, known: ChainHead, found: ChainHead
     ) -> list[Version] | None:
         """
-        Return the signed events that lead from the chain head *known* to the later chain head *found*.
+        Return the signed events that lie between two points in a signing key's sequence of events.
 
-        Return ``None`` if this outbox did not sign all of them.
+        The argument *known* is the earlier point and *found* the later one. Return ``None`` if this outbox
+        did not sign all of those events.
         """
         links: list[Version] = []
         link = found
@@ -379,7 +385,9 @@ class PublisherClient:
             link = type(found)(version.seq - 1, version.prev)
         return links[::-1]
 
-    def _is_head_signed_by_this_outbox(self, found: ChainHead, kid: str, service: str) -> bool:
+    def _is_last_event_signed_by_this_outbox(
+        self, found: ChainHead, kid: str, service: str
+    ) -> bool:
         version = self.outbox.version(found.hash)
         if version is None:
             return found.seq == 0

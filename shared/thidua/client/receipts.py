@@ -97,7 +97,7 @@ def entry_hash(entry: Entry) -> str:
 
 
 def tracker_in(entry: Entry) -> str | None:
-    """Return the hash (tracker) of the encrypted vote recorded in *entry*, or ``None`` for any other entry."""
+    """Return the hash of the encrypted vote in a log entry, or ``None`` if the entry does not record such a vote."""
     if not entry.is_recorded:
         return None
     payload = parse_jws(entry.jws or b"").payload

@@ -168,7 +168,7 @@ class EvidenceClient:
     def _wait_for_outcome(
         self, http: httpx.Client, statement: UploadStatement, upload_url: str, wait: float
     ) -> dict[str, Any]:
-        """Poll the upload's status until the file has been scanned and logged, or *wait* seconds have passed."""
+        """Poll until the uploaded file has been scanned for malware and logged; the argument *wait* is the timeout in seconds."""
         deadline = time.monotonic() + wait
         while True:
             status: dict[str, Any] = self._request_with_retries(

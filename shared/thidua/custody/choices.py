@@ -39,7 +39,7 @@ def choices_of(
     draft: s.ElectionDrafted, election: Election, marks: Mapping[str, str]
 ) -> tuple[Choice, ...]:
     """
-    Convert a voter's *marks*, keyed by nominee code, to the numbers to encrypt.
+    Convert a voter's marks (``yes``, ``no`` or ``none`` per nominee code) to the numbers to encrypt.
 
     An omitted nominee counts as ``none``. Raise :class:`MarksError` for an unknown nominee, an unknown mark
     or too many marked names. The mark ``no`` is also an error in a ballot where voters pick names from a

@@ -81,10 +81,10 @@ class Told:
 
     def take(self, event: Event) -> None:
         """
-        Apply the next event that refers to this ballot.
+        Update the secret ballot's state with its next logged event.
 
-        Raise BallotFaultError for an event that an honest service would not record: a trustee's or the
-        service's event from the wrong source, or a second setup, opening or tally.
+        Raise BallotFaultError for an event that an honest service would not have recorded. That is the case
+        if the event has the wrong sender, or if it sets up, opens or tallies the ballot a second time.
         """
         data = event.data
         match data:
@@ -119,17 +119,22 @@ class Told:
         data = event.data
         match data:
             case s.ElectionFixed():
-                self.fixed = self._check_first_from_service(self.fixed, event, data)
+                self.fixed = self._require_first_event_from_ballots_service(self.fixed, event, data)
             case s.ElectionOpened():
-                self.opened = self._check_first_from_service(self.opened, event, data)
+                self.opened = self._require_first_event_from_ballots_service(
+                    self.opened, event, data
+                )
             case b.BallotClosed():
                 self.closed = (
-                    self._check_first_from_service(self.closed or None, event, True) is True
+                    self._require_first_event_from_ballots_service(self.closed or None, event, True)
+                    is True
                 )
             case s.TallyEncrypted():
-                self.tally = self._check_first_from_service(self.tally, event, data)
+                self.tally = self._require_first_event_from_ballots_service(self.tally, event, data)
             case s.ResultPublished():
-                self.result = self._check_first_from_service(self.result, event, data)
+                self.result = self._require_first_event_from_ballots_service(
+                    self.result, event, data
+                )
             case _:
                 pass
 
@@ -148,8 +153,10 @@ class Told:
             raise BallotFaultError(path, Shape.SAID_ONCE, Shape.SAID_AGAIN)
         messages[owner] = message
 
-    def _check_first_from_service(self, previous: T | None, event: Event, value: T) -> T:
-        """Return *value* after checking that the ballots service published the event and has not done so before."""
+    def _require_first_event_from_ballots_service(
+        self, previous: T | None, event: Event, value: T
+    ) -> T:
+        """Return *value* after checking that its event came from the ballots service and is the first of its kind."""
         path = f"{self.draft.ballot}/{event.data.TYPE}"
         if event.source != own_source("ballots"):
             raise BallotFaultError(path, own_source("ballots"), event.source)
@@ -159,7 +166,7 @@ class Told:
 
 
 class SecretBallots:
-    """The secret ballots of the cycle *subject*, keyed by name."""
+    """The secret ballots of one cycle (a cluster's year), keyed by name."""
 
     def __init__(self, subject: str) -> None:
         self.subject = subject
@@ -189,9 +196,9 @@ class SecretBallots:
 
     def keys_for(self, told: Told) -> Told:
         """
-        Return the ballot for which the trustees generated the keys that the ballot *told* uses.
+        Return the ballot for which the encryption keys of the given ballot were generated.
 
-        This is either *told* itself or an earlier ballot of the same cycle.
+        Ballots can reuse keys, so this is either the given ballot itself or an earlier one of the same year.
         """
         seen: list[str] = []
         while told.draft.keys_of is not None:
@@ -203,9 +210,10 @@ class SecretBallots:
 
     def open_with(self, keys: Told) -> list[str]:
         """
-        Return the names of the unfinished ballots that use the trustee keys generated for the ballot *keys*.
+        Return the names of the unfinished ballots that use the same encryption keys as the given ballot.
 
-        A ballot is finished once it has been counted or voided.
+        The argument *keys* is the ballot for which the keys were generated. A ballot is finished once it has
+        been counted or voided.
         """
         return [
             name
@@ -215,7 +223,7 @@ class SecretBallots:
 
 
 def told_of(subject: str, events: Iterable[Event]) -> SecretBallots:
-    """Rebuild the secret ballots of the cycle *subject* from *events*."""
+    """Rebuild the secret ballots of one cycle (a cluster's year) from logged events; *subject* identifies the cycle."""
     ballots = SecretBallots(subject)
     for event in events:
         ballots.take(event)

@@ -44,10 +44,10 @@ class OtherKeysError(StopError):
 @dataclass(frozen=True, slots=True)
 class Step:
     """
-    A trustee's next step in key generation.
+    The next step that a key holder (trustee) must take in generating an election's keys.
 
-    *says* is the event to publish, or else *waits* lists the trustees to wait for. Both are empty when the
-    trustee is done.
+    The field ``says`` holds the event to publish, if there is one. Otherwise the field ``waits`` lists the
+    trustees to wait for. Both are empty when the trustee is done.
     """
 
     says: EventData | None = None
@@ -56,10 +56,10 @@ class Step:
 
 def next_step(keys: Told, place: Place, desk: TrusteeDesk, passphrase: str, chance: Chance) -> Step:
     """
-    Return the next key generation step for the trustee at *place*.
+    Return the next step that a key holder (trustee) must take in generating an election's keys.
 
-    Raise BallotFaultError naming a trustee whose message or share is invalid, :class:`OtherKeysError`, or
-    ``WrongPassphraseError``.
+    The argument *place* identifies the trustee. Raise BallotFaultError if a trustee's message or key share is
+    invalid; the error names that trustee. May also raise :class:`OtherKeysError` or ``WrongPassphraseError``.
     """
     shape = (place.size, place.threshold, place.index)
     desk.make(GROUP, keys.draft.uuid, shape, passphrase, chance)
@@ -140,7 +140,7 @@ class _KeyGenerationMessageBuilder:
             self.desk.say("confirmed", self._build_key_confirmation)
         )
 
-    def _verified_peers(self) -> list[Published]:
+    def _verify_group_members_public_data(self) -> list[Published]:
         """
         Return the public keys and coefficients of the trustees in this trustee's group.
 
@@ -152,7 +152,7 @@ class _KeyGenerationMessageBuilder:
         return [published(self.keys.published[owner], GROUP) for owner in self.place.peers]
 
     def _build_sealed_shares(self) -> str:
-        peers, party = self._verified_peers(), self._load_trustee_secrets()
+        peers, party = self._verify_group_members_public_data(), self._load_trustee_secrets()
         uuid, owner = self.keys.draft.uuid, self.place.owner
         shares = [
             seal_share(
@@ -172,7 +172,7 @@ class _KeyGenerationMessageBuilder:
         return message.model_dump_json()
 
     def _build_key_confirmation(self) -> str:
-        peers, party = self._verified_peers(), self._load_trustee_secrets()
+        peers, party = self._verify_group_members_public_data(), self._load_trustee_secrets()
         uuid, owner = self.keys.draft.uuid, self.place.owner
         shares = []
         for sender in self.place.peers:

@@ -48,10 +48,11 @@ class NotInKeyStoreError(RejectError):
 
 def passphrase_in_store(name: str, draw: Callable[[int], bytes], *, new: bool) -> str:
     """
-    Return the passphrase for *name* from the system key store, generating and saving one if absent and *new* is true.
+    Return the passphrase stored under *name* in the operating system's key store.
 
-    *draw* returns random bytes (``secrets.token_bytes``). Raise :class:`NoKeyStoreError`, or
-    :class:`NotInKeyStoreError` if the passphrase is absent and *new* is false.
+    If there is none and the argument *new* is true, generate and save one; otherwise raise
+    :class:`NotInKeyStoreError`. The function *draw* supplies random bytes (``secrets.token_bytes``). Raise
+    :class:`NoKeyStoreError` if the key store is unusable.
     """
     with _open_key_store() as store:
         stored = store.get_password(SERVICE, name)

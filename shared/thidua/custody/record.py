@@ -25,10 +25,10 @@ class Seen(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Part:
     """
-    A trustee's progress in one election.
+    The progress of a key holder (trustee) in one election.
 
-    It holds the election fingerprint that the trustee confirmed, the only tally that it may decrypt, and its
-    partial decryption of that tally.
+    It records the hash of the election parameters that the trustee confirmed. It also records the one
+    encrypted tally that the trustee may decrypt, and the trustee's part of that decryption.
     """
 
     fingerprint: str | None = None
@@ -82,11 +82,12 @@ class Record:
 
     def may_confirm(self, uuid: str, fingerprint: str) -> None:
         """
-        Raise an error if the trustee may not confirm the election *uuid*.
+        Raise an error if the key holder (trustee) may not confirm an election's parameters.
 
-        It may not if it has already confirmed a different fingerprint, or if its key share was destroyed.
+        Confirming is forbidden if the trustee has already confirmed different parameters for this election,
+        or if its key share was destroyed.
         """
-        part = self._progress_unless_share_destroyed(uuid)
+        part = self._get_progress_or_raise_if_key_destroyed(uuid)
         if part.fingerprint not in (None, fingerprint):
             raise OtherElectionError(part.fingerprint or "", fingerprint)
 
@@ -105,13 +106,13 @@ class Record:
             raise SecondTallyError(uuid, part.tally or "", tally)
 
     def confirmed(self, uuid: str) -> str:
-        """Return the confirmed fingerprint of the election *uuid*, or raise an error if there is none."""
-        part = self._progress_unless_share_destroyed(uuid)
+        """Return the hash of the election parameters that the key holder confirmed; raise an error if it has confirmed none."""
+        part = self._get_progress_or_raise_if_key_destroyed(uuid)
         if part.fingerprint is None:
             raise NotConfirmedError(uuid)
         return part.fingerprint
 
-    def _progress_unless_share_destroyed(self, uuid: str) -> Part:
+    def _get_progress_or_raise_if_key_destroyed(self, uuid: str) -> Part:
         if self.destroyed:
             raise ShareDestroyedError(uuid)
         return self.part(uuid)

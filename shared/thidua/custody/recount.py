@@ -66,7 +66,12 @@ class Counted:
 
 
 def check_keys(keys: Told) -> Trustees:
-    """Verify the key generation messages in *keys*, individually and together, and return the resulting trustees."""
+    """
+    Verify the messages that the key holders (trustees) published while generating an election's keys.
+
+    The messages are checked individually and against each other. Return the record of the trustees' public
+    keys.
+    """
     for place in keys.places:
         if not all(
             place.owner in messages
@@ -87,10 +92,10 @@ def check_keys(keys: Told) -> Trustees:
 
 def check_fixed(told: Told, keys: Told) -> tuple[Election, Trustees]:
     """
-    Verify the final election parameters against the ballot's draft and the trustees' *keys*.
+    Verify that an election's final parameters match the ballot's draft and the public keys of its key holders.
 
-    Return the election and its trustees. The questions, voter roll and decision rule are not checked: a
-    person must review them before confirming the election's fingerprint.
+    Return the election and its key holders (trustees). The questions, voter roll and decision rule are not
+    checked: a person must review them before confirming the election.
     """
     fixed = told.fixed
     if fixed is None:

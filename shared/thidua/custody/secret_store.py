@@ -17,9 +17,10 @@ if TYPE_CHECKING:
 @dataclass(frozen=True, slots=True)
 class Keeping:
     """
-    A store of encrypted documents in *folder*, each cryptographically bound to its name and election.
+    A folder of encrypted documents, each of which can be decrypted only under its own name and election.
 
-    *draw* returns random bytes (``secrets.token_bytes``), and *cost* sets the key derivation parameters.
+    The function *draw* supplies random bytes (``secrets.token_bytes``), and *cost* holds the key derivation
+    parameters.
     """
 
     folder: Path

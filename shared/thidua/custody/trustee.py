@@ -93,11 +93,11 @@ class TrusteeDesk:
         chance: Chance,
     ) -> None:
         """
-        Generate and store a trustee's secrets and public messages.
+        Generate and store the secrets and public messages of a key holder (trustee).
 
-        *seat* is the trustee's position: the size of its group, the group's threshold and its index in the
-        group. A repeated call for the same position does nothing. Raise :class:`TrusteeTakenError` for a
-        different position, or ``ShortPassphraseError``.
+        The argument *seat* holds the size of the trustee's group, the number of members needed to decrypt,
+        and the trustee's index in the group. A repeated call with the same values does nothing, and one with
+        different values raises :class:`TrusteeTakenError`. May also raise ``ShortPassphraseError``.
         """
         seat_json = json.dumps(list(seat))
         if self.record.is_made:
@@ -140,9 +140,9 @@ class TrusteeDesk:
 
     def say(self, name: str, make: Callable[[], str]) -> str:
         """
-        Return the trustee's public message called *name*, creating it with *make* and storing it on first use.
+        Return a key holder's public message by name; on first use, create it by calling *make* and store it.
 
-        Proofs are randomised, so the message is stored to ensure that only one version is ever published.
+        The message contains randomised proofs, so storing it ensures that only one version is ever published.
         """
         if name not in self.record.texts:
             self._require_keys()
@@ -151,9 +151,10 @@ class TrusteeDesk:
 
     def continues(self, size: int, root_then: Callable[[int], str]) -> None:
         """
-        Raise ``OtherHistoryError`` unless a log of *size* entries extends the log that was seen earlier.
+        Raise ``OtherHistoryError`` unless the current log is a continuation of the log that was seen earlier.
 
-        *root_then* returns the log's root hash at an earlier size.
+        *size* is the current number of entries. The callback *root_then* returns the current log's root hash
+        at an earlier size.
         """
         seen = self.record.seen
         if seen is not None and (size < seen.size or root_then(seen.size) != seen.root):
@@ -166,9 +167,9 @@ class TrusteeDesk:
 
     def confirm(self, election: Election) -> None:
         """
-        Record that the fingerprint of *election* was compared with the other trustees' fingerprints.
+        Record that this key holder compared the hash of the election's parameters with the other key holders.
 
-        Raise ``OtherElectionError`` if a different fingerprint was confirmed earlier.
+        Raise ``OtherElectionError`` if a different hash was confirmed earlier.
         """
         self._require_keys()
         uuid, fingerprint = election.uuid, election.fingerprint
@@ -178,7 +179,7 @@ class TrusteeDesk:
             self._append_to_journal(entry, lambda record: record.may_confirm(uuid, fingerprint))
 
     def confirmed(self, election: Election) -> None:
-        """Raise an error unless the trustee has confirmed an election with exactly the fingerprint of *election*."""
+        """Raise an error unless this key holder (trustee) has confirmed exactly these election parameters."""
         fingerprint = self.record.confirmed(election.uuid)
         if fingerprint != election.fingerprint:
             raise OtherElectionError(fingerprint, election.fingerprint)
@@ -187,11 +188,12 @@ class TrusteeDesk:
         self, election: Election, tally: EncryptedTally, passphrase: str, chance: Chance
     ) -> str:
         """
-        Return this trustee's partial decryption of *tally*, which the caller must have recomputed from the votes.
+        Return this key holder's part of the decryption of an encrypted tally.
 
-        Repeated calls return the same text. Raise ``SecondTallyError`` for a different tally,
-        ``OtherElectionError`` or ``NotConfirmedError`` unless this election was confirmed, or
-        ``WrongPassphraseError``.
+        The caller must have recomputed the tally from the votes. Repeated calls return the same text. Raise
+        ``SecondTallyError`` if a different tally was decrypted before. Raise ``OtherElectionError`` or
+        ``NotConfirmedError`` if the key holder has not confirmed this election, and ``WrongPassphraseError``
+        for a wrong passphrase.
         """
         self._require_keys()
         uuid, digest = election.uuid, hex_hash(tally.sized_text)

@@ -185,10 +185,10 @@ class VoterDesk:
         self, group: Group, uuid: str, member: str, passphrase: str, chance: Chance
     ) -> Mapping[str, str]:
         """
-        Return the public credential and proof that *member* registers for the election *uuid*, generating them once.
+        Return the public credential, with its proof, that a voter registers for an election.
 
-        The secret credential is stored encrypted with *passphrase*. Raise :class:`OtherElectionError` if the
-        folder belongs to another election.
+        The first call generates the credential and stores its secret part encrypted with *passphrase*. Raise
+        :class:`OtherElectionError` if the folder belongs to another election.
         """
         if self.record.registration is not None:
             if (self.record.uuid, self.record.member) != (uuid, member):
@@ -205,7 +205,7 @@ class VoterDesk:
         return registration
 
     def of_roll(self, public: int | None) -> None:
-        """Raise an error unless *public*, the unit's credential on the voter roll, is the one stored in this folder."""
+        """Raise an error unless the given public credential from the voter roll is the one stored in this folder."""
         if self.record.registration is None:
             raise NoCredentialError(self.folder)
         if str(public) != self.record.registration["credential"]:
@@ -224,9 +224,10 @@ class VoterDesk:
         self, election: Election, choices: Sequence[Choice], passphrase: str, chance: Chance
     ) -> str:
         """
-        Encrypt *choices* as a new prepared vote, replacing any earlier one, and return its tracker.
+        Encrypt the voter's choices as a vote that is ready to cast, and return its hash (tracker).
 
-        Raise ``BallotFaultError``, without revealing the choices, if a question does not allow them.
+        The vote replaces any that was prepared earlier. Raise ``BallotFaultError``, without revealing the
+        choices, if a question does not allow them.
         """
         if self.record.registration is None:
             raise NoCredentialError(self.folder)
@@ -256,10 +257,10 @@ class VoterDesk:
 
     def cast(self, tracker: str) -> str:
         """
-        Mark the prepared vote *tracker* as cast, delete its randomness and return its encrypted text.
+        Mark the prepared vote as cast, delete its random seed and return its encrypted text.
 
-        Repeated calls return the same text. Raise :class:`BallotOpenedError` or :class:`NothingPreparedError`
-        if the vote cannot be cast.
+        The argument *tracker* is the vote's hash. Repeated calls return the same text. Raise
+        :class:`BallotOpenedError` or :class:`NothingPreparedError` if the vote cannot be cast.
         """
         self.record.may_cast(tracker)
         if self.record.fate != "cast":
@@ -269,10 +270,10 @@ class VoterDesk:
 
     def open(self, tracker: str, passphrase: str) -> Shown:
         """
-        Reveal the choices and random seed of the prepared vote *tracker*, which can then never be cast.
+        Reveal the choices and random seed of the prepared vote for an audit; the vote can then never be cast.
 
-        Repeated calls return the same result until another vote is prepared. Raise :class:`BallotCastError`
-        or ``WrongPassphraseError`` if the vote cannot be revealed.
+        The argument *tracker* is the vote's hash. Repeated calls return the same result until another vote is
+        prepared. Raise :class:`BallotCastError` or ``WrongPassphraseError`` if the vote cannot be revealed.
         """
         self.record.may_open(tracker)
         vote_secrets = self._load_secret(PREPARED, passphrase)

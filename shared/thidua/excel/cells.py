@@ -17,7 +17,7 @@ from thidua.text import display_date
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """The text that a cell displays when its number format changes its appearance; ``value`` is the displayed number."""
+    """The text that a spreadsheet cell displays after number formatting; the attribute ``value`` is the displayed number."""
 
     text: str
     value: Decimal | None = None
@@ -117,7 +117,8 @@ def number_of(raw: Raw) -> Decimal:
     Parse a cell as an exact decimal, to the 15 digits that Excel shows.
 
     Accepts numbers and texts such as ``19,5``, ``19.5`` and ``1.234,5``. Raises ``CellFaultError`` for
-    anything else, including the text ``1.234``, which is reported as ambiguous.
+    anything else. The text ``1.234`` is rejected too, because its dot could be a decimal point or a thousands
+    separator.
     """
     if isinstance(raw, (bool, date, time, timedelta)):
         raise CellFaultError(SheetCode.NUMBER_INVALID, "số", text_of(raw))

@@ -99,11 +99,11 @@ def check(
     known: RulesOf | None = None,
 ) -> Report:
     """
-    Validate a workbook and return its events or all of its errors; never raise, whatever the bytes are.
+    Validate a workbook and return its events or all of its errors; invalid content never raises an exception.
 
-    *rules* replaces the rules in the workbook's hidden sheet, and *known* looks them up for a file that has
-    no such sheet, such as a CSV file. If *unit* is given, rows of other units are errors. *files* looks up
-    the evidence files that the workbook names.
+    The argument *rules* replaces the rules in the workbook's hidden sheet. The callback *known* looks up the
+    rules for a file without such a sheet, such as a CSV file. If *unit* is given, rows of other units are
+    errors. The callback *files* looks up the evidence files that the workbook names.
     """
     from thidua.excel.book import open_book  # noqa: PLC0415 - imported lazily to keep start-up fast
 
@@ -199,7 +199,7 @@ class _DraftBuilder:
             for error in errors:
                 column = self.reading.column(error.key)
                 unseen = column.heading not in self.reading.headings.places
-                if not unseen and not _is_consequential_error(
+                if not unseen and not _is_caused_by_reported_error(
                     error, rows, grouping_uncertain=grouping_uncertain
                 ):
                     place = self.reading.place(error.row.number, column)
@@ -264,7 +264,9 @@ class _DraftBuilder:
         return Draft(event, numbers, upcast(data), self.sheet, understood, named)
 
 
-def _is_consequential_error(error: Wrong, rows: list[Row], *, grouping_uncertain: bool) -> bool:
+def _is_caused_by_reported_error(
+    error: Wrong, rows: list[Row], *, grouping_uncertain: bool
+) -> bool:
     """Return whether an error is only a consequence of another error that was already reported."""
     if error.code is SheetCode.EVIDENCE_MISSING:
         return bool(error.row.bad & {"note", "evidence"})

@@ -59,10 +59,10 @@ class Column:
     """
     The definition of one column of a spreadsheet form.
 
-    ``needed``: a row without a value is an error. ``frame``: the template prefills the value, so it alone
-    does not make a row count as filled in. ``fixed``: the cell is locked. ``shared``: all rows of one record
-    have the same value. ``guide`` is the help text. A column with ``choice`` has an adjacent hidden column
-    for the codes.
+    If ``needed`` is true, every row must have a value. If ``frame`` is true, the template prefills the value,
+    so it does not show that the user filled in the row. If ``fixed`` is true, the cell is locked. If
+    ``shared`` is true, all rows of one event have the same value. ``guide`` is the help text. ``choice``
+    names a drop-down list, whose codes are stored in an adjacent hidden column.
     """
 
     key: str
@@ -87,7 +87,7 @@ class Column:
 
 
 def options(choice: Choice, rules: Rules) -> Options:
-    """Return the codes and display names of the drop-down list *choice*."""
+    """Return the codes and display names of the items in a drop-down list."""
     match choice:
         case "unit":
             return _disambiguate_names({item.code: item.name for item in rules.units})
@@ -132,7 +132,7 @@ _CHOICE_ALIASES: Final[Mapping[str, str]] = {
 
 
 def _matching_codes(choice: Choice, rules: Rules, label: str) -> set[str]:
-    """Return the codes that *label* could refer to, allowing for differences in spelling."""
+    """Return the codes of the drop-down items that a typed label could refer to, allowing for differences in spelling."""
     known = options(choice, rules)
     if label.casefold() in _CHOICE_ALIASES and _CHOICE_ALIASES[label.casefold()] in known:
         return {_CHOICE_ALIASES[label.casefold()]}
@@ -153,10 +153,11 @@ def _matching_codes(choice: Choice, rules: Rules, label: str) -> set[str]:
 
 def chosen(column: Column, choice: Choice, rules: Rules, label: str, code: str) -> str:
     """
-    Resolve a drop-down cell's *label* and the adjacent hidden *code*, either of which may be empty, to a code.
+    Return the code of the item that a user selected in a drop-down cell.
 
-    A code typed in place of the label is accepted. If the list is empty, any well-formed code is accepted.
-    Raises ``CellFaultError``.
+    The item is identified by the cell's visible label and by the code in the adjacent hidden cell; either may
+    be empty. A code typed in place of the label is accepted. If the list has no items, any well-formed code
+    is accepted. Raises ``CellFaultError``.
     """
     known = options(choice, rules)
     candidates = _matching_codes(choice, rules, label) or ({label} if label else set())

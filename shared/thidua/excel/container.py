@@ -58,7 +58,7 @@ def clean_container(parts: dict[str, bytes]) -> Container:
     names = {name.lower() for name in parts}
     if "xl/workbook.xml" not in names or "[content_types].xml" not in names:
         raise WorkbookError(SheetCode.FILE_NOT_XLSX, ".xlsx", "")
-    if any(_MACROS.search(name) for name in parts) or _is_macro_book(parts):
+    if any(_MACROS.search(name) for name in parts) or _is_macro_enabled_workbook(parts):
         raise WorkbookError(SheetCode.FILE_MACROS, ".xlsx", ".xlsm")
     if any(_LINKS.search(name) for name in parts):
         raise WorkbookError(SheetCode.FILE_LINKS)
@@ -78,14 +78,14 @@ def clean_container(parts: dict[str, bytes]) -> Container:
         for name, part in parts.items()
         if _is_xml(name)
     }
-    return Container(_zip_workbook_parts(parts), _facts_by_sheet_name(parts, facts))
+    return Container(_zip_workbook_parts(parts), _metadata_by_sheet_name(parts, facts))
 
 
 def _is_xml(name: str) -> bool:
     return name.lower().endswith((".xml", ".rels", ".vml")) or "." not in name.rpartition("/")[2]
 
 
-def _facts_by_sheet_name(
+def _metadata_by_sheet_name(
     parts: dict[str, bytes], facts: dict[str, SheetFacts]
 ) -> dict[str, SheetFacts]:
     """Re-key the sheet metadata from part names to sheet names."""
@@ -102,7 +102,7 @@ def _facts_by_sheet_name(
     return by_name
 
 
-def _is_macro_book(parts: dict[str, bytes]) -> bool:
+def _is_macro_enabled_workbook(parts: dict[str, bytes]) -> bool:
     types = next(part for name, part in parts.items() if name.lower() == "[content_types].xml")
     return b"macroEnabled" in types
 

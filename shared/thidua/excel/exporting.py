@@ -27,11 +27,11 @@ class NotExpressibleError(RejectError):
 
 def exported(rules: Rules, events: Iterable[Told], unit: str | None = None) -> bytes:
     """
-    Return a workbook filled with a cycle's recorded events for one spreadsheet form, for one *unit* or for all.
+    Return a spreadsheet form filled with the recorded events of a cluster's year, for one unit or for all units.
 
     As in the log, a later event replaces an earlier one about the same thing. Raises ``NotExpressibleError``
-    if reading the workbook back would not give the same events (whitespace-only text, a legacy encoding, too
-    many rows).
+    if reading the workbook back would not give the same events, for example because of whitespace-only text,
+    a legacy encoding or too many rows.
     """
     form = FORMS[rules.kind]
     matching = [

@@ -31,9 +31,9 @@ class Form:
     """
     The definition of one kind of spreadsheet form.
 
-    ``record``: rows with equal values in these columns make one event; if it is empty, each row does.
-    ``whole``: a record must include every row that the template lists. ``again``: returns the identity of an
-    event, so that a later event with the same identity replaces it.
+    Rows with equal values in the columns listed in ``record`` make one event; if the list is empty, each row
+    is an event. If ``whole`` is true, an event must include every row that the template lists. The function
+    ``again`` returns an event's identity: a later event with the same identity replaces the earlier one.
     """
 
     kind: Kind
@@ -52,7 +52,11 @@ class Form:
 
 
 def _target_measure_lookup(key: str) -> Callable[[Rules, Mapping[str, Any]], str | None]:
-    """Return a function that takes a row and returns the unit of measure of the pledge target named in its column *key*."""
+    """
+    Return a function that finds the unit of measure of the target that a spreadsheet row refers to.
+
+    The argument *key* names the column that holds the target's code.
+    """
 
     def measure_of_row(rules: Rules, values: Mapping[str, Any]) -> str | None:
         return next(
@@ -62,11 +66,11 @@ def _target_measure_lookup(key: str) -> Callable[[Rules, Mapping[str, Any]], str
     return measure_of_row
 
 
-def _percent_measure(_rules: Rules, _values: Mapping[str, Any]) -> str:
+def _percent_unit_of_measure(_rules: Rules, _values: Mapping[str, Any]) -> str:
     return "%"
 
 
-def _criterion_measure(rules: Rules, values: Mapping[str, Any]) -> str:
+def _criterion_unit_of_measure(rules: Rules, values: Mapping[str, Any]) -> str:
     """Return the unit of a criterion's measured value: percent, unless its target is an absolute figure."""
     line = next((item for item in rules.criteria if item.code == values.get("criterion")), None)
     return "%" if line is None or line.target in {None, 100} else "đơn vị tính của chỉ tiêu"
@@ -98,7 +102,7 @@ FORMS: Final[dict[Kind, Form]] = {
                 Column("who", "Đối tượng", c.name, "Để trống: tập thể đơn vị.", choice="who", width=24),
                 Column("number", "Số lượng", c.whole, "Để trống: 1.", width=10),
                 Column("goal", "Chỉ tiêu phấn đấu", c.text, "Mỗi chỉ tiêu một dòng.", width=50),
-                Column("women_percent", "Tỷ lệ nữ (%)", c.points, "Ghi ở dòng đầu của đơn vị, ví dụ 42,5.", shared=True, width=12, measure=_percent_measure),
+                Column("women_percent", "Tỷ lệ nữ (%)", c.points, "Ghi ở dòng đầu của đơn vị, ví dụ 42,5.", shared=True, width=12, measure=_percent_unit_of_measure),
             ),
             ("unit",), records.registration, records.registration_judged, records.registration_spread, lambda _: [],
             lambda data: (data.unit,),
@@ -128,7 +132,7 @@ FORMS: Final[dict[Kind, Form]] = {
                 Column("criterion", "Tiêu chí", c.name, "Không sửa.", choice="criterion", needed=True, frame=True, fixed=True, width=50),
                 Column("maximum", "Điểm tối đa", c.shown, "Không sửa.", frame=True, fixed=True, width=12),
                 Column("points", "Điểm tự chấm", c.points, "Từ 0 đến điểm tối đa, đúng bước chấm.", needed=True, width=14),
-                Column("value", "Số đo", c.figure, "Số liệu đo được, nếu tiêu chí chấm theo khung tỷ lệ hoặc theo chỉ tiêu.", width=12, measure=_criterion_measure),
+                Column("value", "Số đo", c.figure, "Số liệu đo được, nếu tiêu chí chấm theo khung tỷ lệ hoặc theo chỉ tiêu.", width=12, measure=_criterion_unit_of_measure),
                 _NOTE,
                 _EVIDENCE,
             ),
@@ -173,7 +177,7 @@ FORMS: Final[dict[Kind, Form]] = {
 
 
 def looked_at(form: Form, key: str, rules: Rules, values: Values) -> str | Decimal | None:
-    """Return the value that the display-only column *key* shows in a row."""
+    """Return the value to show in a spreadsheet column that is only displayed and never submitted."""
     if form.kind == "tu-cham" and key == "maximum":
         line = next((item for item in rules.criteria if item.code == values.get("criterion")), None)
         return None if line is None else line.maximum
@@ -185,7 +189,7 @@ def looked_at(form: Form, key: str, rules: Rules, values: Values) -> str | Decim
 
 
 def title_in(form: Form, subject: str) -> str:
-    """Return the title line of a form for the cycle *subject*."""
+    """Return the title line of a spreadsheet form for one cycle (a cluster's year)."""
     return f"{form.title} – {subject}"
 
 

@@ -65,9 +65,9 @@ def send_all(
     events: Sequence[Told], sending: Sending, told: Callable[[int, Sent], object] | None = None
 ) -> list[Sent]:
     """
-    Submit events in order and stop at the first one that is not recorded; earlier events stay recorded.
+    Submit events in order and stop at the first one that the server does not accept; earlier events stay in the log.
 
-    The callback *told* receives the index and outcome of each event.
+    The callback passed as *told* receives the index and outcome of each event.
     """
     results: list[Sent] = []
     for number, event in enumerate(events):

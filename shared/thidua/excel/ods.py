@@ -163,7 +163,7 @@ class _ContentParser:
                 pass
 
     def _store_cell(self, sheet: Sheet, cell: _OdsCell) -> None:
-        """Store a cell in the sheet at every position that its row and column repeat counts cover."""
+        """Store a cell in the sheet, copying it to further rows and columns if the file marks it as repeated."""
         stored = _CellValue(cell.attrs, cell.displayed)
         self._record_merged_area(sheet, cell)
         if stored.raw == "" and stored.broken is None:

@@ -1,4 +1,4 @@
-"""Conversion between spreadsheet rows and event data for each form, and validation that spans the rows of a record."""
+"""Conversion between spreadsheet rows and event data, and validation across the rows that make up one event."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Wrong:
-    """An error that involves several rows of one record, with the row and column in which to fix it."""
+    """An error that involves several spreadsheet rows of one event, with the row and column in which to fix it."""
 
     row: Row
     key: str
@@ -42,15 +42,21 @@ def _first_value(rows: list[Row], key: str) -> Any:
     return next((row.values[key] for row in rows if key in row.values), None)
 
 
-def _without_empty(values: Values) -> Values:
+def _drop_empty_values(values: Values) -> Values:
     return {key: value for key, value in values.items() if value not in (None, ())}
 
 
 def _build_rows(rows: list[Values], head: Values, every: Values) -> list[Values]:
-    """Build the spreadsheet rows for one event, adding the values in *every* to each row and those in *head* to the first."""
+    """
+    Build the spreadsheet rows for one event.
+
+    The values in the argument *every* are added to all rows, and those in the argument *head* only to the
+    first.
+    """
     rows = rows or [{}]
     return [
-        _without_empty({**every, **(head if at == 0 else {}), **row}) for at, row in enumerate(rows)
+        _drop_empty_values({**every, **(head if at == 0 else {}), **row})
+        for at, row in enumerate(rows)
     ]
 
 
@@ -60,7 +66,7 @@ def number_in_words(number: Decimal) -> str:
 
 
 def nothing(_rules: Rules, _rows: list[Row]) -> Iterator[Wrong]:
-    """Yield no errors; this is the validator for forms that need no record-level checks."""
+    """Yield no errors; this is the validator for spreadsheet forms that need no checks across rows."""
     yield from ()
 
 
@@ -78,19 +84,23 @@ def _duplicate_errors(rows: list[Row], key: str) -> Iterator[Wrong]:
 def registration(_rules: Rules, rows: list[Row]) -> Values:
     """Build the data of a registration event from a unit's rows."""
     aims = [
-        _without_empty({name: row.values.get(name) for name in ("title", "who", "number")})
+        _drop_empty_values({name: row.values.get(name) for name in ("title", "who", "number")})
         for row in rows
         if "title" in row.values
     ]
     goals = [row.values["goal"] for row in rows if "goal" in row.values]
     women = _first_value(rows, "women_percent")
-    return _without_empty(
+    return _drop_empty_values(
         {"unit": rows[0].values["unit"], "aims": aims, "goals": goals, "women_percent": women}
     )
 
 
 def registration_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """Yield errors if a registration names no title, or a row gives a recipient or number without a title."""
+    """
+    Yield the errors in a unit's registration for award titles.
+
+    It is an error to name no title at all, or to give a recipient or a number in a row that has no title.
+    """
     if not any("title" in row.values for row in rows):
         yield Wrong(rows[0], "title", SheetCode.VALUE_MISSING, "ít nhất một danh hiệu")
     for row in rows:
@@ -121,7 +131,7 @@ def report(_rules: Rules, rows: list[Row]) -> Values:
         if {"figure", "value"} <= row.values.keys()
     }
     evidence = [
-        _without_empty(
+        _drop_empty_values(
             {
                 "name": row.values["file_name"],
                 "bytes": row.values["file_bytes"],
@@ -138,11 +148,16 @@ def report(_rules: Rules, rows: list[Row]) -> Values:
         "kind": head["report"],
         "summary": _first_value(rows, "summary"),
     }
-    return _without_empty({**fields, "figures": figures or None, "evidence": evidence or None})
+    return _drop_empty_values({**fields, "figures": figures or None, "evidence": evidence or None})
 
 
 def report_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """Yield errors for duplicate figures or files, a value without a figure, and files that lack a name, size or hash."""
+    """
+    Yield the errors in the spreadsheet rows of a unit's report.
+
+    These are: a figure or file that is listed twice, a value that does not say which figure it is for, and a
+    file that lacks a name, size or hash.
+    """
     yield from _duplicate_errors([row for row in rows if "value" in row.values], "figure")
     yield from _duplicate_errors(
         [row for row in rows if row.values.get("file_sha256")], "file_sha256"
@@ -173,18 +188,23 @@ def report_spread(data: u.ReportSubmittedV3) -> list[Values]:
 def scores(rules: Rules, rows: list[Row]) -> Values:
     """Build the data of a score sheet event from a unit's rows."""
     marks = [
-        _without_empty(
+        _drop_empty_values(
             {name: row.values.get(name) for name in ("criterion", "points", "value", "note")}
         )
         | ({"evidence": row.values["evidence"]} if row.values.get("evidence") else {})
         for row in rows
     ]
     version = _first_value(rows, "rulebook") or rules.rulebook
-    return _without_empty({"unit": rows[0].values["unit"], "rulebook": version, "marks": marks})
+    return _drop_empty_values({"unit": rows[0].values["unit"], "rulebook": version, "marks": marks})
 
 
 def scores_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
-    """Yield errors unless every criterion is scored once, within its range and step, with any required evidence or note."""
+    """
+    Yield the errors in the rows of a score sheet.
+
+    Every criterion must be scored exactly once. Each score must be within the criterion's range, respect its
+    step size, and come with any required evidence or note.
+    """
     yield from _duplicate_errors(rows, "criterion")
     unit = rows[0].values.get("unit")
     lines = {line.code: line for line in rules.criteria if unit not in line.exempt}
@@ -249,9 +269,9 @@ def scores_listed(rules: Rules) -> list[Values]:
 
 
 def targets(_rules: Rules, rows: list[Row]) -> Values:
-    """Build the data of a pledge draft event from its rows."""
+    """Build the event data for a draft of the cluster's pledge (its yearly targets) from spreadsheet rows."""
     targets = [
-        _without_empty(
+        _drop_empty_values(
             {
                 name: row.values.get(name)
                 for name in ("target", "name_vi", "measure", "value", "sense", "years", "of")
@@ -260,7 +280,7 @@ def targets(_rules: Rules, rows: list[Row]) -> Values:
         for row in rows
     ]
     head = {name: _first_value(rows, name) for name in ("version", "theme", "text", "until")}
-    return _without_empty({**head, "targets": targets})
+    return _drop_empty_values({**head, "targets": targets})
 
 
 def targets_judged(_rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
@@ -306,8 +326,8 @@ def targets_listed(rules: Rules) -> list[Values]:
 
 
 def result(_rules: Rules, rows: list[Row]) -> Values:
-    """Build the data of a target result event from its row."""
-    return _without_empty(
+    """Build, from one spreadsheet row, the event data that reports a unit's result for a target."""
+    return _drop_empty_values(
         {
             name: rows[0].values.get(name)
             for name in ("unit", "target", "value", "as_of", "note", "evidence")
@@ -329,9 +349,9 @@ def result_judged(rules: Rules, rows: list[Row]) -> Iterator[Wrong]:
 
 
 def result_spread(data: p.TargetResultReportedV2) -> list[Values]:
-    """Convert a target result event to its single row."""
+    """Convert an event that reports a unit's result for a target to one spreadsheet row."""
     fields = {"unit": data.unit, "target": data.target, "value": data.value, "as_of": data.as_of}
-    return [_without_empty({**fields, "note": data.note, "evidence": data.evidence})]
+    return [_drop_empty_values({**fields, "note": data.note, "evidence": data.evidence})]
 
 
 def results_listed(rules: Rules) -> list[Values]:

@@ -1,4 +1,8 @@
-"""The rules of a cycle that are used to generate and validate a workbook, collected from events and stored in it."""
+"""
+The rules of a cluster's year that are needed to generate and validate a workbook.
+
+They are collected from events and stored in the workbook.
+"""
 
 from __future__ import annotations
 
@@ -78,7 +82,11 @@ class Line(Value):
 
 
 class Goal(Value):
-    """A target of the pledge; ``of`` lists the units responsible for it, and is empty if all are."""
+    """
+    A target in the cluster's yearly pledge.
+
+    The field ``of`` lists the units responsible for the target; it is empty if all units are.
+    """
 
     code: str
     name: str
@@ -213,12 +221,13 @@ def _event_from_dict(value: dict[str, Any], number: int, name: object) -> Told:
 
 def gather(kind: Kind, events: Iterable[Told], cycle: str | None = None) -> Rules:
     """
-    Collect a form's rules for *cycle* from *events*; by default, for the only cycle that has a rulebook or pledge.
+    Collect from *events* the rules that a spreadsheet form needs for one cycle (a cluster's year).
 
-    Raises ``RulesMissingError`` if an event that the form needs is missing.
+    If no cycle is given, use the only one for which the events include a rulebook or pledge. Raises
+    ``RulesMissingError`` if an event that the form needs is missing.
     """
     events = tuple(events)
-    subject = cycle or _only_cycle(events)
+    subject = cycle or _find_single_cycle_in_events(events)
     if not CYCLE_SUBJECT.fullmatch(subject):
         raise RulesMissingError(f"năm thi đua “{quoted(subject)}”, dạng BVHTTDL/BGPB/2020")
     parsed_events = [
@@ -271,7 +280,12 @@ def rules_of(
     revised: dict[str, Decimal],
     units: tuple[Named, ...],
 ) -> Rules:
-    """Build a form's rules from the rulebook, regulation and pledge; raise ``RulesMissingError`` if one it needs is absent."""
+    """
+    Build the rules for a spreadsheet form from the documents that govern a cluster's year.
+
+    These are the cluster's rulebook, the authority's regulation and the pledge of yearly targets. Raise
+    ``RulesMissingError`` if a document that the form needs is absent.
+    """
     if kind == "tu-cham" and rulebook is None:
         raise RulesMissingError("quy chế và bảng điểm / rulebook-adopted")
     if kind == "dang-ky" and regulation is None:
@@ -306,7 +320,7 @@ def rules_of(
     )
 
 
-def _only_cycle(events: tuple[Told, ...]) -> str:
+def _find_single_cycle_in_events(events: tuple[Told, ...]) -> str:
     rule_types = wire_names(u.RulebookAdoptedV3, p.PledgeDraftedV2)
     subjects = sorted({event.subject for event in events if event.type in rule_types})
     if len(subjects) != 1 or subjects[0].count("/") != 2:  # noqa: PLR2004 - authority/cluster/year

@@ -53,7 +53,11 @@ class Bounds:
     text: int = 0
 
     def element(self, times: int = 1) -> None:
-        """Add *times* rows or cells, including empty ones, to the number of XML elements, and check the limit."""
+        """
+        Count XML elements for rows or cells, including empty ones, and check the limit on their number.
+
+        The argument *times* is the number of elements to add.
+        """
         self.elements += times
         if self.elements > MAX_ELEMENTS:
             raise WorkbookError(SheetCode.SHEET_TOO_LARGE, f"≤ {MAX_ELEMENTS} dòng và ô", "")
@@ -68,9 +72,10 @@ class Bounds:
 
     def fill(self, row: int, column: int, length: int, times: int = 1) -> None:
         """
-        Add *times* cells of *length* characters each to the totals, and check the size limits.
+        Count filled cells and their text, and check the workbook's size limits.
 
-        The last of the cells is at *row* and *column*.
+        The argument *times* is the number of cells, and *length* the number of characters in each. *row* and
+        *column* locate the last of them.
         """
         self.cells += times
         if row > MAX_ROWS or column > MAX_COLUMNS or self.cells > MAX_CELLS:

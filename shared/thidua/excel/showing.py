@@ -72,10 +72,10 @@ def number_formats(styles: bytes) -> list[str]:
 
 def as_shown(raw: Raw, form: str, *, typed: bool = True) -> Raw:
     """
-    Return a cell's value as the number format *form* displays it.
+    Return a cell's value as a spreadsheet number format displays it.
 
-    Raises ``CellFaultError`` if the display is ambiguous. If the user *typed* the value, it is also an error
-    for the display to differ from it.
+    Raises ``CellFaultError`` if the display is ambiguous. If the argument *typed* is true, a user entered the
+    value, and a display that differs from it is an error too.
     """
     if isinstance(raw, datetime) and raw.time() != time(0):
         return raw
@@ -87,7 +87,7 @@ def as_shown(raw: Raw, form: str, *, typed: bool = True) -> Raw:
 
 
 def number_format_behind(said: str, number: Decimal) -> str | None:
-    """Infer the number format that displays *number* as the text *said*; return ``None`` if no format does."""
+    """Infer a cell's number format from its value and its displayed text; return ``None`` if no format fits."""
     digits = _significant_digits(said)
     after = _LAST_DIGITS.search(said)
     decimals = len(after[1]) if after else 0
@@ -121,7 +121,7 @@ def _format_symbol(char: str, *, is_point: bool, percent: bool) -> str:
 
 
 def day_format_behind(said: str, day: date) -> str | None:
-    """Infer the date format that displays *day* as the text *said*; return ``None`` if no format does."""
+    """Infer a cell's date format from its date and its displayed text; return ``None`` if no format fits."""
     shown = [int(part) for part in re.findall("[0-9]+", said)]
     has_name = re.search(r"[^\W\d]{3}", said) is not None
     # Unless all three parts are shown, a two-digit year could also be a day.
@@ -154,7 +154,11 @@ def _displayed_date(day: date, form: str) -> date | Shown:
 
 
 def _displayed_number(number: Decimal, form: str, *, typed: bool) -> Shown | None:
-    """Return *number* as the format *form* displays it, or ``None`` for fraction, scientific, text and general formats."""
+    """
+    Return a number as a spreadsheet format displays it.
+
+    Return ``None`` for the formats that are not rendered here: fraction, scientific, text and general.
+    """
     sections = _split_sections(form)
     at = 1 if number < 0 and len(sections) > 1 else 2 if number == 0 and len(sections) > 2 else 0  # noqa: PLR2004 - positive; negative; zero
     section = sections[at]

@@ -63,7 +63,7 @@ def template(rules: Rules) -> bytes:
 
 
 def filled(rules: Rules, rows: Iterable[Values], *, spare: int = 0) -> bytes:
-    """Return a workbook that contains *rows*, followed by *spare* empty rows."""
+    """Return a workbook that contains the given rows; the argument *spare* is the number of empty rows to add after them."""
     target = io.BytesIO()
     book = xlsxwriter.Workbook(target, {"in_memory": True, "strings_to_urls": False})
     book.set_properties({"title": FORMS[rules.kind].title, "created": _CREATED_AT})

@@ -51,7 +51,12 @@ def _parse_title(book: Book) -> tuple[Kind, str] | None:
 
 
 def rules_of_book(book: Book, known: RulesOf | None) -> Rules:
-    """Return the rules stored in a workbook, or else those of the form it matches; raise ``WorkbookError`` if unknown."""
+    """
+    Return the rules for validating a workbook; raise ``WorkbookError`` if they cannot be determined.
+
+    Rules stored in the workbook are preferred. Otherwise the rules of the form that the workbook matches are
+    used.
+    """
     embedded = _embedded_rules(book)
     if embedded is not None:
         return embedded

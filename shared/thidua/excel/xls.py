@@ -198,7 +198,7 @@ class _RecordScanner:
                 case _ if kind == _MERGED:
                     for top, bottom, left, right in struct.iter_unpack("<4H", data[2:]):
                         self.bounds.merge(Area(top + 1, left + 1, bottom + 1, right + 1))
-                        self._count_allocation(bottom + 1, 1)
+                        self._count_allocated_cells(bottom + 1, 1)
                 case _:
                     self._scan_workbook_record(kind, data)
         # A sheet that is listed under many names would be read once for each name.
@@ -222,13 +222,13 @@ class _RecordScanner:
             if kind in _MULTI_CELL_RECORDS
             else first
         )
-        self._count_allocation(row + 1, last + 1)
+        self._count_allocated_cells(row + 1, last + 1)
         if kind == _FORMULA:
             # LibreOffice stores zero for a text formula that it has not recalculated.
             lost = self.by_libreoffice and data[6:14] == _NO_RESULT
             formulas[row + 1, first + 1] = not lost
 
-    def _count_allocation(self, row: int, width: int) -> None:
+    def _count_allocated_cells(self, row: int, width: int) -> None:
         """Count the cells and rows, including empty ones, that xlrd allocates to reach a position."""
         if row != self.row:
             self.row, self.width = row, 0

@@ -133,9 +133,9 @@ def regime(day: date) -> Regime | None:
 
 def figures_before(day: date) -> Regime | None:
     """
-    Return the most recent earlier law for which prescribed values are on file, or ``None``.
+    Return the latest law that precedes the one in force on *day* and whose prescribed values are on file.
 
-    Only laws that took effect before the law in force on *day* are considered.
+    Return ``None`` if there is no such law.
     """
     current = regime(day)
     earlier = [
@@ -161,7 +161,7 @@ def templates() -> Mapping[str, Template]:
 def starting_point(
     event: Literal["organisation", "regulation", "rulebook"], template: str = USUAL
 ) -> dict[str, Any]:
-    """Return the JSON fields with which a template prefills the form for a first organisation, regulation or rulebook."""
+    """Return the default form values that a cluster template provides for a first organisation, regulation or rulebook."""
     return deepcopy(getattr(templates()[template], event))
 
 

@@ -192,11 +192,12 @@ class Refusal:
         terms: Terms = CLUSTER,
     ) -> Words:
         """
-        Render the refusal's messages, filling their placeholders from *facts*. A missing value is shown as a dash.
+        Render the messages for a refused event, filling their placeholders from the refusal's details (*facts*).
 
-        Values other than names are translated (:mod:`thidua.refusals.fact_words`), and the Vietnamese text
-        formats dates as official documents do. *called* maps a name or date to its display form. *terms* is
-        the terminology of the cluster concerned.
+        A missing value is shown as a dash. Values other than names are translated
+        (:mod:`thidua.refusals.fact_words`), and the Vietnamese text formats dates as official documents do.
+        The callback *called* returns the display form of a name or date. The argument *terms* holds the
+        terminology of the cluster concerned.
         """
         quoted = _quoted_placeholders(self.detail_vi)
 

@@ -20,8 +20,8 @@ def in_document_form(text: str, *, limit: bool = False) -> str | None:
     """
     Format a date or timestamp in Vietnam time as official documents do; return ``None`` if *text* is neither.
 
-    If *limit* is true, *text* is a deadline. A deadline at midnight is then shown as the day that ends at
-    that time.
+    If the argument *limit* is true, the value is a deadline. A deadline at midnight is shown as the day that
+    ends at that time.
     """
     # A publisher's value may look like a date without being a valid one.
     with suppress(ValueError, OverflowError):

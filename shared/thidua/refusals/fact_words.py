@@ -40,10 +40,10 @@ def said(
     fact: str, text: str, called: Callable[[str], str] = str, terms: Terms = CLUSTER
 ) -> Said | None:
     """
-    Translate one detail of a refusal; return ``None`` if it is not a known phrase.
+    Translate one detail of the reason why an event was refused; return ``None`` if it is not a known phrase.
 
-    *fact* is the detail's name and *text* its value. *called* maps a name or date inside the phrase to its
-    display form. *terms* is the cluster's terminology.
+    The argument *fact* is the detail's name, and *text* is its value. The callback *called* returns the
+    display form of a name or date inside the phrase. The argument *terms* holds the cluster's terminology.
     """
     exact = _translate_exact(fact, text, terms)
     if exact is not None:
@@ -142,7 +142,11 @@ def _compile_template(text: str) -> re.Pattern[str]:
 
 @cache
 def _templates_by_first_word() -> dict[str, tuple[_PhraseTemplate, ...]]:
-    """Index the phrases that have placeholders by their first word. A phrase that starts with a placeholder is under ``""``."""
+    """
+    Index the translatable phrases that have placeholders by their first word.
+
+    A phrase that starts with a placeholder is stored under the empty string.
+    """
     index: defaultdict[str, list[_PhraseTemplate]] = defaultdict(list)
     for text, vi, *en in (*PHRASES, *STEPS):
         if GAP.search(text):
@@ -155,9 +159,10 @@ def _templates_by_first_word() -> dict[str, tuple[_PhraseTemplate, ...]]:
 @cache
 def _exact_phrases() -> dict[tuple[str, str], Said]:
     """
-    Index the phrases that have no placeholders by the name of the refusal detail (fact) and the text.
+    Return a lookup table of the translatable phrases that have no placeholders.
 
-    The name is ``""`` for a phrase that may appear in any detail.
+    Each key is a pair: the name of the refusal detail in which the phrase may appear, and the phrase's text.
+    The name is empty for a phrase that may appear in any detail.
     """
     events = {
         ("", name.split(".")[2]): Said(name_vi, event_name(name, "en"))

@@ -19,8 +19,8 @@ def faults_in(facts: Mapping[str, object], shown: Callable[[object], str]) -> Fa
     """
     Describe in Vietnamese and English the schema validation errors of a refused event.
 
-    *facts* lists the errors under ``paths`` and ``expected``, or a single error under ``path``. *shown*
-    sanitises each value for display.
+    The mapping *facts* lists the errors under the keys ``paths`` and ``expected``, or a single error under
+    ``path``. The callback *shown* sanitises each value for display.
     """
     paths, kinds = facts.get("paths"), facts.get("expected")
     if (

@@ -1,6 +1,6 @@
 """
-The archive's public transparency log formats: Merkle tree, tiles, signed notes, policies and proofs.
+The file formats of the public archive, a transparency log in which anybody can detect altered entries.
 
-All of them follow published specifications (RFC 6962, RFC 9162, C2SP tlog-tiles, signed-note,
+All formats follow published specifications (RFC 6962, RFC 9162, C2SP tlog-tiles, signed-note,
 tlog-checkpoint, tlog-cosignature, tlog-proof, tlog-policy), so third-party programs can read the same files.
 """

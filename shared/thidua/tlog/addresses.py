@@ -18,10 +18,9 @@ _NOTE: Final = re.compile(rf"({KEPT}|{PRINTS})/([0-9]{{12}})")
 
 def read_address(archive: Path, address: str) -> bytes:
     """
-    Return the content of the archive file at a path, even if compaction has since merged that file into a larger one.
+    Return the content of an archive file, even if the file has since been merged into a larger one to save space.
 
-    The larger file is a full tile or a pack of signed notes. Raises ``ArchiveUnreadableError`` if the path
-    never existed or cannot be read.
+    Raise ``ArchiveUnreadableError`` if the path never existed or cannot be read.
     """
     if note := _NOTE.fullmatch(address):
         return KeptNotes(archive, note[1]).read(int(note[2]))

@@ -1,8 +1,8 @@
 """
-Storage of an archive's signed notes (``checkpoints/`` and ``fingerprints/``) by log position.
+Storage of the small signed text files (notes) in an archive's ``checkpoints/`` and ``fingerprints/`` folders.
 
-Each note starts as its own file, and older notes are moved into packs. A pack is a ``.tar.gz`` of the
-unchanged files under their original names, so any ``tar`` can restore them.
+Each note belongs to one log position and starts as its own file. Older notes are moved into packs. A pack is
+a ``.tar.gz`` of the unchanged files under their original names, so any ``tar`` can restore them.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ _GZIP: Final = 16 + zlib.MAX_WBITS
 
 
 class KeptNote(NamedTuple):
-    """A stored signed note with its log position and the path where it was found."""
+    """A signed text file (note) read from the archive, with its log position and its path."""
 
     position: int
     raw: bytes
@@ -46,21 +46,21 @@ class KeptNote(NamedTuple):
 
 class KeptNotes:
     """
-    The signed notes in one *folder* of an archive.
+    The signed text files (notes) in one folder of an archive.
 
-    Methods raise ``ArchiveUnreadableError`` for an unreadable file and ``ArchiveFaultError`` for a malformed
-    pack.
+    Methods raise ``ArchiveUnreadableError`` for an unreadable file, and ``ArchiveFaultError`` for a malformed
+    pack (a ``.tar.gz`` of older notes).
     """
 
     def __init__(self, archive: Path, folder: str) -> None:
         self._archive, self._folder = archive, folder
 
     def alone(self) -> list[int]:
-        """Return the sorted positions of the notes that are stored as separate files."""
+        """Return the sorted log positions of the signed notes that have not yet been moved into a ``.tar.gz`` file."""
         return sorted(int(name) for name in self._list_file_names() if _is_log_position(name))
 
     def read(self, position: int) -> bytes:
-        """Return the note for a log position, from its own file or from a pack."""
+        """Return the signed note for a log position, from its own file or from a ``.tar.gz`` of older notes."""
         try:
             return read_inside(self._archive, self._note_path(position), MOST_NOTE_BYTES)
         except ArchiveUnreadableError:
@@ -95,10 +95,10 @@ class KeptNotes:
 
     def addresses(self, until: int) -> Iterator[str]:
         """
-        Yield the paths of the files that hold the signed notes up to log position *until*.
+        Yield the paths of the files that hold signed notes, up to the log position given by the argument *until*.
 
-        Pack files come first; a pack is listed only if its whole range lies within that limit. The paths of
-        the remaining individual notes follow.
+        The ``.tar.gz`` files of older notes come first, except any whose range of positions extends past the
+        limit. The paths of the remaining single notes follow.
         """
         single = set(self.alone())
         for first in sorted(self._list_pack_start_positions()):
@@ -109,11 +109,17 @@ class KeptNotes:
         yield from (self._note_path(position) for position in sorted(single) if position <= until)
 
     def packed(self, first: int) -> dict[int, bytes]:
-        """Return the signed notes in the pack file that starts at log position *first*; empty if there is no such file."""
+        """
+        Return the signed notes in one ``.tar.gz`` file, keyed by log position; empty if the file does not exist.
+
+        The argument *first* is the log position at which the file's range starts.
+        """
         where = self.pack_path(first)
         if not os.path.lexists(self._archive / where):
             return {}
-        return _read_pack(read_inside(self._archive, where, _MAX_PACK_BYTES), where, first)
+        return _read_notes_from_tarball(
+            read_inside(self._archive, where, _MAX_PACK_BYTES), where, first
+        )
 
     def pack(self, positions: Sequence[int]) -> None:
         """
@@ -133,14 +139,14 @@ class KeptNotes:
             (self._archive / self._note_path(position)).unlink()
 
     def pack_path(self, first: int) -> str:
-        """Return the path of the pack file for the signed notes from log position *first* on."""
+        """Return the path of the ``.tar.gz`` file of signed notes whose range starts at the given log position."""
         return f"{self._folder}/{first:0{_DIGITS}d}{PACK}"
 
     def _note_path(self, position: int) -> str:
         return f"{self._folder}/{position:0{_DIGITS}d}"
 
     def _list_pack_start_positions(self) -> set[int]:
-        """Return the log position at which each existing pack file of signed notes starts."""
+        """Return the starting log position of each ``.tar.gz`` file of signed notes."""
         names = (name.removesuffix(PACK) for name in self._list_file_names() if name.endswith(PACK))
         return {int(name) for name in names if _is_log_position(name)}
 
@@ -161,7 +167,7 @@ def write_pack(notes: Mapping[int, bytes]) -> bytes:
     return compress(b"".join((*parts, _TAR_TRAILER)), 6, mtime=0)
 
 
-def _read_pack(data: bytes, where: str, first: int) -> dict[int, bytes]:
+def _read_notes_from_tarball(data: bytes, where: str, first: int) -> dict[int, bytes]:
     stream = zlib.decompressobj(_GZIP)
     try:
         tar = stream.decompress(data, _MAX_PACK_BYTES)

@@ -71,7 +71,11 @@ def included(leaf: bytes, index: int, size: int, proof: Sequence[bytes], root: b
 def consistent(
     old: int, new: int, old_root: bytes, new_root: bytes, proof: Sequence[bytes]
 ) -> bool:
-    """Return whether *proof* shows that the tree of size *old* is a prefix of the tree of size *new* (RFC 9162 2.1.4.2)."""
+    """
+    Return whether a Merkle consistency proof shows that a log only appended entries (RFC 9162 2.1.4.2).
+
+    The arguments *old* and *new* are the log's earlier and later sizes.
+    """
     if not 0 <= old <= new or not _are_hashes(old_root, new_root, *proof):
         return False
     if old in (0, new):

@@ -1,4 +1,9 @@
-"""Signed notes (C2SP signed-note), checkpoints (tlog-checkpoint) and witness cosignatures (tlog-cosignature)."""
+"""
+Parsing, signing and verification of checkpoints, the signed statements of a log's size and Merkle root.
+
+A checkpoint (C2SP tlog-checkpoint) is a text followed by signature lines, called a note (signed-note).
+Independent servers, called witnesses, add their own signatures to it (tlog-cosignature).
+"""
 
 from __future__ import annotations
 
@@ -60,7 +65,7 @@ class NoteKey(NamedTuple):
 
     @property
     def vkey(self) -> str:
-        """The key as a ``vkey`` string, suitable for printing on paper."""
+        """The public key as one printable line of text, in the ``vkey`` format ``name+id+base64(type, key)``."""
         return f"{self.name}+{self.id.hex()}+{_encode_base64(bytes([self.kind]) + self.public)}"
 
     @classmethod
@@ -80,9 +85,10 @@ class NoteKey(NamedTuple):
 
     def check(self, text: str, signature: bytes) -> int | None:
         """
-        Verify a signature over *text*; return a cosignature's timestamp, or ``None`` for a log signature.
+        Verify a signature over *text*; raise :class:`ArchiveFaultError` if it is invalid.
 
-        Raises :class:`ArchiveFaultError` if the signature is invalid.
+        Return the signature's timestamp if this key belongs to a witness (an independent co-signer). Return
+        ``None`` if it is the log's own key, whose signatures have no timestamp.
         """
         message, when = text.encode(), None
         if self.kind == COSIGNATURE:
@@ -116,7 +122,12 @@ class NoteSigner:
         return NoteKey(self.name, self.kind, spki[len(_ED25519_SPKI) :])
 
     def line(self, text: str, *, time: int = 0) -> str:
-        """Sign *text* and return the signature line. A witness's signature also covers the Unix *time*."""
+        """
+        Sign *text* and return the signature as a line to append to it.
+
+        If the signer is a witness (an independent co-signer), the signature also covers the Unix timestamp
+        *time*.
+        """
         message, stamp = text.encode(), b""
         if self.kind == COSIGNATURE:
             stamp = time.to_bytes(_TIME_BYTES, "big")
@@ -126,7 +137,7 @@ class NoteSigner:
 
 
 class Signature(NamedTuple):
-    """One signature line of a note."""
+    """One signature line at the end of a signed text file (C2SP signed-note)."""
 
     name: str
     key_id: bytes
@@ -141,7 +152,7 @@ class Signature(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Checkpoint:
     """
-    A signed tree head: the log's origin, size and Merkle root, with the signatures over them.
+    A signed statement of a log's name (origin), number of entries and Merkle root hash.
 
     ``text`` is the exact text that was signed.
     """
@@ -195,10 +206,10 @@ class Checkpoint:
 
     def cosigned(self, answer: str, key: NoteKey) -> Checkpoint:
         """
-        Return a copy of the checkpoint with the cosignature of *key* from a witness's response.
+        Return a copy of the checkpoint with the signature of a witness (an independent co-signer) added.
 
-        The response has one line for each of the witness's keys; all other lines are ignored. Raises
-        :class:`ArchiveFaultError` if there is no valid signature from *key*.
+        The signature is taken from the witness's response, which has one line for each of its keys. Only the
+        line for *key* is used. Raise :class:`ArchiveFaultError` if that line is missing or invalid.
         """
         result = self
         for line in answer.splitlines():
@@ -220,9 +231,10 @@ def unsigned(origin: str, size: int, root: bytes) -> Checkpoint:
 
 def read_note(note: bytes | str, what: str = "note") -> tuple[str, tuple[Signature, ...]]:
     """
-    Parse a signed note into its text and signature lines, without verifying the signatures.
+    Split a signed text file (note) into its text and signature lines, without verifying the signatures.
 
-    Raises only :class:`ArchiveFaultError`, for any malformed input; *what* names the note in the message.
+    Raise :class:`ArchiveFaultError` for any malformed input. The argument *what* is the file's name for the
+    error message.
     """
     raw = note.encode() if isinstance(note, str) else note
     if len(raw) > MOST_NOTE_BYTES:

@@ -37,10 +37,11 @@ _ADDRESS: Final = re.compile(
 
 def read_tile(archive: Path, address: str) -> bytes:
     """
-    Return the content of the hash tile or entry bundle at an archive path.
+    Return the content of a tile, an archive file that holds a fixed-size block of Merkle hashes or log entries.
 
-    If the path names a partial tile that was deleted, the first part of the full tile is returned instead.
-    Raises ``ArchiveUnreadableError`` if neither file exists, or if the path is not a tile path.
+    The incomplete versions of a tile are deleted once it is full. If the path names such a version, the first
+    part of the full tile is returned instead. Raise ``ArchiveUnreadableError`` if neither file exists, or if
+    the path is not a tile path.
     """
     match = _ADDRESS.fullmatch(address)
     if match is None:
@@ -59,11 +60,11 @@ def read_tile(archive: Path, address: str) -> bytes:
 
 def delete_partials(archive: Path, size: int) -> int:
     """
-    Delete the partial versions of tiles that are now full, and return the number of files deleted.
+    Delete obsolete, incomplete versions of the Merkle tree's files (tiles), and return the number deleted.
 
-    *size* is the number of entries in the Merkle tree. Each full tile is first read back and checked against
-    the tree, and ``ArchiveFaultError`` is raised if it differs. Files left behind by an error or a crash are
-    deleted on the next run.
+    A version is obsolete once the complete file exists. *size* is the number of entries in the tree. Each
+    complete file is first read back and checked against the tree, and ``ArchiveFaultError`` is raised if it
+    differs. Files left behind by an error or a crash are deleted on the next run.
     """
     files, deleted = TileFolder(archive, size), 0
     for kind, index, folder in list(_partial_tile_folders(archive)):
@@ -79,7 +80,7 @@ def delete_partials(archive: Path, size: int) -> int:
 
 
 def _partial_tile_folders(archive: Path) -> Iterator[tuple[str, int, Path]]:
-    """Yield the kind, index and path of each folder of partial tiles."""
+    """Yield the kind, index and path of each folder that holds incomplete Merkle tree files (partial tiles)."""
     for kind in (archive / TILES).glob("*"):
         for folder in kind.rglob("*.p"):
             parts = folder.relative_to(kind).with_suffix("").parts
@@ -87,7 +88,7 @@ def _partial_tile_folders(archive: Path) -> Iterator[tuple[str, int, Path]]:
 
 
 def _verify_full_tile(files: TileFolder, kind: str, index: int) -> None:
-    """Check a full tile of Merkle hashes against its parent tile, or a full bundle of entries against their leaf hashes."""
+    """Check a complete file of Merkle hashes or log entries against the hashes one level higher in the tree."""
     if kind == ENTRIES:
         if [*map(leaf_hash, files.bundle(index))] != files.tile(0, index):
             raise ArchiveFaultError(bundle_path(index), "the entries of its leaves", "others")

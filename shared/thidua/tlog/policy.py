@@ -1,4 +1,9 @@
-"""A verifier's trust policy (C2SP tlog-policy): log key, witnesses and quorum, plus the event log's root key."""
+"""
+A verifier's trust policy, which lists the public keys that must have signed a log (C2SP tlog-policy).
+
+It names the log's own key, the independent co-signers (witnesses) and how many of them must sign. It also
+holds the root key, from which all keys that sign events get their authority.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +42,11 @@ class PolicyFileError(StopError):
 
 @dataclass(frozen=True, slots=True)
 class Group:
-    """A group of witnesses or nested groups, of which at least *least* members must have signed."""
+    """
+    A group of independent co-signers (witnesses) or nested groups in a trust policy.
+
+    The field ``least`` is the minimum number of members that must have signed.
+    """
 
     least: int
     members: tuple[str, ...]
@@ -45,7 +54,7 @@ class Group:
 
 @dataclass(frozen=True, slots=True)
 class Quorum:
-    """The witnesses that cosigned a checkpoint, with their timestamps, and whether they form a quorum."""
+    """The independent co-signers (witnesses) that signed a checkpoint, their timestamps, and whether enough of them signed."""
 
     cosigned: Mapping[str, int]
     reached: bool
@@ -86,7 +95,7 @@ class Policy:
         return Quorum(cosigned, self.suffices(set(cosigned)))
 
     def suffices(self, names: set[str]) -> bool:
-        """Return whether the named witnesses form a quorum."""
+        """Return whether signatures from the named co-signers (witnesses) are enough to satisfy the trust policy."""
         return self.quorum == NONE or self._has_witness_or_group_signed(self.quorum, names)
 
     def _has_witness_or_group_signed(self, name: str, names: set[str]) -> bool:

@@ -46,11 +46,11 @@ def releases() -> Mapping[str, Mapping[str, str]]:
 @dataclass(frozen=True, slots=True)
 class PublishedPrints:
     """
-    The SHA-256 fingerprint of each read model after the first *position* entries of the log *origin*.
+    The published SHA-256 hash (fingerprint) of each read model's content at one log position.
 
-    ``versions`` identifies each model's projection, such as ``1-0f6e…``: a number that is incremented when
-    its meaning changes, and a digest of its columns. A model without a version was published before versions
-    were introduced.
+    ``origin`` names the log. ``versions`` identifies the code that built each model, such as ``1-0f6e…``: a
+    number that is incremented when the model's meaning changes, and a digest of its columns. A model without
+    a version was published before versions were introduced.
     """
 
     origin: str
@@ -79,12 +79,12 @@ class PublishedPrints:
 
     @property
     def path(self) -> str:
-        """The path of the note within the archive."""
+        """The path, within the archive, of the file that publishes these read-model hashes."""
         return f"{FOLDER}/{self.position:012d}"
 
     @property
     def text(self) -> str:
-        """The text of the note, which the signature covers."""
+        """The read-model hashes formatted as the text that is signed and published."""
         lines = "".join(
             f"{name}{self._version_suffix(name)} {value}\n"
             for name, value in sorted(self.prints.items())
@@ -95,12 +95,12 @@ class PublishedPrints:
         return f"-{self.versions[name]}" if name in self.versions else ""
 
     def signed(self, signer: NoteSigner) -> str:
-        """Sign the fingerprints and return the signed note."""
+        """Sign the read-model hashes and return the content of the file to publish."""
         return f"{self.text}\n{signer.line(self.text)}"
 
 
 def read_prints(note: bytes | str, key: NoteKey) -> PublishedPrints:
-    """Parse a note of published fingerprints; raise :class:`ArchiveFaultError` unless *key* signed it."""
+    """Parse a published file of read-model hashes; raise :class:`ArchiveFaultError` unless *key* signed it."""
     text, signatures = read_note(note, FOLDER)
     matching = [
         signature
@@ -126,14 +126,14 @@ def read_prints(note: bytes | str, key: NoteKey) -> PublishedPrints:
 
 
 class Words(NamedTuple):
-    """The reason why two fingerprints cannot be compared, in Vietnamese and English."""
+    """The reason why a published and a recomputed read-model hash cannot be compared, in Vietnamese and English."""
 
     vi: str
     en: str
 
 
 class Compared(NamedTuple):
-    """The result of comparing fingerprints: read models that match, that differ and that cannot be compared."""
+    """The result of comparing published and recomputed read-model hashes: the models that match, differ or cannot be compared."""
 
     equal: tuple[str, ...]
     differing: tuple[str, ...]
@@ -144,12 +144,12 @@ def compare(
     published: PublishedPrints, rebuilt: Mapping[str, str], versions: Mapping[str, str]
 ) -> Compared:
     """
-    Compare the published read-model fingerprints with those that the verifier *rebuilt* from the log.
+    Compare the published hash of each read model with the hash that the verifier recomputed from the log.
 
-    *versions* holds the version of each rebuilt model. A model is reported as different only if both sides
-    have the same version. If no version was published, equal fingerprints still prove equal rows, but unequal
-    ones prove nothing, because the code may have changed. A model is not reported as missing if the
-    publishing release predates it.
+    The argument *rebuilt* holds the recomputed hashes, and *versions* the version of each rebuilt model. A
+    model is reported as different only if both sides have the same version. If no version was published,
+    equal hashes still prove equal rows. Unequal hashes then prove nothing, because the code may have changed.
+    A model that was added after the publishing release is not reported as missing.
     """
     equal: list[str] = []
     differing: list[str] = []
@@ -171,11 +171,13 @@ def compare(
             else:
                 differing.append(name)
         else:
-            unlike[name] = _mismatch_reason(release, published_version, local_version)
+            unlike[name] = _reason_model_is_not_comparable(
+                release, published_version, local_version
+            )
     return Compared(tuple(equal), tuple(differing), unlike)
 
 
-def _mismatch_reason(
+def _reason_model_is_not_comparable(
     release: str | None, published_version: str | None, local_version: str | None
 ) -> Words:
     """Return the reason why a published read model cannot be compared with the one that this software release builds."""

@@ -37,9 +37,10 @@ class EntryProof:
 
     def check(self, entry: bytes, policy: Policy) -> Quorum:
         """
-        Verify that *entry* is at the proof's position, and return the checkpoint's witness quorum status.
+        Verify that the log contains *entry* at the position that this proof states.
 
-        Raises :class:`ArchiveFaultError` if the entry, the proof or a signature is invalid.
+        Return which independent co-signers (witnesses) signed the log, and whether they are enough. Raise
+        :class:`ArchiveFaultError` if the entry, the proof or a signature is invalid.
         """
         quorum = policy.check(self.checkpoint)
         checkpoint = self.checkpoint
@@ -51,7 +52,7 @@ class EntryProof:
 
 
 def prove(folder: TileFolder, position: int, checkpoint: Checkpoint) -> EntryProof:
-    """Build the inclusion proof of the entry at *position* under *checkpoint*."""
+    """Build the Merkle proof that the entry at *position* is part of the log that *checkpoint* describes."""
     if not 1 <= position <= checkpoint.size:
         raise ArchiveFaultError(f"position {position}", f"1 to {checkpoint.size}", "beyond")
     return EntryProof(position, tuple(folder.inclusion(position, checkpoint.size)), checkpoint)

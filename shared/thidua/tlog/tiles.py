@@ -31,12 +31,16 @@ MOST_BUNDLE_BYTES: Final = WIDTH * (_LENGTH_PREFIX_BYTES + MAX_ENTRY_BYTES)
 
 
 def tile_path(level: int, index: int, width: int = WIDTH) -> str:
-    """Return the path of hash tile *index* at *level*. The path of a partial tile includes its *width*."""
+    """
+    Return the path of a file of Merkle hashes (a tile), given its tree level and its index on that level.
+
+    The path of an incomplete file also includes *width*, the number of hashes in it.
+    """
     return f"{TILES}/{level}/{_index_path(index)}{_partial_suffix(width)}"
 
 
 def bundle_path(index: int, width: int = WIDTH) -> str:
-    """Return the path of entry bundle *index*."""
+    """Return the path of the file of log entries (bundle) with the given index."""
     return f"{TILES}/{ENTRIES}/{_index_path(index)}{_partial_suffix(width)}"
 
 
@@ -63,10 +67,10 @@ def write_bundle(entries: Iterable[bytes]) -> bytes:
 
 def read_bundle(data: bytes, width: int, where: str) -> list[bytes]:
     """
-    Parse a bundle of *width* entries.
+    Parse a file of log entries (bundle) that must contain exactly *width* entries.
 
-    Raises :class:`ArchiveCutError` if the data is truncated, and :class:`ArchiveFaultError` if it has
-    trailing bytes.
+    Raise :class:`ArchiveCutError` if the data is truncated, and :class:`ArchiveFaultError` if it has trailing
+    bytes.
     """
     entries: list[bytes] = []
     offset, size = 0, len(data)
@@ -95,7 +99,7 @@ class TileFolder:
         self._roots: dict[tuple[int, int, int], bytes] = {}
 
     def read(self, relative: str, most: int) -> bytes:
-        """Read a file of at most *most* bytes from the archive folder."""
+        """Read a file from the archive folder; the argument *most* is the maximum size in bytes."""
         return read_inside(self.folder, relative, most)
 
     def tile(self, level: int, index: int) -> list[bytes]:
@@ -132,7 +136,11 @@ class TileFolder:
         return read_bundle(data, stored_count, relative)[:width]
 
     def bundles(self, first: int = 0, last: int | None = None) -> Iterator[tuple[int, list[bytes]]]:
-        """Yield the entry bundles numbered *first* to *last* (exclusive), each with the number of log entries before it."""
+        """
+        Yield the entries of each log file (bundle), together with the number of log entries that precede the file.
+
+        The arguments *first* (inclusive) and *last* (exclusive) select the files by index.
+        """
         for index in range(first, -(-self.size // WIDTH) if last is None else last):
             yield index * WIDTH, self.bundle(index)
 
@@ -169,7 +177,11 @@ class TileFolder:
         return proof[::-1]
 
     def consistency(self, old: int, new: int | None = None) -> list[bytes]:
-        """Return the consistency proof between the trees of sizes *old* and *new* (RFC 9162 section 2.1.4.1)."""
+        """
+        Return the Merkle proof that the log only appended entries while growing from size *old* to size *new*.
+
+        See RFC 9162 section 2.1.4.1.
+        """
         new = self.size if new is None else new
         if old in (0, new):
             return []
@@ -201,9 +213,10 @@ class TileFolder:
 
     def _subtree_root(self, start: int, level: int, rest: int) -> bytes:
         """
-        Return the Merkle root of ``2 ** rest`` consecutive hashes on one tile level.
+        Return the Merkle root of a run of consecutive hashes on one stored level of the tree.
 
-        Results are cached, because trees of similar size have most of their subtrees in common.
+        The argument *rest* is the subtree's height, so the run has ``2 ** rest`` hashes. Results are cached,
+        because trees of similar size have most of their subtrees in common.
         """
         first = start >> (LEVEL_BITS * level)
         key = (level, first, rest)
@@ -219,7 +232,7 @@ class TileFolder:
     def _read_full_or_partial_tile(
         self, full: str, width: int, max_bytes: int
     ) -> tuple[str, bytes, int]:
-        """Read the full tile if it exists, or else the partial one; return its path, content and item count."""
+        """Read a Merkle tree file (tile), preferring its complete version; return its path, content and item count."""
         if width != WIDTH and not os.path.lexists(self.folder / full):
             return (
                 full + _partial_suffix(width),
@@ -242,7 +255,7 @@ def check_levels(folder: TileFolder) -> None:
 
 def read_inside(folder: Path, relative: str, most: int) -> bytes:
     """
-    Read a regular file of at most *most* bytes from inside *folder*.
+    Read a regular file from inside *folder*; the argument *most* is the maximum size in bytes.
 
     An untrusted archive may contain links, pipes and endless files. A genuine archive never does, so these
     raise :class:`ArchiveFaultError`. A missing or unreadable file raises :class:`ArchiveUnreadableError`.

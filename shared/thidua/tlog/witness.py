@@ -1,8 +1,8 @@
 """
-A witness, which cosigns a log's checkpoint only if it extends the last one it signed (C2SP tlog-witness).
+A witness: an independent server that co-signs a log's state only if the log has merely grown since it last signed.
 
-The witness writes the last signed size and root of each log to disk before it responds. It refuses to sign a
-conflicting history.
+The witness writes the last signed size and Merkle root of each log to disk before it responds. It refuses to
+sign a conflicting history. The protocol is C2SP tlog-witness.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ SIZE_TYPE: Final = "text/x.tlog.size"
 
 
 class Answer(NamedTuple):
-    """A witness's HTTP response."""
+    """The HTTP response of a witness, an independent server that co-signs the log."""
 
     status: HTTPStatus
     body: str = ""
@@ -41,7 +41,7 @@ class Answer(NamedTuple):
 
 
 class Seen(NamedTuple):
-    """The size and root of the last checkpoint that a witness signed for a log."""
+    """A log's size and Merkle root at the time when an independent co-signer (witness) last signed it."""
 
     size: int = 0
     root: bytes = EMPTY_ROOT
@@ -49,7 +49,7 @@ class Seen(NamedTuple):
 
 @dataclass(slots=True)
 class Witness:
-    """A witness that cosigns checkpoints of the configured logs and stores its state in ``folder``."""
+    """An independent co-signer of the configured logs, which stores its state in ``folder``."""
 
     signer: NoteSigner
     logs: Mapping[str, NoteKey]
@@ -105,7 +105,11 @@ class Witness:
 
 
 def write_request(files: TileFolder, checkpoint: Checkpoint, old: int) -> bytes:
-    """Build the ``add-checkpoint`` request body for a witness that has seen *old* entries."""
+    """
+    Build the HTTP request body that asks an independent server (witness) to co-sign a log's checkpoint.
+
+    The argument *old* is the size of the log when that server last signed it.
+    """
     proof = files.consistency(old, checkpoint.size) if old else []
     lines = "".join(f"{base64.b64encode(digest).decode()}\n" for digest in proof)
     return f"old {old}\n{lines}\n{checkpoint.note}".encode()

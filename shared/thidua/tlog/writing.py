@@ -66,7 +66,7 @@ class TileWriter:
         self._load_partial_tiles()
 
     def _load_partial_tiles(self) -> None:
-        """Load the rightmost (partial) tiles and bundle of the existing tree."""
+        """Load the incomplete files at the end of the existing Merkle tree, so that appending can continue."""
         files = TileFolder(self.folder, self.size)
         level = 0
         while count := self.size >> (LEVEL_BITS * level):
@@ -100,7 +100,7 @@ class TileWriter:
             self._append_hash_to_level(level + 1, root_of(tile), index // WIDTH)
 
     def root(self) -> bytes:
-        """Return the Merkle root of the tree, computed upwards from the partial tiles."""
+        """Return the Merkle root hash of all entries added so far."""
         right: list[bytes] = []
         for tile in self._levels:
             if tile or right:

@@ -68,7 +68,11 @@ class Statements:
     choices: tuple[Ciphertext, ...]
 
     def individual_prefix(self, at: int) -> str:
-        """Return the hash prefix of the proof that choice *at* is 0 or 1."""
+        """
+        Return the text that is hashed first in the proof that one encrypted choice is 0 or 1.
+
+        The argument *at* is the index of that choice.
+        """
         return f"prove|{self.bound}|{self.choices[at]}|"
 
     @property

@@ -91,7 +91,7 @@ class ArchiveWriter:
         self._append_event("EncryptedTally", self._append_data(tally.sized_text))
 
     def partial_decryption(self, owner: int, decryption: PartialDecryption) -> None:
-        """Append the partial decryption made by the trustee whose number is *owner*."""
+        """Append one key holder's part of the tally's decryption; the argument *owner* is that key holder's number."""
         self._append_data(decryption.text)
         self._append_event("PartialDecryption", self._append_data(owned_text(owner, decryption)))
 

@@ -31,7 +31,7 @@ def hex_hash(text: str | bytes) -> str:
 
 
 def short_hash(text: str) -> str:
-    """Return the SHA-256 hash as 43 characters of unpadded standard base64, the format of fingerprints and trackers."""
+    """Return the SHA-256 hash as 43 characters of unpadded base64, the format that identifies elections and votes."""
     return b64encode(sha256(text.encode()).digest()).decode().rstrip("=")
 
 
@@ -82,7 +82,11 @@ def require_canonical(text: str, document: object, path: str) -> None:
 def members(
     value: object, path: str, *required: str, optional: Sequence[str] = ()
 ) -> dict[str, Any]:
-    """Return *value* after checking that it is a JSON object with all *required* fields and otherwise only *optional* ones."""
+    """
+    Return *value* after checking that it is a JSON object with the expected fields.
+
+    Every field listed in *required* must be present. Any other field must be listed in *optional*.
+    """
     if not isinstance(value, dict):
         raise BallotFaultError(path, Shape.OBJECT, kind_of(value))
     for name in required:
@@ -115,7 +119,7 @@ def string(value: object, path: str) -> str:
 
 
 def integer(value: object, path: str, least: int, most: int) -> int:
-    """Return *value* after checking that it is an integer from *least* to *most* inclusive."""
+    """Return *value* after checking that it is an integer within the inclusive bounds *least* and *most*."""
     if type(value) is not int or not least <= value <= most:
         raise BallotFaultError(path, Shape.NUMBER_BETWEEN(least, most), shown(repr(value)))
     return value

@@ -30,7 +30,7 @@ class Credential:
 
 
 def draw_base58(length: int, chance: Chance) -> str:
-    """Return *length* random Base58 characters; an election's UUID has 14 and a trustee's seed 22."""
+    """Return a random Base58 string of the given length, such as an election id or a key holder's secret seed."""
     return "".join(BASE58[chance(len(BASE58))] for _ in range(length))
 
 
@@ -74,9 +74,10 @@ def prove_registration(
 
 def check_registration(group: Group, uuid: str, member: str, public: int, proof: Proof) -> None:
     """
-    Raise BallotFaultError unless *proof* shows that *member* holds the credential *public* for the election *uuid*.
+    Verify the proof that a voter knows the secret of the public credential that it registers for an election.
 
-    *public* must already have been validated by `Group.element`.
+    Raise BallotFaultError if the proof is invalid. The credential, the argument *public*, must already have
+    been validated by `Group.element`.
     """
     prefix = _registration_prefix(uuid, member, public)
     if public == 1 or not knowledge_holds(group, prefix, [(group.g, public)], proof):

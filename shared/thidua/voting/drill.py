@@ -34,8 +34,8 @@ class Drill:
 
 
 def pass_drill(group: Group, uuid: str, trustees: Trustees, secret: int, chance: Chance) -> Drill:
-    """Decrypt the test value of the election *uuid* with a trustee's key *secret*, to prove that the trustee has its key."""
-    element = _test_element(group, uuid, trustees)
+    """Decrypt an election's test value with a key holder's private key, to prove that the key is still available."""
+    element = _derive_test_value_to_decrypt(group, uuid, trustees)
     prefix = _proof_prefix(uuid, trustees, group.secret_power(group.g, secret))
     proof = prove_knowledge(group, prefix, [group.g, element], secret, chance)
     return Drill(group.secret_power(element, secret), proof)
@@ -43,9 +43,9 @@ def pass_drill(group: Group, uuid: str, trustees: Trustees, secret: int, chance:
 
 def read_drill(group: Group, uuid: str, trustees: Trustees, owner: int, text: str) -> Drill:
     """
-    Parse and verify the test decryption made by the trustee whose number is *owner*.
+    Parse and verify a key holder's decryption of the test value; the argument *owner* is the key holder's number.
 
-    Raise BallotFaultError, with a path that starts with the trustee's number, if it is invalid.
+    If it is invalid, raise BallotFaultError with a path that starts with that number.
     """
     path, keys = f"trustee {owner}", trustees.keys()
     if not 1 <= owner <= len(keys):
@@ -57,13 +57,16 @@ def read_drill(group: Group, uuid: str, trustees: Trustees, owner: int, text: st
     )
     require_canonical(text, parse(drill.text, path), path)
     public = keys[owner - 1]
-    powers = [(group.g, public), (_test_element(group, uuid, trustees), drill.factor)]
+    powers = [
+        (group.g, public),
+        (_derive_test_value_to_decrypt(group, uuid, trustees), drill.factor),
+    ]
     if not knowledge_holds(group, _proof_prefix(uuid, trustees, public), powers, drill.proof):
         raise BallotFaultError(f"{path}/proof", Shape.PROOF_THAT_HOLDS, Shape.ONE_THAT_DOES_NOT)
     return drill
 
 
-def _test_element(group: Group, uuid: str, trustees: Trustees) -> int:
+def _derive_test_value_to_decrypt(group: Group, uuid: str, trustees: Trustees) -> int:
     exponent = group.challenge(f"drill-element|{uuid}|{hex_hash(trustees.text)}|", [])
     return group.power(group.g, exponent)
 

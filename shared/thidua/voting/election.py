@@ -1,4 +1,8 @@
-"""An election's parameters, their exact text, and the fingerprint to which every proof and signature is bound."""
+"""
+An election's parameters, their exact JSON text, and the hash of that text (the election's fingerprint).
+
+Every proof and signature includes the hash, so it is valid for this election only.
+"""
 
 from __future__ import annotations
 
@@ -65,9 +69,10 @@ def draft_election(
     more: Mapping[str, object] | None = None,
 ) -> Election:
     """
-    Build an election from its parameters; *more* holds ``x_…`` extension fields, such as the voter roll.
+    Build an election from its parameters.
 
-    Raise BallotFaultError in the same cases as `read_election`.
+    The argument *more* holds extension fields, whose names start with ``x_``, such as the voter roll. Raise
+    BallotFaultError in the same cases as `read_election`.
     """
     document = {
         "version": 1,

@@ -66,7 +66,7 @@ class Archives:
         return iter(self._ballots.values())
 
     def get(self, subject: str, ballot: str) -> Exported | None:
-        """Return the secret ballot with the given name in the cycle *subject*, or ``None``."""
+        """Return a secret ballot by its name and its cycle (a cluster's year), or ``None`` if there is no such ballot."""
         return self._ballots.get((subject, ballot))
 
     def take(self, event: Event) -> None:

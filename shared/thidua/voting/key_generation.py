@@ -85,16 +85,21 @@ class Party:
         ).signature
 
     def share_for(self, index: int) -> int:
-        """Return the private share for trustee *index*, which is this trustee's polynomial evaluated at *index*."""
+        """
+        Return the secret key share to send to the group member with the given index.
+
+        The share is the sender's secret polynomial evaluated at that index.
+        """
         q = self.group.q
         powers = enumerate(self.coefficients)
         return sum(coefficient * pow(index, degree, q) for degree, coefficient in powers) % q
 
     def secret_key(self, shares: Sequence[int], exponents: Sequence[Sequence[int]]) -> int:
         """
-        Combine the *shares* received from all group members, in member order, into this trustee's decryption key.
+        Combine the key shares received from all group members, in member order, into this member's decryption key.
 
-        Raise BallotFaultError naming a member whose share does not match its published *exponents*.
+        Each share is checked against the public values (the argument *exponents*) that its sender published.
+        Raise BallotFaultError, naming the sender, if a share does not match.
         """
         if not len(shares) == len(exponents) == self.size:
             raise BallotFaultError("shares", Shape.SHARES(self.size), f"{len(shares)}")

@@ -90,7 +90,7 @@ class Opening:
 
 
 def encrypt(group: Group, key: int, opening: Opening) -> Ciphertext:
-    """Encrypt the number in *opening* with its randomness and the election's public *key*."""
+    """Encrypt a number with an election's public key; the argument *opening* holds the number and the randomness to use."""
     hidden = group.power(key, opening.randomness)
     shift = group.power(group.g, opening.number) if opening.number else 1
     return Ciphertext(group.power(group.g, opening.randomness), group.product((hidden, shift)))

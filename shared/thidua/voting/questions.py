@@ -26,10 +26,10 @@ DEPUTY: Final = "Bầu Cụm phó"
 @dataclass(frozen=True, slots=True)
 class Question:
     """
-    A ballot question on which a voter selects between *least* and *most* of the *answers*.
+    A ballot question with its possible answers and the limits on how many a voter may select.
 
-    If *blank* is true, the voter may instead vote blank. That option is encoded as an extra choice before the
-    answers.
+    The field ``least`` is the minimum and ``most`` the maximum. If ``blank`` is true, the voter may instead
+    vote blank. That option is encoded as an extra choice before the answers.
     """
 
     text: str
@@ -69,7 +69,7 @@ def approve(text: str, nominees: Sequence[str]) -> Question:
 
 
 def at_most(text: str, nominees: Sequence[str], most: int) -> Question:
-    """Build a question on which a voter selects one to *most* of the *nominees* or votes blank."""
+    """Build a question on which a voter selects at least one nominee or votes blank; the argument *most* is the maximum."""
     return Question(text, tuple(nominees), 1, most, blank=True)
 
 

@@ -69,7 +69,11 @@ def places(groups: Sequence[s.TrusteeGroup]) -> tuple[Place, ...]:
 
 @dataclass(frozen=True, slots=True)
 class Published:
-    """The certificate, public keys and polynomial commitment that a trustee publishes in key generation round two."""
+    """
+    The public data that a key holder (trustee) publishes in the second round of generating an election's keys.
+
+    It consists of a certificate, public keys and a commitment to the trustee's secret polynomial.
+    """
 
     certificate: Signed
     commitment: Signed
@@ -82,11 +86,11 @@ def check_published(
     group: Group, place: Place, committed: s.TrusteeCommitted, data: s.TrusteePublished
 ) -> None:
     """
-    Verify the certificate and polynomial coefficients that a trustee published during key generation.
+    Verify the certificate and polynomial coefficients that a key holder (trustee) published during key generation.
 
-    The signatures and group elements must be valid, and the texts must match the hashes in *committed*, which
-    the trustee published earlier. Like all checks in this module, raise BallotFaultError with a path that
-    starts with the trustee's number.
+    The signatures and group elements must be valid. The texts must match the hashes that the trustee
+    published earlier, which are passed as the argument *committed*. Like all checks in this module, raise
+    BallotFaultError with a path that starts with the trustee's number.
     """
     path = f"trustee {place.owner}"
     parsed = {}
@@ -122,9 +126,10 @@ def check_shares(
     group: Group, place: Place, peers: Sequence[Published], data: s.TrusteeSharesSealed
 ) -> None:
     """
-    Raise BallotFaultError unless the trustee approved the certificates of all *peers* and sent each a share.
+    Check that a key holder approved the certificate of every member of its group and sent each a key share.
 
-    Only its recipient can verify the value of a share.
+    Raise BallotFaultError otherwise. The value of a share is not checked, because only its recipient can
+    decrypt it.
     """
     path = f"trustee {place.owner}"
     if len(data.shares) != place.size:

@@ -30,7 +30,12 @@ _NONCE: Final = bytes(12)
 
 @dataclass(frozen=True, slots=True)
 class SealedShare:
-    """An encrypted key share: the *ephemeral* public group element and the 48-byte ciphertext *box* in base64."""
+    """
+    An encrypted key share that one key holder sends to another.
+
+    The field ``ephemeral`` is the sender's single-use public key, and ``box`` is the 48-byte ciphertext in
+    base64.
+    """
 
     ephemeral: int
     box: str
@@ -55,10 +60,10 @@ def open_share(
     group: Group, uuid: str, route: tuple[int, int], reading_secret: int, sealed: SealedShare
 ) -> int:
     """
-    Decrypt a key share with the recipient's *reading_secret* (`Party.reading_secret`).
+    Decrypt a key share with the recipient's private key (`Party.reading_secret`).
 
-    Raise BallotFaultError if the share was modified or encrypted for another election, route or key.
-    `Party.secret_key` checks that the share matches the sender's polynomial.
+    Raise BallotFaultError if the share was modified, or was encrypted for a different election, sender,
+    recipient or key. The share's value is checked later, by `Party.secret_key`.
     """
     shared = group.secret_power(sealed.ephemeral, reading_secret)
     key = _derive_key(group, uuid, route, sealed.ephemeral, shared)

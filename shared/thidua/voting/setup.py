@@ -34,9 +34,10 @@ _PLACEHOLDER_NAME: Final = "X" * 16
 @dataclass(frozen=True, slots=True)
 class Frozen:
     """
-    The values from the log that become part of an election's fixed parameters once the trustees have generated its keys.
+    The data from the log that is copied into an election's parameters and cannot change afterwards.
 
-    They supplement the ballot's draft. *names* maps each nominee's code to its name.
+    It is added to the ballot's draft once the election's keys have been generated. ``names`` maps each
+    nominee's code to its name.
     """
 
     subject: str
@@ -62,7 +63,7 @@ def questions_of(
 
 
 def fitting(form: str, question: r.Question, nominees: int, places: int) -> int:
-    """Return how many nominees a ballot can list before an encrypted vote exceeds the size limit; at most *nominees*."""
+    """Return how many of the nominees fit on one ballot without an encrypted vote exceeding the size limit."""
     for number in range(nominees, 0, -1):
         questions = questions_of(
             form, question, [f"{_PLACEHOLDER_NAME}{index}" for index in range(number)], places
@@ -74,7 +75,7 @@ def fitting(form: str, question: r.Question, nominees: int, places: int) -> int:
 
 def election_of(draft: s.ElectionDrafted, frozen: Frozen, key: int) -> Election:
     """
-    Build an election from the ballot's *draft*, the logged values in *frozen* and the trustees' public *key*.
+    Build an election from a ballot's draft, the data copied from the log and the public encryption key.
 
     Raise BallotFaultError if they do not yield valid questions.
     """
@@ -137,7 +138,11 @@ def choices_of(
 def answers_of(
     form: str, nominees: Sequence[str], result: Result, counted: int
 ) -> dict[str, tuple[int, int, int]]:
-    """Return each nominee's (yes, no, none) totals from the decrypted result of *counted* votes."""
+    """
+    Return each nominee's totals of yes, no and blank votes from a decrypted result.
+
+    The argument *counted* is the number of votes that were counted.
+    """
     if form == "each":
         return {
             nominee: (yes, no, none)

@@ -40,7 +40,11 @@ Result: TypeAlias = tuple[tuple[int, ...], ...]
 
 @dataclass(frozen=True, slots=True)
 class EncryptedTally:
-    """The encrypted sum of *counted* votes for each question and choice; the only data that trustees decrypt."""
+    """
+    The encrypted sum of the votes for each question and choice; individual votes are never decrypted.
+
+    The field ``counted`` is the number of votes in the sum.
+    """
 
     rows: tuple[tuple[Ciphertext, ...], ...]
     counted: int
@@ -59,7 +63,7 @@ class EncryptedTally:
 
 @dataclass(frozen=True, slots=True)
 class PartialDecryption:
-    """A trustee's decryption factor for each ciphertext of the tally, with proofs that the trustee's key produced them."""
+    """One key holder's contribution to decrypting a tally, with proofs that it was computed with that holder's key."""
 
     factors: tuple[tuple[int, ...], ...]
     proofs: tuple[tuple[Proof, ...], ...]
@@ -81,7 +85,7 @@ def last_of_each(ballots: Sequence[Ballot]) -> list[Ballot]:
 
 
 def add_up(election: Election, counted: Sequence[Ballot]) -> EncryptedTally:
-    """Return the encrypted sum of the *counted* votes, which must be verified and have distinct credentials."""
+    """Return the encrypted sum of the given votes, which must be verified and have distinct voter credentials."""
     return add_choices(election, [[a.choices for a in ballot.answers] for ballot in counted])
 
 
@@ -128,9 +132,9 @@ def decrypt_partially(
     election: Election, tally: EncryptedTally, secret: int, chance: Chance
 ) -> PartialDecryption:
     """
-    Compute the partial decryption of *tally* by the trustee with the key *secret*.
+    Compute one key holder's contribution to decrypting a tally, using the holder's private key.
 
-    The caller must have recomputed *tally* from the cast votes. It must never decrypt another tally of this
+    The caller must have recomputed the tally from the cast votes. It must never decrypt another tally of this
     election, because two tallies that differ by one vote would reveal that vote.
     """
     group = election.group
@@ -152,9 +156,10 @@ def read_partial_decryption(
     election: Election, trustees: Trustees, tally: EncryptedTally, owner: int, text: str
 ) -> PartialDecryption:
     """
-    Parse *text* and verify that it is the partial decryption of *tally* by trustee number *owner*.
+    Parse and verify one key holder's contribution to decrypting a tally.
 
-    Otherwise raise BallotFaultError with a path that starts with the trustee's number.
+    The argument *owner* is the key holder's number. If the text is invalid, raise BallotFaultError with a
+    path that starts with that number.
     """
     path = f"trustee {owner}"
     keys = trustees.keys()
@@ -218,7 +223,7 @@ def open_tally(
     votes.
     """
     group = election.group
-    exponents = _factor_exponents(group, trustees, set(decryptions))
+    exponents = _partial_decryption_exponents(group, trustees, set(decryptions))
     rows = []
     for row_index, row in enumerate(tally.rows):
         sums = []
@@ -263,8 +268,15 @@ def _proof_prefix(election: Election, public: int) -> str:
     return f"decrypt|{election.fingerprint}|{public}|"
 
 
-def _factor_exponents(group: Group, trustees: Trustees, present: set[int]) -> dict[int, int]:
-    """Return the exponent for each trustee's decryption factor: 1 for a single key, or its Lagrange coefficient."""
+def _partial_decryption_exponents(
+    group: Group, trustees: Trustees, present: set[int]
+) -> dict[int, int]:
+    """
+    Return the exponent with which each key holder's partial decryption enters the combined decryption.
+
+    It is 1 for a holder who belongs to no group, and the Lagrange coefficient for a member of a threshold
+    group.
+    """
     exponents: dict[int, int] = {}
     first = 1
     for item in trustees.items:

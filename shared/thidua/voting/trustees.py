@@ -68,7 +68,11 @@ class MemberKey:
 
 @dataclass(frozen=True, slots=True)
 class Pedersen:
-    """A group of trustees of which any *threshold* can decrypt, with the full record of its key generation."""
+    """
+    A group of key holders that share one key, with the full record of its generation (Pedersen's protocol).
+
+    The field ``threshold`` is the number of members needed to decrypt.
+    """
 
     threshold: int
     certificates: tuple[Signed, ...]
@@ -160,7 +164,11 @@ def sign_message(group: Group, secret: int, message: str, chance: Chance) -> Pro
 
 
 def evaluate(group: Group, coefficients: Sequence[int], at: int) -> int:
-    """Return ``g^f(at)`` for a polynomial f, given ``g^c`` for each of its coefficients c."""
+    """
+    Evaluate a secret polynomial f in the exponent: return ``g^f(x)``, given ``g^c`` for each coefficient c.
+
+    The argument *at* is the point x.
+    """
     return group.product(
         group.power(coefficient, pow(at, degree, group.q))
         for degree, coefficient in enumerate(coefficients)
@@ -210,7 +218,11 @@ def _read_trustee_item(group: Group, value: object, path: str) -> Item:
 
 
 def read_key(group: Group, read: dict[str, Any], path: str) -> Single:
-    """Parse a public key from the JSON object *read* and verify its proof of knowledge, or raise BallotFaultError."""
+    """
+    Parse a public key from a JSON object and verify the proof that its owner knows the private key.
+
+    Raise BallotFaultError if either is invalid.
+    """
     public = group.element(read["public_key"], f"{path}/public_key")
     key = Single(read_proof(group, read["pok"], f"{path}/pok"), public)
     if not knowledge_holds(
@@ -282,9 +294,10 @@ def read_signed(group: Group, value: object, path: str) -> Signed:
 
 def read_certificate(group: Group, signed: Signed, path: str, shape: tuple[int, int, int]) -> int:
     """
-    Verify a trustee's self-signed certificate and return its verification key.
+    Verify a key holder's self-signed certificate and return the public key that verifies its signatures.
 
-    Raise BallotFaultError if the certificate is invalid or does not match *shape* (size, threshold, index).
+    The argument *shape* holds the expected group size, decryption threshold and member index. Raise
+    BallotFaultError if the certificate is invalid or states different values.
     """
     message_path = f"{path}/message"
     fields = members(
@@ -312,7 +325,7 @@ def read_commitment(group: Group, signed: Signed, path: str, count: int) -> list
 
 
 def need_signature(group: Group, signer: int, signed: Signed, path: str) -> None:
-    """Raise BallotFaultError unless the signature of *signed* is valid for the verification key *signer*."""
+    """Raise BallotFaultError unless a message's signature is valid for the given public key."""
     if not knowledge_holds(
         group, _signature_prefix(signed.message), [(group.g, signer)], signed.signature
     ):
