@@ -113,7 +113,11 @@ class AttendanceRecorded(EventData):
 
 
 class BoardMember(Value):
-    """A member of the counting board, identified by role and hash commitment; *unit* publishes the member's events."""
+    """
+    A member of the board that counts paper ballots; *unit* publishes events on the member's behalf.
+
+    The person is identified only by role and by a hash commitment to the name.
+    """
 
     member: Slug
     unit: Code
@@ -122,7 +126,12 @@ class BoardMember(Value):
 
 
 class CountingBoardElected(EventData):
-    """The conference elects its counting board: an odd number of members, one head, and nobody from a unit running for office."""
+    """
+    The conference elects the board that counts paper ballots.
+
+    The board has an odd number of members and one head. No member may come from a unit that is running for
+    office.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.counting-board-elected.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
@@ -242,7 +251,11 @@ class BallotVoided(EventData):
 
 
 class VoteCast(EventData):
-    """A member's roll-call vote; if it votes more than once, the question's ``repeat`` rule selects the vote that counts."""
+    """
+    A member's vote in an open (roll-call) ballot.
+
+    If the member votes more than once, the rulebook's ``repeat`` setting selects the vote that counts.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.vote-cast.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -369,7 +382,7 @@ class CountRecorded(EventData):
 
 
 class CountSigned(EventData):
-    """A member of the counting board signs the count with the number *count*."""
+    """A member of the counting board signs one count of the paper ballots; the field *count* is that count's number."""
 
     TYPE: ClassVar[str] = "thidua.ballots.count-signed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
@@ -453,9 +466,10 @@ class OutcomeDecided(OwnEvent):
 
 class TieLeftOpen(OwnEvent):
     """
-    More units are tied on votes and ranking than there are *places*, so none of them has passed yet.
+    A ballot ends in a tie: more units have equal votes and equal rank than there are places to fill.
 
-    *left_to* is the rulebook's last tie-break rule, which decides the tie; without it the places stay empty.
+    None of the tied units has won yet. The field *left_to* is the rulebook's last tie-break rule, which
+    decides the tie; without it the places stay empty.
     """
 
     TYPE: ClassVar[str] = "thidua.ballots.tie-left-open.v1"
@@ -544,7 +558,11 @@ class DeputyElected(Elected):
 
 
 class OfficerElectionAnnulled(OwnEvent):
-    """An officer of *for_year* loses the office, because the authority annulled the ballot or tie decision that elected it."""
+    """
+    An officer loses the office because the authority annulled the ballot or tie decision that elected it.
+
+    The field *for_year* is the year of office.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.officer-election-annulled.v1"
     SINCE: ClassVar[int] = 3
@@ -570,7 +588,11 @@ class RankingApproved(EventData):
 
 
 class Divergence(Value):
-    """A proposal that departs from the ranking: *proposed* was preferred to the higher-ranked *passed_over*."""
+    """
+    An award proposal that departs from the ranking.
+
+    The unit in the field *proposed* was preferred to the higher-ranked unit in the field *passed_over*.
+    """
 
     title: Slug
     proposed: Code
@@ -619,7 +641,11 @@ class QuotaSet(EventData):
 
 
 class StateTitleProposed(EventData):
-    """A unit is proposed for a State-level title through its province, and becomes ineligible for the titles that it excludes."""
+    """
+    A unit's province proposes it for a national (State-level) title.
+
+    The unit becomes ineligible for the titles that cannot be combined with that one.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.state-title-proposed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY, Role.AUTHORITY)
@@ -637,7 +663,11 @@ class Document(Value):
 
 
 class DossierSubmitted(EventData):
-    """A unit sends its dossier to the authority; the day of sending is attested by ``dossier-received``."""
+    """
+    A unit sends its award dossier to the authority.
+
+    The authority later confirms the day of sending with a ``dossier-received`` event.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.dossier-submitted.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
@@ -647,7 +677,11 @@ class DossierSubmitted(EventData):
 
 
 class DossierReceived(EventData):
-    """The authority confirms receipt of a dossier and its postmark; the deadline's ``counts`` selects the date to check."""
+    """
+    The authority confirms the dates on which a dossier was posted and received.
+
+    The deadline's ``counts`` setting selects which of the two dates must be on time.
+    """
 
     TYPE: ClassVar[str] = "thidua.ballots.dossier-received.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)

@@ -88,11 +88,11 @@ CriterionCode = Annotated[str, StringConstraints(pattern=r"^[A-Z]{1,5}(\.[0-9]{1
 CriterionNumber = Annotated[
     str, StringConstraints(pattern=r"^[A-Z0-9][A-Za-z0-9]{0,4}(\.[A-Za-z0-9]{1,3}){0,3}$")
 ]
-"""A criterion's code in free-form numbering, such as ``I.4.2``, ``1``, ``2.1a`` or ``C.100``."""
+"""A criterion code made of digits, letters and dots, such as ``I.4.2``, ``1``, ``2.1a`` or ``C.100``."""
 CriterionLabel = Annotated[
     str, StringConstraints(pattern=r"^[A-Z0-9][A-Za-zĐđ0-9]{0,4}(\.[A-Za-zĐđ0-9]{1,4}){0,4}$")
 ]
-"""A criterion's code in the numbering of Vietnamese documents, which has the letter *đ*, such as ``I.5.đ``."""
+"""A criterion code in the numbering of Vietnamese documents, which has the letter *đ*, such as ``I.5.đ``."""
 
 _POINTS = re.compile(r"^-?\d{1,5}(\.\d{1,2})?$")
 
@@ -110,7 +110,7 @@ def _parse_points(text: str) -> Decimal:
     )
 
 
-def _parse_figure(text: str) -> Decimal:
+def _parse_decimal_figure(text: str) -> Decimal:
     if _FIGURE.fullmatch(text):
         return Decimal(text)
     raise PydanticCustomError(
@@ -120,7 +120,12 @@ def _parse_figure(text: str) -> Decimal:
 
 
 class _DecimalSchema:
-    """A pydantic schema for decimals: JSON input is a string parsed by *read*; Python input may also be a ``Decimal``."""
+    """
+    A pydantic schema for decimal numbers.
+
+    JSON input must be a string, which is parsed by the function passed as *read*. Python input may also be a
+    ``Decimal``.
+    """
 
     def __init__(self, read: Callable[[str], Decimal]) -> None:
         self.read = read
@@ -160,7 +165,7 @@ Points = Annotated[
 """An exact score: a decimal string in JSON, a ``Decimal`` in Python."""
 Figure = Annotated[
     Decimal,
-    _DecimalSchema(_parse_figure),
+    _DecimalSchema(_parse_decimal_figure),
     WithJsonSchema({"type": "string", "pattern": _FIGURE.pattern, "examples": ["1234567.0"]}),
 ]
 """
@@ -244,13 +249,13 @@ class Evidence(Value):
 
 
 class EvidenceV2(Evidence):
-    """A reference to an evidence file stored outside the log; the criterion code uses free-form numbering."""
+    """A reference to an evidence file stored outside the log; its criterion code may look like ``2.1a``."""
 
     criterion: CriterionNumber | None = None
 
 
 class EvidenceV3(EvidenceV2):
-    """A reference to an evidence file stored outside the log; the criterion code may contain *đ*."""
+    """A reference to an evidence file stored outside the log; its criterion code may contain the Vietnamese letter *đ*."""
 
     criterion: CriterionLabel | None = None
 
@@ -337,5 +342,5 @@ class OwnEvent(EventData):
 
 
 def next_year(subject: str, year: int) -> str:
-    """Return the subject of the cycle of *year* in the same cluster as *subject*."""
+    """Return the event subject that identifies the given *year* of the cluster to which *subject* belongs."""
     return f"{subject.rsplit('/', 1)[0]}/{year}"

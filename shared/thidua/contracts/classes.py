@@ -11,7 +11,12 @@ from thidua.contracts.base import Code, EventData, LegalBasis, Name, Points, Rea
 
 
 class UnitClass(Value):
-    """A performance class; *least* is its minimum total score, and without it the class is assigned only by decision."""
+    """
+    A performance class, which is a rating category for units.
+
+    The field *least* is the minimum total score for the class. If it is absent, units enter the class only by
+    an explicit decision.
+    """
 
     name_vi: Name
     least: Points | None = None
@@ -19,10 +24,10 @@ class UnitClass(Value):
 
 class ClassesAdopted(EventData):
     """
-    The year's performance classes, from highest to lowest, and who assigns them when points do not.
+    The year's performance classes (rating categories for units) are adopted, from highest to lowest.
 
-    A later event replaces the classes, but their point thresholds cannot change once a score sheet has been
-    submitted.
+    The event also states who assigns a unit's class when its points do not determine it. A later event
+    replaces the classes, but their point thresholds cannot change once a score sheet has been submitted.
     """
 
     TYPE: ClassVar[str] = "thidua.units.classes-adopted.v1"

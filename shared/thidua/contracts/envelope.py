@@ -40,7 +40,7 @@ _MAX_REPORTED_ERRORS: Final = 12
 
 
 class Seen(BaseModel):
-    """The last checkpoint of the archive that the publisher verified."""
+    """The last signed snapshot (checkpoint) of the log archive that the event's publisher has verified."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
     size: Annotated[int, Field(ge=0)]
@@ -143,7 +143,7 @@ def read_envelope(payload: bytes) -> Envelope:
                 is_nfc(payload) or first_not_nfc(json.loads(payload)) is None
             ):
                 return envelope
-    return _validate_in_steps(payload)
+    return _validate_envelope_then_data(payload)
 
 
 def believe_envelope(payload: bytes) -> Envelope:
@@ -160,7 +160,7 @@ def believe_envelope(payload: bytes) -> Envelope:
             pass
         else:
             return envelope
-    return _validate_in_steps(payload)
+    return _validate_envelope_then_data(payload)
 
 
 class Outline(NamedTuple):
@@ -186,9 +186,10 @@ _OUTLINE_VALIDATOR: Final = _OutlineFields.__pydantic_validator__
 
 def outline(payload: bytes, wanted: Container[bytes]) -> Outline | None:
     """
-    Return a recorded event's source, id and subject if its wire type is not in *wanted*.
+    Return the source, id and subject of a recorded event whose data the caller does not need.
 
-    Return ``None`` if the event must be parsed in full with :func:`believe_envelope`.
+    The argument *wanted* lists the event types whose data is needed. Return ``None`` if the event must be
+    parsed in full with :func:`believe_envelope`.
     """
     kind = type_of(payload)
     if not kind or kind.encode() in wanted:
@@ -205,13 +206,17 @@ def subject_fits(subject: str, scope: Scope) -> bool:
 
 
 def _error_path(loc: tuple[int | str, ...]) -> str:
-    """Format an error location as a JSON path, masking unusual field names because they might be personal data."""
+    """
+    Format the location of a validation error as a JSON path.
+
+    Unusual field names are masked, because they might be personal data.
+    """
     return "/" + "/".join(
         part if _SAFE_FIELD_NAME.fullmatch(part := str(step)) else "*" for step in loc
     )
 
 
-def _validate_in_steps(payload: bytes) -> Envelope:
+def _validate_envelope_then_data(payload: bytes) -> Envelope:
     """Validate the envelope and then the data separately, to report which of them is invalid."""
     try:
         plain = Envelope.model_validate_json(payload)

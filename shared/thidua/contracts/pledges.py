@@ -54,7 +54,7 @@ class MovementLaunched(EventData):
 
 
 class Target(Value):
-    """A measurable target of the pledge; it applies to every unit unless *of* lists specific units."""
+    """A measurable target of the pledge; it applies to every unit unless the field *of* lists specific units."""
 
     target: Slug
     name_vi: Text
@@ -122,9 +122,10 @@ class PledgeOpened(OwnEvent):
 
 class PledgeContinued(OwnEvent):
     """
-    A multi-year pledge, signed in the year *first* and valid until the year *until*, continues into this cycle.
+    A pledge that covers several years continues into this year.
 
-    *signed* lists the members whose signature remains valid; the other *members* may sign now.
+    The field *first* is the year in which it was signed, and *until* is its last year. The field *signed*
+    lists the members whose signature remains valid; the other *members* may sign now.
     """
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-continued.v1"
@@ -177,7 +178,7 @@ class PledgeSent(EventData):
 
 
 class TargetRevised(EventData):
-    """A target of the concluded pledge is revised; *noticed* lists the signatories that were notified."""
+    """A target of the concluded pledge is revised; the field *noticed* lists the signatories that were notified."""
 
     TYPE: ClassVar[str] = "thidua.pledges.target-revised.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)

@@ -70,12 +70,12 @@ def _build_contract(data: type[EventData]) -> Contract:
 
 
 def _event_type_versions(data: type[EventData]) -> tuple[type[EventData], ...]:
-    """Return the classes of all versions of an event type up to *data*, oldest first."""
+    """Return the event class *data* and the classes of all earlier versions of its event type, oldest first."""
     return tuple(cls for cls in reversed(data.__mro__) if "TYPE" in vars(cls))
 
 
 def _wire_type_classes(data: type[EventData]) -> set[type[EventData]]:
-    """Return *data* and its subclasses, keeping only those that declare a wire type."""
+    """Return the event class *data* and its subclasses, keeping only those that declare an event type name."""
     subclasses = {cls for kind in data.__subclasses__() for cls in _wire_type_classes(kind)}
     return subclasses | ({data} if "TYPE" in vars(data) else set())
 
@@ -98,7 +98,7 @@ _NEWEST: Final[dict[type[EventData], type[EventData]]] = {
 
 
 def wire_names(*events: type[EventData]) -> frozenset[str]:
-    """Return the wire names of *events*, including those of their earlier versions."""
+    """Return the type names used in serialised events for the classes *events* and for their earlier versions."""
     return frozenset(version.TYPE for data in events for version in _event_type_versions(data))
 
 
@@ -143,7 +143,11 @@ def in_oldest(data: EventData) -> EventData:
 
 
 def taken_by(data: EventData, version: int) -> EventData:
-    """Convert event *data* to the latest version of its type that *version* of the decision rules accepts."""
+    """
+    Convert event *data* to the latest version of its type that the decision rules accept.
+
+    The argument *version* is the version of the decision rules.
+    """
     kind = next(cls for cls in reversed(_event_type_versions(type(data))) if version >= cls.SINCE)
     if kind is type(data):
         return data

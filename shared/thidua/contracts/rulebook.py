@@ -94,7 +94,12 @@ class WorkingDays(Value):
 
 
 class Council(Value):
-    """The authority's award council: its size, its quorum, the share of all members that a proposal needs, and its tie rule."""
+    """
+    The rules of the authority's awards council.
+
+    They set its size, its quorum, the share of all its members that must vote for a proposal, and how a tie
+    is decided.
+    """
 
     members: Annotated[int, Field(ge=1, le=1000)]
     quorum: Share
@@ -128,7 +133,7 @@ class Ladder(Value):
     """
 
     class Step(Value):
-        """One step of a lateness ladder: the *points* for a report that is at most *days* days late."""
+        """One step of a scale for late reports: a report that is late by at most ``days`` earns ``points``."""
 
         days: Annotated[int, Field(ge=0, le=366)]
         points: Points
@@ -139,7 +144,11 @@ class Ladder(Value):
 
 
 class Band(Value):
-    """A percentage range from *low* to *high* that gives *points*; the ``*_belongs`` flags make each bound inclusive."""
+    """
+    A range of percentages, from ``low`` to ``high``, and the points that a measured value in that range earns.
+
+    The ``*_belongs`` flags make each bound inclusive.
+    """
 
     low: Points
     low_belongs: bool
@@ -149,7 +158,12 @@ class Band(Value):
 
 
 class Criterion(Value):
-    """A criterion of the scoring table; ``ladder`` or ``bands`` determine its points, otherwise it is scored manually."""
+    """
+    A criterion of the scoring table.
+
+    Its points follow from a report's lateness if ``ladder`` is set, or from a measured value if ``bands`` is
+    set. Otherwise it is scored manually.
+    """
 
     code: CriterionCode
     group: CriterionCode
@@ -176,27 +190,27 @@ class ScoringTable(Value):
 
     @cached_property
     def lines(self) -> Mapping[str, Criterion]:
-        """The criteria that receive points (all except headings), by code in table order."""
+        """The criteria that receive points (all except headings), keyed by criterion code, in table order."""
         headings = {parent for criterion in self.criteria for parent in parents(criterion.code)}
         return {line.code: line for line in self.criteria if line.code not in headings}
 
 
 class CriterionV2(Criterion):
-    """A criterion of the scoring table whose code uses free-form numbering, such as ``2.1a``."""
+    """A criterion of the scoring table; its criterion code may look like ``2.1a``."""
 
     code: CriterionNumber
     group: CriterionNumber
 
 
 class ScoringTableV2(ScoringTable):
-    """A scoring table whose criterion codes use free-form numbering, such as ``2.1a``."""
+    """A scoring table whose criterion codes may look like ``2.1a``."""
 
     criteria: Annotated[tuple[SerializeAsAny[CriterionV2], ...], Field(min_length=1)]
 
 
 class CriterionV3(CriterionV2):
     """
-    A criterion of the scoring table, whose code may contain *đ*, such as ``I.5.đ``.
+    A criterion of the scoring table; its criterion code may contain the Vietnamese letter *đ*, as in ``I.5.đ``.
 
     ``section`` is the title of a part of the table that begins with this criterion, and ``guidance`` explains
     how to score it. With a ``target``, the points are the maximum times the share of the target that the
@@ -228,7 +242,7 @@ class ScoringTableV3(ScoringTableV2):
     own_bonus_approval: bool = False
 
     def lines_of(self, unit: str) -> Mapping[str, CriterionV3]:
-        """Return the criteria on which *unit* is scored, by code in table order."""
+        """Return the criteria on which *unit* is scored, keyed by criterion code, in table order."""
         exempt = {criterion.code for criterion in self.criteria if unit in criterion.exempt}
         return {
             line.code: line
@@ -270,7 +284,7 @@ def _round_to_step(exact: Fraction, step: Decimal, rounding: Rounding) -> Decima
 
 
 def parents(code: str) -> tuple[str, ...]:
-    """Return the ancestor codes of a criterion, such as ``I`` and ``I.4`` for ``I.4.2``."""
+    """Return the criterion codes of the headings above a criterion, such as ``I`` and ``I.4`` for ``I.4.2``."""
     parts = code.split(".")
     return tuple(".".join(parts[:depth]) for depth in range(1, len(parts)))
 
@@ -279,7 +293,12 @@ TieStep = Literal["base", "group", "minus", "women-share", "report-date", "confe
 
 
 class TieRule(Value):
-    """One tie-break rule; ``group`` names the criterion group to compare when ``by`` is ``group``."""
+    """
+    One rule for breaking a tie between units.
+
+    The field ``by`` selects what to compare. If its value is ``group``, the field ``group`` names the group
+    of criteria whose points are compared.
+    """
 
     by: TieStep
     group: CriterionCode | None = None
@@ -304,7 +323,7 @@ class TieRuleV2(TieRule):
     """
     One tie-break rule, applied to the ranking and to ballots.
 
-    ``group`` is the code of the group or, for ``criterion``, of the single criterion to compare. ``examples``
+    ``group`` is the criterion code of the group or, for ``criterion``, of the single criterion to compare. ``examples``
     prefers the unit whose good examples were adopted more often. ``led-longest-ago`` prefers the unit that
     was chair longest ago, or never. A remaining tie is decided by the ``conference`` or by ``lots`` drawn
     there; either must be the last rule.
@@ -315,7 +334,7 @@ class TieRuleV2(TieRule):
 
 
 class TieRuleV3(TieRuleV2):
-    """One tie-break rule, applied to the ranking and to ballots; a criterion's code may contain *đ*."""
+    """One tie-break rule for the ranking and for ballots; its criterion code may contain the Vietnamese letter *đ*."""
 
     group: CriterionLabel | None = None
 
@@ -362,7 +381,11 @@ class VotingRules(Value):
 
 
 class Requirements(Value):
-    """The conditions that a unit must meet to be eligible for a title; ``exception-granted`` can waive each."""
+    """
+    The conditions that a unit must meet to be eligible for a title.
+
+    The authority can waive each of them with an ``exception-granted`` event.
+    """
 
     registration: bool = True
     pledge: bool = True

@@ -1,4 +1,4 @@
-"""Events about a unit's points that go beyond the self-score and the cross-check."""
+"""Events that change a unit's points apart from its self-assessment and the check by other units."""
 
 from __future__ import annotations
 

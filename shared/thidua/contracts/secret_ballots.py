@@ -61,7 +61,11 @@ class Holder(Value):
 
 
 class TrusteeGroup(Value):
-    """A group of trustees of which *threshold* are needed to decrypt; every group must take part."""
+    """
+    A group of trustees, who each hold a share of a secret ballot's decryption key.
+
+    The field *threshold* is the number of the group's trustees needed to decrypt. Every group must take part.
+    """
 
     threshold: Annotated[int, Field(ge=1, le=100)]
     holders: Annotated[tuple[Holder, ...], Field(min_length=1, max_length=100)]
@@ -118,7 +122,11 @@ class TrusteePublished(EventData):
 
 
 class SealedShare(Value):
-    """A key share encrypted for one trustee; only the private encryption key of that trustee's certificate decrypts it."""
+    """
+    A share of the decryption key, encrypted for one trustee (key holder).
+
+    Only the private encryption key that belongs to that trustee's certificate can decrypt it.
+    """
 
     ephemeral: Element
     box: Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9+/]{64}$")]

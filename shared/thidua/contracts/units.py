@@ -80,7 +80,11 @@ class RegistryEvent(EventData):
 
 
 class LogOpened(RegistryEvent):
-    """The first entry of every log: its origin, its format and the root key, which a verifier obtains out of band."""
+    """
+    The first entry of every log, with the log's identifier (origin), its format and its root key.
+
+    A verifier obtains the root key from an independent source.
+    """
 
     TYPE: ClassVar[str] = "thidua.units.log-opened.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -103,7 +107,7 @@ class LogRestored(RegistryEvent):
 
 
 class JudgeActivated(RegistryEvent):
-    """Activates judge (decision rule) *version* for *service*; earlier entries are still verified with their own version."""
+    """Activates a new version of a service's decision rules; earlier entries are still verified with their own version."""
 
     TYPE: ClassVar[str] = "thidua.units.judge-activated.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -113,10 +117,11 @@ class JudgeActivated(RegistryEvent):
 
 class JudgeActivatedV2(JudgeActivated):
     """
-    Activates judge (decision rule) *version* for *service*; with ``at_once``, from the service's very next entry.
+    Activates a new version of a service's decision rules.
 
-    The first release supported only version 1. After an activation without ``at_once``, it kept using that
-    version until a later release took over the log.
+    If ``at_once`` is true, the version applies from the service's very next log entry. The first software
+    release supported only version 1. After an activation without ``at_once``, it kept using that version
+    until a later release took over the log.
     """
 
     TYPE: ClassVar[str] = "thidua.units.judge-activated.v2"
@@ -275,7 +280,7 @@ class DossierRequirementsSet(RegistryEvent):
 
 
 class UnitRegistered(RegistryEvent):
-    """A unit (department) is added to the registry; its name may be reused later, but never its code."""
+    """A unit (department) is added to the registry; its name may be reused later, but never its unit code."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-registered.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -347,7 +352,7 @@ class UnitMerged(RegistryEvent):
 
 
 class UnitSplit(RegistryEvent):
-    """A unit is split into other, already registered units; it ends on that date unless *continues* is true."""
+    """A unit is split into other, already registered units; it ends on that date unless the field *continues* is true."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-split.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -359,7 +364,7 @@ class UnitSplit(RegistryEvent):
 
 
 class UnitDissolved(RegistryEvent):
-    """A unit is dissolved; *receiving*, if given, takes over its tasks and its history."""
+    """A unit is dissolved; the unit in the field *receiving*, if any, takes over its tasks and its history."""
 
     TYPE: ClassVar[str] = "thidua.units.unit-dissolved.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
@@ -398,7 +403,7 @@ class KeyRegisteredV2(KeyRegistered):
 
 
 class KeyHead(Value):
-    """The last ``seq`` and event hash of a key's hash chain in one service."""
+    """The sequence number and hash of the last event that a key has signed for one service."""
 
     service: Slug
     seq: Annotated[int, Field(ge=0)]
@@ -419,7 +424,11 @@ class KeyRotated(RegistryEvent):
 
 
 class KeyRevoked(RegistryEvent):
-    """A key is revoked; *suspect_from* flags its entries from that date for review, but removes none."""
+    """
+    A signing key is revoked.
+
+    The entries that it signed from the date *suspect_from* are flagged for review, but none is removed.
+    """
 
     TYPE: ClassVar[str] = "thidua.units.key-revoked.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
@@ -582,7 +591,7 @@ class RulebookAdopted(EventData):
 
 class RulebookAdoptedV2(RulebookAdopted):
     """
-    The cluster's rules and scoring table for the year; criterion codes use free-form numbering, such as ``2.1a``.
+    The cluster's rules and scoring table for the year; criterion codes may look like ``2.1a``.
 
     *by_hands* lists the questions on which a conference may vote by a show of hands.
     """
@@ -684,7 +693,11 @@ class SuspensionLifted(EventData):
 
 
 class Aim(Value):
-    """A title that a unit competes for; *who* is the intended recipient: the unit, a division or an individual."""
+    """
+    An award title that a unit competes for.
+
+    The field *who* is the intended recipient: the unit, one of its divisions or an individual.
+    """
 
     title: Slug
     who: Literal["unit", "division", "individual"] = "unit"
@@ -724,7 +737,7 @@ class ReportSubmittedV2(ReportSubmitted):
 
 
 class ReportSubmittedV3(ReportSubmittedV2):
-    """A unit's half-year or yearly report; the criterion code of an evidence file may contain *đ*."""
+    """A unit's half-year or yearly report; an evidence file's criterion code may contain the Vietnamese letter *đ*."""
 
     TYPE: ClassVar[str] = "thidua.units.report-submitted.v3"
     SINCE: ClassVar[int] = 3
@@ -755,7 +768,7 @@ class PeriodReported(EventData):
 
 
 class PeriodReportedV2(PeriodReported):
-    """A unit's report on a reporting period of its cluster; the criterion code of an evidence file may contain *đ*."""
+    """A unit's report on a period such as a quarter; an evidence file's criterion code may contain the Vietnamese letter *đ*."""
 
     TYPE: ClassVar[str] = "thidua.units.period-reported.v2"
     SINCE: ClassVar[int] = 3
@@ -795,7 +808,11 @@ class EvidenceStoredV2(EvidenceStored):
 
 
 class Mark(Value):
-    """A unit's self-score on one criterion; *value* is the measured value if bands determine the points."""
+    """
+    A unit's self-assessed score on one criterion.
+
+    If the points depend on the range in which a measured value lies, the field *value* holds that value.
+    """
 
     criterion: CriterionCode
     points: Points
@@ -815,13 +832,13 @@ class ScoreSheetSubmitted(EventData):
 
 
 class MarkV2(Mark):
-    """A unit's self-score on one criterion, whose code uses free-form numbering."""
+    """A unit's self-assessed score on one criterion; the criterion code may look like ``2.1a``."""
 
     criterion: CriterionNumber
 
 
 class ScoreSheetSubmittedV2(ScoreSheetSubmitted):
-    """A unit's self-score on every criterion of the table; criterion codes use free-form numbering."""
+    """A unit's self-assessed score on every criterion; criterion codes may look like ``2.1a``."""
 
     TYPE: ClassVar[str] = "thidua.units.score-sheet-submitted.v2"
     SINCE: ClassVar[int] = 2
@@ -829,14 +846,23 @@ class ScoreSheetSubmittedV2(ScoreSheetSubmitted):
 
 
 class MarkV3(MarkV2):
-    """A unit's self-score on one criterion; *value* is the measured value if bands or a target determine the points."""
+    """
+    A unit's self-assessed score on one criterion.
+
+    If the points are calculated from a measured value, by ranges or against a target, the field *value* holds
+    that value.
+    """
 
     criterion: CriterionLabel
     value: Figure | None = None
 
 
 class ScoreSheetSubmittedV3(ScoreSheetSubmittedV2):
-    """A unit's self-score on every criterion that applies to it; criterion codes may contain *đ*."""
+    """
+    A unit's self-assessed score on every criterion that applies to it.
+
+    Criterion codes may contain the Vietnamese letter *đ*.
+    """
 
     TYPE: ClassVar[str] = "thidua.units.score-sheet-submitted.v3"
     SINCE: ClassVar[int] = 3
@@ -887,13 +913,13 @@ class CrossCheckRecorded(EventData):
 
 
 class FindingV2(Finding):
-    """Verified points on one criterion, whose code uses free-form numbering."""
+    """The points that a checking team verified for one criterion; the criterion code may look like ``2.1a``."""
 
     criterion: CriterionNumber
 
 
 class CrossCheckRecordedV2(CrossCheckRecorded):
-    """A team's verified points for one unit; criterion codes use free-form numbering."""
+    """The points that a checking team verified for one unit; criterion codes may look like ``2.1a``."""
 
     TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v2"
     SINCE: ClassVar[int] = 2
@@ -901,14 +927,18 @@ class CrossCheckRecordedV2(CrossCheckRecorded):
 
 
 class FindingV3(FindingV2):
-    """Verified points on one criterion, whose code may contain *đ*; the measured *value* has up to 15 digits."""
+    """
+    The points that a checking team verified for one criterion.
+
+    The criterion code may contain the Vietnamese letter *đ*, and the measured *value* has up to 15 digits.
+    """
 
     criterion: CriterionLabel
     value: Figure | None = None
 
 
 class CrossCheckRecordedV3(CrossCheckRecordedV2):
-    """A team's verified points for one unit; criterion codes may contain *đ*."""
+    """The points that a checking team verified for one unit; criterion codes may contain the Vietnamese letter *đ*."""
 
     TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v3"
     SINCE: ClassVar[int] = 3
@@ -941,7 +971,7 @@ class ScoreProtested(EventData):
 
 
 class ScoreProtestedV2(ScoreProtested):
-    """A unit protests against its verified points on one criterion, whose code uses free-form numbering."""
+    """A unit protests against its verified points on one criterion; the criterion code may look like ``2.1a``."""
 
     TYPE: ClassVar[str] = "thidua.units.score-protested.v2"
     SINCE: ClassVar[int] = 2
@@ -1010,14 +1040,14 @@ class RankingConsolidated(OwnEvent):
 
 
 class StandingV2(Standing):
-    """One unit's row in the ranking; group codes use free-form numbering."""
+    """One unit's row in the ranking; the criterion code of each group of criteria may look like ``2.1a``."""
 
     groups: dict[CriterionNumber, Points]
     tie: TieStepV2 | Literal["equal"] | None = None  # type: ignore[assignment]  # a later version knows more steps
 
 
 class RankingConsolidatedV2(RankingConsolidated):
-    """The ranking, computed by the units service; group codes use free-form numbering."""
+    """The ranking, computed by the units service; the criterion code of each group of criteria may look like ``2.1a``."""
 
     TYPE: ClassVar[str] = "thidua.units.ranking-consolidated.v2"
     SINCE: ClassVar[int] = 2
@@ -1037,7 +1067,7 @@ class ScoreCorrected(EventData):
 
 
 class ScoreCorrectedV2(ScoreCorrected):
-    """A unit's verified points on one criterion are corrected after the ranking; the code uses free-form numbering."""
+    """A unit's verified points on one criterion are corrected after the ranking; the criterion code may look like ``2.1a``."""
 
     TYPE: ClassVar[str] = "thidua.units.score-corrected.v2"
     SINCE: ClassVar[int] = 2

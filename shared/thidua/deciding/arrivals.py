@@ -56,10 +56,10 @@ class Arrivals:
 
     def take(self, within: str, rx_ms: int) -> bool:
         """
-        Record the next arrival time; return ``False`` if it is earlier than allowed.
+        Record the arrival time of the next event; return ``False`` if that time is earlier than allowed.
 
-        *within* identifies the service (in a sandbox, the service and subject) whose arrivals must be in
-        order.
+        The argument *within* names the service (in a sandbox, the service and subject) whose arrivals must be
+        in order.
         """
         self._first_ms = self._first_ms or rx_ms
         last = self.last.get(within, self._first_ms)
@@ -82,7 +82,11 @@ class Arrivals:
         self._right_ms, self._wrong_ms, self._went_back = right_ms, wrong_ms, set()
 
     def least(self, within: str) -> int:
-        """Return the earliest time at which the next event may arrive for the service (or service and subject) *within*."""
+        """
+        Return the earliest arrival time that is allowed for a service's next event.
+
+        The argument *within* names the service (in a sandbox, the service and subject).
+        """
         last = self.last.get(within, self._first_ms)
         if within not in self._went_back and abs(last - self._wrong_ms) <= AHEAD_MS:
             for before, after in self._gaps.get(within, ()):
@@ -92,7 +96,7 @@ class Arrivals:
 
     def going_on(self, right_ms: int, wrong_ms: int, services: Iterable[str]) -> dict[str, int]:
         """
-        Return the arrival time to which a clock correction would reset each service.
+        Return, for each service, the time to which a correction of the clock would reset its latest arrival time.
 
         A service is omitted if its arrival time would still be far ahead of the correct time.
         """

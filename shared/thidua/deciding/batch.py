@@ -37,7 +37,11 @@ DUE_ROUNDS = 64
 
 
 class InboxItem(NamedTuple):
-    """An inbox entry: a signed event (a dry run if ``dry`` is true) or a timer wake-up for a subject."""
+    """
+    An entry in a service's inbox: either a signed event or a timer notification for a subject.
+
+    If ``dry`` is true, the event is only tested (a dry run) and is not recorded.
+    """
 
     id: str
     rx_ms: int
@@ -110,8 +114,8 @@ class ReadItem(NamedTuple):
     """
     An inbox entry with its parsed event, before any check against the log.
 
-    For a timer wake-up, ``parsed`` and ``read`` are both empty. If the envelope or the data is invalid,
-    ``event`` is ``None`` and ``read`` holds the error.
+    For a timer notification, the fields ``parsed`` and ``read`` are both empty. If the envelope or the data
+    is invalid, ``event`` is ``None`` and the field ``read`` holds the error.
     """
 
     item: InboxItem
@@ -142,7 +146,7 @@ class Drafting(Generic[S]):
         self.judge = knowledge.fold.judge
 
     def draft(self, items: Sequence[ReadItem]) -> Draft[S]:
-        """Decide *items* in order and return the resulting log entries and responses."""
+        """Accept or refuse each inbox entry in *items*, in order, and return the resulting log entries and responses."""
         draft: Draft[S] = Draft(self.knowledge.fold.branch())
         for read in items:
             item = read.item
@@ -268,7 +272,11 @@ class Drafting(Generic[S]):
     def _check_key_and_chain(
         self, draft: Draft[S], envelope: Envelope, kid: str, event_hash: str
     ) -> bool:
-        """Check that the event continues its key's hash chain and that the key may sign it; if not, add an error response."""
+        """
+        Check that the event's signing key may sign it and that the event follows that key's previous event.
+
+        Each key's events form a hash chain. If a check fails, an error response is added to the batch.
+        """
         registered = self.knowledge.key(kid, draft.fold)
         source = envelope.source
         if registered is None:
@@ -399,7 +407,7 @@ class Drafting(Generic[S]):
         self._add_entry(draft, DraftEntry(new, event.kid, event.hash, event))
 
     def _chain_name(self, kid: str) -> str:
-        """Return the name of the hash chain of key *kid* in this service."""
+        """Return the name of the hash chain that links the events which the key *kid* has signed for this service."""
         return f"{self.judge.service}/{kid}"
 
     def _add_entry(self, draft: Draft[S], entry: DraftEntry) -> None:

@@ -18,9 +18,9 @@ _OWN_ITEMS_ONLY: Final = frozenset({Role.MEMBER, Role.OWNER})
 
 def check_remedy(event: Event) -> Refused | None:
     """
-    Return a refusal if *event* corrects or withdraws a type of event that does not allow it.
+    Return a refusal if *event* is a correction or withdrawal that the original event's type does not allow.
 
-    A withdrawal is also refused if it does not identify its target properly.
+    A withdrawal is also refused if it does not identify the original event properly.
     """
     data = event.data
     if event.correction is not None:
@@ -37,7 +37,7 @@ def check_remedy(event: Event) -> Refused | None:
 
 
 def check_withdrawer(event: Event, item: EventData, roles: frozenset[Role]) -> Refused | None:
-    """Return a refusal if none of the publisher's *roles* is allowed to withdraw *item*."""
+    """Return a refusal if none of the publisher's *roles* is allowed to withdraw the recorded event *item*."""
     remedy = REMEDIES[type(item)]
     required = remedy.withdrawn_by if isinstance(remedy, Remedy) else ()
     is_own = item_of(item).get("unit", event.unit) == event.unit

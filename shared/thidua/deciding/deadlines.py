@@ -22,10 +22,11 @@ def late_fault(
     received: str | None = None,
 ) -> Refused | None:
     """
-    Return a refusal if *day* misses the deadline *name* and *regulation* refuses late events, else ``None``.
+    Return a refusal if an event misses a deadline and the regulation does not accept late events.
 
-    Pass the result of :func:`thidua.deciding.registry.regulation_of`, which includes extensions. *received* is
-    the arrival as the refusal prints it, and defaults to *day*.
+    Otherwise return ``None``. The argument *name* selects the deadline, and *day* is compared with it. As
+    *regulation*, pass the result of :func:`thidua.deciding.registry.regulation_of`, which includes
+    extensions. The argument *received* is the arrival time to print in the refusal; it defaults to *day*.
     """
     if regulation is None or day is None or regulation.late == "record":
         return None

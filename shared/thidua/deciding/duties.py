@@ -33,12 +33,12 @@ def everything(folds: Collection[Folded[Any]], source: str, at: datetime) -> tup
         for fold in folds
         for offer in offers(fold.judge, fold.view(), subject, source, at)
     ]
-    return tuple(sorted(actions, key=_urgency_key))
+    return tuple(sorted(actions, key=_sort_key_by_urgency))
 
 
 def source_of(fold: Folded[Any], code: str) -> str | None:
     """Return the event ``source`` of a unit or authority code, or ``None`` if the code is unknown."""
-    authorities = _authorities(fold)
+    authorities = _list_authorities(fold)
     if code in authorities:
         return f"/authorities/{code}"
     known = any(code in fold.registry(authority).units for authority in authorities)
@@ -46,8 +46,12 @@ def source_of(fold: Folded[Any], code: str) -> str | None:
 
 
 def subjects_of(fold: Folded[Any], source: str, day: date) -> Iterator[str]:
-    """Yield the subjects under which the publisher *source* may have actions on *day*: its authority's registry and cycles."""
-    for authority in _authorities(fold):
+    """
+    Yield the event subjects in which the publisher *source* may have something to do on *day*.
+
+    The subjects are its authority's registry and the cluster years (cycles) that concern it.
+    """
+    for authority in _list_authorities(fold):
         clusters = _clusters_of_source(fold.registry(authority), source)
         if clusters is None:
             continue
@@ -66,19 +70,28 @@ def over_at(due: Deadline | datetime | None) -> datetime | None:
 
 
 def last_day(due: Deadline | datetime | None) -> date | None:
-    """Return the last full day before *due* expires, or ``None`` if *due* is an exact time or absent."""
+    """
+    Return the last day on which the deadline *due* is still met.
+
+    Return ``None`` if there is no deadline, or if it is an exact time rather than a day.
+    """
     expiry = None if isinstance(due, datetime) else over_at(due)
     return None if expiry is None else local_day(expiry) - _DAY
 
 
-def _authorities(fold: Folded[Any]) -> tuple[str, ...]:
+def _list_authorities(fold: Folded[Any]) -> tuple[str, ...]:
     """Return the log's authorities, starting with the one that initialised it; empty before genesis."""
     founder = fold.founder
     return tuple(dict.fromkeys((founder, *fold.registry(founder).authorities))) if founder else ()
 
 
 def _clusters_of_source(registry: Registry, source: str) -> Collection[str] | None:
-    """Return the clusters of an authority, or of a unit and its predecessors; ``None`` if *source* is unknown."""
+    """
+    Return the clusters that concern the publisher *source*, or ``None`` if the publisher is unknown.
+
+    For an authority, these are all its clusters. For a unit, they are the clusters of the unit and of its
+    predecessors.
+    """
     if source == f"/authorities/{registry.authority}":
         return registry.clusters
     unit = registry.units.get(source.removeprefix("/units/"))
@@ -88,6 +101,6 @@ def _clusters_of_source(registry: Registry, source: str) -> Collection[str] | No
     return {membership.cluster for membership in registry.memberships if membership.unit in codes}
 
 
-def _urgency_key(offer: Offer) -> tuple[bool, float]:
+def _sort_key_by_urgency(offer: Offer) -> tuple[bool, float]:
     expiry = over_at(offer.due)
     return not offer.owed, float("inf") if expiry is None else expiry.timestamp()

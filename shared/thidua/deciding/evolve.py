@@ -71,14 +71,14 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
         case b.BallotEventWithdrawn() as withdrawal:
             item = withdrawn(withdrawal)
             if isinstance(item, b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused):
-                return _without_officer_step(
+                return _undo_officer_status_change(
                     frame, item.office, item.unit, _OFFICER_STATUS[type(item)]
                 )
             return frame
         case b.OfficerElectionAnnulled(office=office, unit=unit) if (
             event.data.for_year == frame.year
         ):
-            return _without_officer_step(frame, office, unit, "elected")
+            return _undo_officer_status_change(frame, office, unit, "elected")
         case b.OfficerCarriedOver(office=office, unit=unit):
             return with_officer(frame, office, Officer(unit, "carried-over", event.hash))
         case b.ChairElected(unit=unit, for_year=year) if year == frame.year:
@@ -95,9 +95,9 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
 
 def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
     """
-    Return a cycle's shared state *frame* with its chair or deputy set to *officer*.
+    Return a copy of a cycle's shared state *frame* with its chair or deputy set to *officer*.
 
-    If another unit was already deputy, it is kept in the list ``further``.
+    If another unit was already deputy, that unit is kept in the list of additional deputies (``further``).
     """
     frame = replace(frame, appointments=(*frame.appointments, (office, officer)))
     if office == "chair":
@@ -114,7 +114,7 @@ def with_officer(frame: Frame, office: str, officer: Officer) -> Frame:
     return replace(frame, deputy=officer, further=(*others, last))
 
 
-def _without_officer_step(frame: Frame, office: str, unit: str, status: str) -> Frame:
+def _undo_officer_status_change(frame: Frame, office: str, unit: str, status: str) -> Frame:
     """
     Return a cycle's shared state *frame* with one step of an officer's appointment undone.
 

@@ -1,4 +1,4 @@
-"""A ``replace`` for frequently updated frozen dataclasses, about five times faster than ``dataclasses.replace``."""
+"""A faster version of ``dataclasses.replace`` (about five times) for frozen dataclasses that are updated often."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ else:
         """
         cls = type(state)
         values = state.__dict__ | changes
-        for name, factory in _non_init_factories(cls):
+        for name, factory in _default_factories_of_non_init_fields(cls):
             values[name] = factory()
         new = object.__new__(cls)
         object.__setattr__(new, "__dict__", values)
@@ -32,7 +32,7 @@ else:
 
 
 @cache
-def _non_init_factories(cls: type) -> tuple[tuple[str, Callable[[], Any]], ...]:
+def _default_factories_of_non_init_fields(cls: type) -> tuple[tuple[str, Callable[[], Any]], ...]:
     """Return the name and default factory of each ``init=False`` field of *cls*."""
     return tuple(
         (field.name, field.default_factory)

@@ -1,9 +1,11 @@
 """
-The initial (genesis) entries of a log: its identifier, root key, first authority, rule versions and service keys.
+The initial (genesis) entries with which every log begins.
 
-They are signed with the root key and written in one call that requires an empty log. A fixed rule validates
-them: exactly these types in this order, each key with a valid proof of possession. A verifier obtains the
-root key from an independent source.
+They record the log's identifier, its root key, its first authority, the versions of the decision rules and
+the services' keys. They are signed with the root key and written in one call that requires an empty log.
+
+A fixed rule validates them: exactly these types in this order, each key with a valid proof of possession. A
+verifier obtains the root key from an independent source.
 """
 
 from __future__ import annotations
@@ -118,7 +120,11 @@ class FoundingRule:
         self._last_service = ""
 
     def fault(self, position: int, event: Event) -> str | None:
-        """Return why *event* at *position* is not the next valid genesis entry, or ``None`` if it is."""
+        """
+        Check that *event*, at log *position*, is the next of the entries with which a log must begin.
+
+        Return a description of the error, or ``None`` if the event is valid.
+        """
         if position != self._last_position + 1:
             return "genesis entries must be at the start of the log"
         self._last_position = position
@@ -135,7 +141,11 @@ class FoundingRule:
         return self._find_data_error(position - 1, event.data, first.data)
 
     def _find_data_error(self, ordinal: int, data: EventData, opened: EventData) -> str | None:
-        """Return the error in the data of genesis event number *ordinal*, or ``None``."""
+        """
+        Check the data of one of the log's initial events, and return the error or ``None`` if the data is valid.
+
+        The argument *ordinal* is the event's number among the initial events.
+        """
         if not isinstance(opened, LogOpened):
             return "a log must begin with log-opened"
         match data:
@@ -194,7 +204,7 @@ class FirstEntry:
 
 
 def first_entries(founding: Founding) -> tuple[list[FirstEntry], ChainHead]:
-    """Return the signed genesis entries and the head of the root key's hash chain after them."""
+    """Return the signed initial entries of a new log, and the last link of the root key's hash chain after them."""
     head = ChainHead()
     source = f"/authorities/{founding.authority}"
     entries: list[FirstEntry] = []

@@ -1,4 +1,8 @@
-"""The interface of a judge, the side-effect-free rules by which a service accepts or refuses events, and its results."""
+"""
+The interface that each service's decision rules implement, and the types of their results.
+
+The rules, called a judge, accept or refuse events and have no side effects.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +60,11 @@ Judgement = Recorded | Refused
 
 
 def state_fault(state: str, needed: str) -> Refused:
-    """Return the refusal for an event that is not allowed in the current *state* and requires the state *needed*."""
+    """
+    Return the refusal for an event that is not allowed in the current state.
+
+    The argument *state* describes the current state, and *needed* the state that the event requires.
+    """
     return Refused(Code.STATE_FORBIDS, {"state": state, "needed": needed})
 
 
@@ -64,8 +72,8 @@ def role_fault(event: Event, held: frozenset[Role], year: int | None) -> Refused
     """
     Return a refusal if the publisher has none of the roles that *event* requires, else ``None``.
 
-    *held* lists the publisher's roles. If the publisher is a unit that was not a member of the cluster in
-    *year*, the refusal reports that instead.
+    The argument *held* lists the publisher's roles. If the publisher is a unit that was not a member of the
+    cluster in *year*, the refusal reports that instead.
     """
     required = event.data.ROLES
     if held.intersection(required):
@@ -91,10 +99,10 @@ def naming_officers(
     presiding: str | None = None,
 ) -> Judgement:
     """
-    Extend a refusal for a missing role with the name of the unit that holds the required office.
+    Add to a "missing role" refusal the name of the unit that holds the required office.
 
-    This applies from *version* 2 of the decision rules. *presiding* is the unit that presides over the
-    event's conference; if it is given, only that unit is named.
+    This applies from version 2 of the decision rules. The argument *presiding* is the unit that presides over
+    the event's conference; if it is given, only that unit is named.
     """
     if version == 1 or not isinstance(judgement, Refused) or judgement.code != Code.ROLE_REQUIRED:
         return judgement
@@ -167,13 +175,13 @@ class View(Protocol[S_co]):
         """Return the service's state of a cycle, or the initial state if the cycle has no events."""
 
 
-def _no_candidates(
+def _offer_no_actions(
     _view: View[Any], _subject: str, _source: str, _rx: datetime
 ) -> tuple[Offer, ...]:
     return ()
 
 
-def _never_over(_cycle: Any) -> bool:
+def _never_treat_cycle_as_finished(_cycle: Any) -> bool:
     return False
 
 
@@ -211,5 +219,5 @@ class Judge(Generic[S]):
     due: Callable[[View[S], str, datetime], tuple[Own, ...]]
     alarm: Callable[[View[S], str], datetime | None]
     believes: frozenset[type[EventData]]
-    offers: Callable[[View[S], str, str, datetime], Iterable[Offer]] = _no_candidates
-    over: Callable[[S], bool] = _never_over
+    offers: Callable[[View[S], str, str, datetime], Iterable[Offer]] = _offer_no_actions
+    over: Callable[[S], bool] = _never_treat_cycle_as_finished

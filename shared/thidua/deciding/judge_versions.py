@@ -313,10 +313,12 @@ def version_in_force(root: Registry, service: str, known: int) -> int:
     """
     Return the version of the decision rules that *service* must use for the next log entry.
 
-    *known* is the newest version that this software release supports. If the root registry activated a
-    version as binding, exactly that version is required, and :class:`JudgeTooOldError` is raised if it is not
-    supported. A non-binding activation was published under the first release, which carried on with version
-    1. It takes effect once a release supports the version.
+    The argument *known* is the newest version that this software release supports.
+
+    An activation of a version is either binding or not. After a binding one, exactly that version is
+    required, and :class:`JudgeTooOldError` is raised if it is not supported. A non-binding activation was
+    published under the first software release, which carried on with version 1. It takes effect once a
+    release supports the version.
     """
     active = root.judges.get(service, 1)
     if active <= known:
@@ -328,10 +330,11 @@ def version_in_force(root: Registry, service: str, known: int) -> int:
 
 def may_decide(root: Registry, service: str, version: int, before: int) -> bool:
     """
-    Return whether *service* may use *version* of the decision rules if its previous log entry used version *before*.
+    Return whether *service* may use the given *version* of the decision rules for a log entry.
 
-    After a binding activation, only the activated version is allowed. After a non-binding one, the service
-    may switch at any later entry, but may never switch back.
+    The argument *before* is the version that its previous log entry used. After a binding activation, only
+    the activated version is allowed. After a non-binding one, the service may switch at any later entry, but
+    may never switch back.
     """
     active = root.judges.get(service, 1)
     if service in root.binding:

@@ -1,4 +1,9 @@
-"""A service's in-memory index of the log: states, each subject's last position, key hash chains and used event ids."""
+"""
+A service's in-memory index of the event log.
+
+It holds the current state, the log position of each subject's last event, the chain of events signed by each
+key, and the event ids already used.
+"""
 
 from __future__ import annotations
 
@@ -49,7 +54,11 @@ class ChainHead(NamedTuple):
 
 @dataclass(slots=True)
 class Chain:
-    """A key's hash chain in one service: the hash and log position of each event after ``before``."""
+    """
+    The sequence of events that one key has signed for one service, linked by their hashes.
+
+    It holds the hash and log position of each event that follows the one in the field ``before``.
+    """
 
     hashes: list[str] = field(default_factory=list)
     positions: list[int] = field(default_factory=list)
@@ -66,7 +75,7 @@ class Chain:
         return ChainHead(self.seq, self.hashes[-1]) if self.hashes else self.before
 
     def forget(self) -> None:
-        """Free memory by discarding everything except the chain's head."""
+        """Free memory by discarding everything except the last event of the hash chain."""
         self.before = self.head
         self.hashes.clear()
         self.positions.clear()
@@ -198,7 +207,7 @@ class Knowledge(Generic[S]):
         return subjects
 
     def refold(self, entry: Entry, subjects: Container[str]) -> None:
-        """Apply a previously skipped recorded entry to the states of *subjects* only."""
+        """Apply a log entry that was skipped earlier, updating only the states of the given *subjects*."""
         if outline(payload_of(entry.jws or b""), self.fold.wanted) is None:
             event = recorded_event(entry)
             self.fold.apply(event, subjects)
@@ -220,7 +229,12 @@ class Knowledge(Generic[S]):
         return (skipped.subject,)
 
     def note(self, event: Event, subjects: Sequence[str], position: int, used_id: str) -> None:
-        """Index a recorded event: update its subjects' last positions, the used ids and the registry of any new key."""
+        """
+        Add a recorded event to the index.
+
+        This updates the last log position of each of its subjects, marks its id as used, and notes which
+        registry holds any key that it adds.
+        """
         for subject in subjects:
             self.heads[subject] = position
         self.ids.add(used_id)
@@ -239,7 +253,12 @@ class Knowledge(Generic[S]):
                     self.keys_in.setdefault(kid, event.subject)
 
     def key(self, kid: str, fold: Folded[S] | None = None) -> tuple[str, Key] | None:
-        """Return the registry subject and the key registered as *kid*, or ``None`` if there is no such key."""
+        """
+        Look up a signing key by its id *kid*.
+
+        Return the subject of the registry that holds the key and the key itself, or ``None`` if the id is
+        unknown.
+        """
         subject = self.keys_in.get(kid)
         if subject is None:
             return None

@@ -93,12 +93,16 @@ def said(source: str, subject: str, rx: datetime, data: EventData) -> Event:
 
 
 def may_too(offers: Iterable[Offer]) -> Iterator[Offer]:
-    """Return *offers* as optional actions, for a publisher who may perform another publisher's tasks."""
+    """
+    Return copies of the actions *offers* that are marked as optional.
+
+    This is for a publisher that is allowed, but not required, to perform another publisher's tasks.
+    """
     return (replace(offer, owed=False) for offer in offers)
 
 
 def free_name(stem: str, taken: Container[str]) -> str:
-    """Return the first name of the form ``<stem>-<number>`` that is not in *taken*."""
+    """Return the first unused name of the form ``<stem>-<number>``; the argument *taken* holds the names in use."""
     number = 1
     while (name := f"{stem}-{number}") in taken:
         number += 1

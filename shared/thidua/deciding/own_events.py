@@ -1,4 +1,8 @@
-"""Deterministic payloads for the events that a service generates, so that every replica and replay gives the same bytes."""
+"""
+Serialisation of the events that a service generates itself.
+
+It is deterministic, so that every replica and every replay of the log produces the same bytes.
+"""
 
 from __future__ import annotations
 

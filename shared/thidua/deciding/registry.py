@@ -103,7 +103,7 @@ class Key:
 
     def may_say(self, wire_type: str) -> bool:
         """
-        Return whether the key may sign events of *wire_type*.
+        Return whether the key may sign events of the type named *wire_type*.
 
         A key that is only for preparing drafts (``prepare``) may sign only the event that replaces it.
         """
@@ -177,7 +177,7 @@ class Registry:
         return members
 
     def organised(self, cluster: str, year: int) -> Organisation:
-        """Return the organisation of *cluster* in *year*: the latest one set for that year or an earlier one."""
+        """Return the organisational settings of *cluster* in *year*: the latest ones set for that year or an earlier one."""
         start_years = [
             since for code, since in self.organisations if code == cluster and since <= year
         ]
@@ -189,7 +189,11 @@ class Registry:
         return tuple(title for rules in regulations if rules.year == year for title in rules.titles)
 
     def terms(self, cluster: str, year: int) -> Terms:
-        """Return the terms that *cluster* uses for itself and its officers; without an organisation, infer them from its name."""
+        """
+        Return the words that *cluster* uses for itself and its officers.
+
+        If the cluster has no organisational settings, the words are inferred from its name.
+        """
         organised = self.organised(cluster, year)
         return by_name(self.clusters.get(cluster, "")) if organised is UNSAID else organised.terms
 
@@ -209,7 +213,12 @@ class Registry:
 
 @dataclass(frozen=True)
 class Officer:
-    """A cycle's chair or deputy, with its status: carried over, elected, recognised or refused."""
+    """
+    The unit that is a cluster's chair or deputy for one year, with the status of its appointment.
+
+    The unit was either named by the authority without a ballot (carried over) or elected. The authority then
+    recognises an elected unit or refuses to do so.
+    """
 
     unit: str
     status: Literal["carried-over", "elected", "recognised", "refused"]
@@ -260,7 +269,7 @@ class Frame:
 
     @property
     def before(self) -> str:
-        """The subject of the same cluster's previous year."""
+        """The event subject that identifies the same cluster's previous year."""
         return _previous_cycle_subject(self.subject)
 
 
@@ -322,7 +331,7 @@ def heirs(registry: Registry, unit: str, day: date) -> tuple[str, ...]:
     """
     Return the units responsible for *unit* on *day*: the unit itself while it exists, otherwise its successors.
 
-    There are several after a split, and none if the unit ended without a successor.
+    A unit that was split has several successors. The result is empty if the unit ended without a successor.
     """
     record = registry.units.get(unit)
     if record is None or record.exists(day):
@@ -431,7 +440,7 @@ def _earlier_deputies_in_office(
 
 
 def _frame_for_deputies(frame: Frame, before: Frame) -> Frame:
-    """Return the cycle from which to take the deputies: the current one or, until that has officers, the previous one."""
+    """Return the year whose deputies are in office: this year or, until this year has officers, the previous one."""
     return before if frame.chair is None and frame.deputy is None else frame
 
 

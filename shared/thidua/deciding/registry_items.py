@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C901, PLR0911 - a flat dispatch
     """
-    Return *registry* without *item*, or ``None`` if the item is not in force.
+    Return a copy of *registry* with the recorded event *item* undone, or ``None`` if no such event is in force.
 
     Only the fields that identify *item* are read.
     """
@@ -42,11 +42,11 @@ def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C9
             units, letterheads = omit(registry.units, code), registry.letterheads - {code}
             return replace(registry, units=units, letterheads=letterheads)
         case u.UnitRenamedV2() if item.unit in registry.units:
-            return _without_name(registry, item)
+            return _undo_unit_renaming(registry, item)
         case u.LetterheadSet(unit=code) if code in registry.letterheads:
             return replace(registry, letterheads=registry.letterheads - {code})
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():
-            return _without_restructuring(registry, item)
+            return _undo_restructuring(registry, item)
         case u.DelegateAppointed(unit=code, delegate=name) if (code, name) in registry.delegates:
             former = registry.former_delegates | {(code, registry.delegates[code, name])}
             delegates = omit(registry.delegates, (code, name))
@@ -56,13 +56,17 @@ def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C9
         case u.ClusterOrganised(cluster=code, year=year) if (code, year) in registry.organisations:
             return replace(registry, organisations=omit(registry.organisations, (code, year)))
         case u.MembershipStarted() | u.MembershipEnded():
-            return _without_membership_event(registry, item)
+            return _undo_membership_event(registry, item)
         case _:
             return None
 
 
 def latest_membership(registry: Registry, cluster: str, unit: str) -> Membership | None:
-    """Return the most recent membership of *unit* in *cluster*, which is the only one that can be corrected or withdrawn."""
+    """
+    Return the most recent membership of *unit* in *cluster*.
+
+    Earlier memberships cannot be corrected or withdrawn.
+    """
     memberships = [m for m in registry.memberships if (m.cluster, m.unit) == (cluster, unit)]
     return memberships[-1] if memberships else None
 
@@ -100,7 +104,7 @@ def units_of(change: Restructuring) -> tuple[str, ...]:
             return (change.unit,) if change.receiving is None else (change.unit, change.receiving)
 
 
-def _without_name(registry: Registry, item: u.UnitRenamedV2) -> Registry | None:
+def _undo_unit_renaming(registry: Registry, item: u.UnitRenamedV2) -> Registry | None:
     unit = registry.units[item.unit]
     registered, *later = unit.names
     names = (registered, *(name for name in later if name.valid_from != item.valid_from))
@@ -109,7 +113,7 @@ def _without_name(registry: Registry, item: u.UnitRenamedV2) -> Registry | None:
     return replace(registry, units={**registry.units, unit.code: replace(unit, names=names)})
 
 
-def _without_restructuring(registry: Registry, item: Restructuring) -> Registry | None:
+def _undo_restructuring(registry: Registry, item: Restructuring) -> Registry | None:
     """Undo one merger, split or dissolution, by resetting all units and applying the remaining ones again."""
     key = type(item), item_of(item)
     others = [old for old in registry.restructurings if (type(old), item_of(old)) != key]
@@ -122,7 +126,7 @@ def _without_restructuring(registry: Registry, item: Restructuring) -> Registry 
     return reduce(restructured, others, replace(registry, units=units, restructurings=()))
 
 
-def _without_membership_event(
+def _undo_membership_event(
     registry: Registry, item: u.MembershipStarted | u.MembershipEnded
 ) -> Registry | None:
     latest = latest_membership(registry, item.cluster, item.unit)

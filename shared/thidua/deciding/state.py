@@ -38,7 +38,7 @@ def touching() -> set[type[EventData]]:
 
 @cache
 def wanted(judge: Judge[Any]) -> frozenset[bytes]:
-    """Return the wire names of all event types that can change the state that *judge* reads."""
+    """Return the names of all event types that can change the state used by the decision rules *judge*."""
     believed = judge.believes | BELIEVED | touching() | {ClockCorrected}
     return frozenset(name.encode() for name in wire_names(*believed))
 
@@ -136,7 +136,11 @@ class Folded(Generic[S]):
         return state
 
     def rest(self, subject: str, most: int) -> None:
-        """Move a cycle to the cache of closed cycles, which keeps at most *most* states in memory."""
+        """
+        Move a cluster's closed year (cycle) to a bounded cache.
+
+        The argument *most* is the maximum number of states that the cache keeps in memory.
+        """
         self._resting.pop(subject, None)
         self._resting[subject] = self._cycles.pop(subject, None)
         in_memory = [cached for cached, state in self._resting.items() if state is not None]
@@ -195,9 +199,10 @@ class Folded(Generic[S]):
 
     def view(self, noted: set[str] | None = None, version: int | None = None) -> NotedView[S]:
         """
-        Return a read-only view of the state that adds every subject read through it to the set *noted*.
+        Return a read-only view of the state that tracks which subjects are read.
 
-        *version* overrides the version of the decision rules in force.
+        Each subject read is added to the set passed as *noted*. The argument *version* overrides the version
+        of the decision rules in force.
         """
         noted = set() if noted is None else noted
         if self.founder:
@@ -214,7 +219,11 @@ class Folded(Generic[S]):
 
 
 class NotedView(Generic[S]):
-    """A :class:`thidua.deciding.View` that records in ``noted`` every subject read through it."""
+    """
+    A read-only view of the state (:class:`thidua.deciding.View`) that tracks which subjects are read.
+
+    The attribute ``noted`` collects those subjects.
+    """
 
     __slots__ = ("_fold", "noted", "version")
 
@@ -243,7 +252,7 @@ class Registries(dict[str, Registry]):
         self._keys_in: dict[str, str] = {}
 
     def take(self, event: Event) -> bool:
-        """Apply a recorded event to the registries; return whether it concerns any registry."""
+        """Apply a recorded event to the authorities' registries, and return whether the event is relevant to any of them."""
         registries = [subject for subject in touched(event) if "/" not in subject]
         for subject in registries:
             before = self.get(subject, Registry(registry_of(subject)))

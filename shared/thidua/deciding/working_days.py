@@ -26,7 +26,12 @@ def is_weekend(day: date) -> bool:
 def is_working_day(
     day: date, holidays: AbstractSet[date], worked: AbstractSet[date] = frozenset()
 ) -> bool:
-    """Return whether *day* is a working day: not in *holidays*, and a weekday or listed in *worked*."""
+    """
+    Return whether *day* is a working day.
+
+    A day in *holidays* never is. Any other weekday is, and so is a weekend day listed in the argument
+    *worked*.
+    """
     return day not in holidays and (not is_weekend(day) or day in worked)
 
 
@@ -34,9 +39,10 @@ def add_working_days(
     start: date, days: int, holidays: AbstractSet[date], worked: AbstractSet[date] = frozenset()
 ) -> date:
     """
-    Return the last day of a period of *days* working days that began on *start*.
+    Return the last day of a period of working days that began on *start*.
 
-    The first day is excluded (Civil Code 2015, Art 147); a period of 0 days ends on *start*.
+    The argument *days* is the period's length. The first day is excluded (Civil Code 2015, Art 147); a period
+    of 0 days ends on *start*.
     """
     day = start
     while days > 0:
@@ -58,9 +64,10 @@ def working_days_between(
 
 def unpublished_year(start: date, end: date, published: Container[int]) -> int | None:
     """
-    Return the first year in the period after *start* up to *end* whose holidays are not *published*, or ``None``.
+    Return the first year in a period whose public holidays are not yet published, or ``None`` if all are.
 
-    While such a year exists, the end of the period cannot be determined.
+    The period runs from the day after *start* to *end*. The argument *published* holds the years with
+    published holidays. While a year is missing, the end of the period cannot be determined.
     """
     years = range((start + _DAY).year, end.year + 1)
     return next((year for year in years if year not in published), None)

@@ -1,4 +1,8 @@
-"""For every event type that people publish: who can correct or withdraw it, until when, and with what effect."""
+"""
+The rules for correcting and withdrawing each type of event that people publish.
+
+Each rule states who may do so, until when, and with what effect.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,11 @@ _WITHDRAWABLE: Final = {
 
 
 def item_of(data: EventData) -> dict[str, str]:
-    """Return the fields of event *data* that identify what it recorded, as a withdrawal must list them in ``item``."""
+    """
+    Return the fields that identify an event's *data*.
+
+    A withdrawal of the event must list these fields in its ``item``.
+    """
     return {
         name: str(getattr(data, name))
         for name in _identifying_field_names(type(data))
@@ -44,7 +52,7 @@ def item_of(data: EventData) -> dict[str, str]:
 
 
 def withdrawn_type(withdrawal: Withdrawal) -> type[EventData] | None:
-    """Return the event type that *withdrawal* names, or ``None`` if it cannot withdraw that type."""
+    """Return the type of the event that *withdrawal* withdraws, or ``None`` if it cannot withdraw that type."""
     return _WITHDRAWABLE.get((service_of(withdrawal.TYPE), withdrawal.SCOPE, withdrawal.event))
 
 

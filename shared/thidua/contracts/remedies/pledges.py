@@ -30,7 +30,11 @@ _ANSWER_AGAIN: Final = Bilingual(
 def _correctable_by_publisher(
     by: tuple[Role, ...], *key: str, until: Bilingual = _YEAR_OPEN, effect: Bilingual = _NO_EFFECT
 ) -> Remedy:
-    """Return the rule for an event type that its publisher can correct and that the roles in *by* can withdraw."""
+    """
+    Build the rule for an event type that its own publisher can correct.
+
+    The argument *by* lists the roles that can withdraw such an event.
+    """
     return Remedy(key=key, correctable=True, withdrawn_by=by, until=until, effect=effect)
 
 
