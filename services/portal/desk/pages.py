@@ -77,6 +77,7 @@ from services.portal.desk.workbook_page import workbook_pages
 from services.portal.desk.workbooks import rules_for
 from services.portal.documents.dossier import MAX_DOSSIER_BYTES
 from services.portal.rendering import parameters as given
+from services.reporting.projections.ranking import ranking
 from services.reporting.projections.timeline import find_timeline_entry, timeline_entries
 from thidua.clock import format_instant, local_day
 from thidua.contracts import upcast
@@ -178,6 +179,9 @@ class _Pages(DeskPages):
                 now=visit.now,
                 tasks=[(item, titles[item.name]) for item in open_tasks if item.name not in shown],
                 titles=titles,
+                reopened=[
+                    latest for year in years if (latest := ranking(read, year)) and latest.reopened
+                ],
                 points=points,
                 adjusted=point_adjustments(read, code, points),
                 unanswered=unanswered_protests(read, code, years),
@@ -391,6 +395,10 @@ class _Pages(DeskPages):
         display_names = {**names.called(event.data, task.event), **dict(selected_options(fields))}
         if task.original is not None:
             display_names |= _original_names(visit, task, task.original)
+        if task.event == "unit-registered":
+            # A registration introduces these codes, so they are not replaced with names.
+            for field in ("unit", "province"):
+                display_names.pop(event.data.get(field, ""), None)
         context = names.context(task)
         later_tasks = tasks(tried.ledger, visit.source, at)
         required = [item for item in later_tasks if item.offer.owed]
@@ -473,9 +481,15 @@ def _remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
             if isinstance(remedy, Remedy)
             else t(*remedy.reason)
         )
+        if task.event == "scoring-closed":
+            note = t(
+                "Chốt xong, chỉ cơ quan chủ trì mở lại được việc chấm điểm, khi năm thi đua chưa kết thúc.",
+                "Only the authority can reopen scoring, and only while the year is open.",
+            )
     return {
         "mending": note,
         "remedy": remedy,
+        "has_remedies": remedy is not None and has_remedies(visit.ledger, type(data)),
         "original": task.original
         and find_timeline_entry(visit.read, position=task.original.position),
         "unfinished": unfinished_work(visit, task),

@@ -18,6 +18,7 @@ from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, item_of
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -97,6 +98,25 @@ class Choice:
     task: Task
     label: Bilingual
     refused: Refused | None
+
+    @property
+    def is_blocked(self) -> bool:
+        """Whether the remedy is refused whatever the user enters; new values may resolve a correction's other refusals."""
+        return self.refused is not None and (
+            not self.task.is_correction
+            or self.refused.code in {Code.CYCLE_CLOSED, Code.STATE_FORBIDS}
+        )
+
+    @property
+    def must_reopen(self) -> str | None:
+        """What the authority must reopen before this remedy is possible: ``year``, ``scoring`` or ``None``."""
+        if self.refused is None:
+            return None
+        if self.refused.code is Code.CYCLE_CLOSED:
+            return "year"
+        return (
+            "scoring" if self.refused.facts.get("needed") == Fact.SCORING_REOPENED_FIRST else None
+        )
 
 
 def choices(visit: DeskRequest, position: int, event: Event) -> list[Choice]:

@@ -33,6 +33,7 @@ if TYPE_CHECKING:
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
     from services.reporting.projections.timeline import TimelineEntry
+    from thidua.contracts.base import Role
 
 _PAGE_SIZE: Final = 20
 _Position = Annotated[int | None, Query(ge=1, le=2**53)]
@@ -54,6 +55,7 @@ class _Submission:
     A recorded log entry with the user's options for correcting or withdrawing it.
 
     ``needs_activation`` is true if a newer version of the decision rules must be activated first.
+    ``roles`` lists the roles that may correct, withdraw or supersede the event.
     """
 
     entry: TimelineEntry
@@ -62,6 +64,7 @@ class _Submission:
     choices: tuple[Choice, ...] = ()
     superseding: tuple[tuple[Task, str], ...] = ()
     needs_activation: bool = False
+    roles: tuple[Role, ...] = ()
 
 
 class _Page(DeskPages):
@@ -117,7 +120,9 @@ class _Page(DeskPages):
             finals = [
                 at for at, row in latest.items() if row["item"].partition(" ")[0] in FINAL_RESULTS
             ]
-            shows_finals = is_authority and not (single or khac or truoc)
+            if not is_authority or single or khac or truoc:
+                finals = []
+            listed = [entry for entry in entries[:_PAGE_SIZE] if entry.position not in finals]
             return self.page(
                 "remedies.html",
                 f"{ROOT}/{code}/sua-sai",
@@ -128,11 +133,10 @@ class _Page(DeskPages):
                 subjects=subjects,
                 is_single=single is not None,
                 of_others=khac,
-                submissions=self._list_submissions(visit, entries[:_PAGE_SIZE], latest),
+                is_authority=is_authority,
+                submissions=self._list_submissions(visit, listed, latest),
                 finals=self._list_submissions(
-                    visit,
-                    timeline_entries_at(read, finals if shows_finals else ()).values(),
-                    latest,
+                    visit, timeline_entries_at(read, finals).values(), latest
                 ),
                 earlier=entries[_PAGE_SIZE - 1].position if len(entries) > _PAGE_SIZE else None,
             )
@@ -154,6 +158,11 @@ class _Page(DeskPages):
         if event is None or not isinstance(remedy, Remedy):
             return _Submission(entry, no_remedy=remedy if isinstance(remedy, NoRemedy) else None)
         is_replaceable = remedy.correctable or bool(remedy.withdrawn_by)
+        roles = (
+            *(event.data.ROLES if remedy.correctable else ()),
+            *remedy.withdrawn_by,
+            *(role for kind in remedy.superseded_by for role in kind.ROLES),
+        )
         return _Submission(
             entry,
             remedy,
@@ -165,6 +174,7 @@ class _Page(DeskPages):
                 for task in superseding_tasks(visit, event)
             ),
             needs_activation=is_replaceable and not has_remedies(visit.ledger, type(event.data)),
+            roles=tuple(dict.fromkeys(roles)),
         )
 
 

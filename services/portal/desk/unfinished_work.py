@@ -7,7 +7,9 @@ from typing import TYPE_CHECKING
 from services.portal.desk.blocked_steps import blocked_steps
 from services.portal.desk.display_names import task_title
 from services.portal.desk.tasks import source_of, tasks
+from services.reporting.projections.awards import proposals
 from services.reporting.projections.board import board
+from services.reporting.projections.cycles import milestones_of
 from thidua.contracts.units import CycleClosed
 
 if TYPE_CHECKING:
@@ -17,15 +19,26 @@ if TYPE_CHECKING:
 
 def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | None:
     """
-    Return the titles of the steps that each unit or authority has not finished, for a task that closes a year.
+    Return the titles of the steps that the authority, the cluster and each unit have not finished in a year to be closed.
 
-    Return ``None`` for any other task.
+    Return ``None`` for a task that does not close a year.
     """
     if not isinstance(task.offer.data, CycleClosed):
         return None
     cycle, names = task.offer.subject, visit.names(task)
-    work = {}
-    for code in (cycle.partition("/")[0], *(row.unit for row in board(visit.read, cycle).rows)):
+    authority, cluster, _ = cycle.split("/")
+    progress, word = board(visit.read, cycle), visit.speech.word
+    proposed = {row["unit"] for row in visit.read.rows(proposals, cycle=cycle)}
+    reached = {item.milestone for item in milestones_of(visit.read, cycle)}
+    work = {
+        authority: [
+            word("milestone", name) for name in ("award", "notified") if name not in reached
+        ]
+    }
+    work.setdefault(cluster, []).extend(
+        word("step", item.step) for item in progress.next if not item.units
+    )
+    for code in (authority, *(row.unit for row in progress.rows)):
         available = tasks(visit.ledger, source_of(visit.ledger, code) or "", visit.now)
         of_year = [item for item in available if item.offer.subject == cycle]
         titles = [
@@ -35,9 +48,9 @@ def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | No
         ]
         # The closing task makes the year count even for a unit that has no task in it.
         titles += (
-            visit.speech.word("step", cell.step)
+            word("step", cell.step)
             for _, cell in blocked_steps(visit.read, code, [*of_year, task])
+            if cell.step != "dossier" or code in proposed
         )
-        if titles:
-            work[code] = titles
-    return work
+        work[code] = list(dict.fromkeys([*titles, *work.get(code, ())]))
+    return {code: titles for code, titles in work.items() if titles}

@@ -66,6 +66,9 @@ def _describe_field(
             for number, item in enumerate(value, 1)
         )
         return EventField(label, parts=tuple(lines))
+    if event == "unit-registered" and path in {("unit",), ("province",)}:
+        # These fields introduce the codes, so they are not replaced with names.
+        return EventField(label, value)
     texts = value if isinstance(value, list) else [value]
     # Per-unit values use the code list of their parent field.
     codes = field_words(event, path).codes or field_words(event, path[:-1] or path).codes

@@ -38,6 +38,16 @@ _FIELDS_WITHOUT_SEPARATORS: Final = frozenset(
 )
 _DECIMAL_FIELDS: Final = frozenset({"points", "value"})
 _TITLE_FIELDS: Final = frozenset({"title", "titles", "award", "to", "about"})
+_REOPENINGS: Final = {
+    "scoring-closed": (
+        "{who} mở lại việc chấm điểm: {reason}",
+        "{who} reopened scoring: {reason}",
+    ),
+    "cycle-closed": ("{who} mở lại năm thi đua: {reason}", "{who} reopened the year: {reason}"),
+    "ballot-opened": ("{who} hủy cuộc bỏ phiếu: {reason}", "{who} annulled a ballot: {reason}"),
+}
+"""The Vietnamese and English sentences for withdrawing an event that leads to a final result."""
+_TYPE_BY_SHORT_NAME: Final = {tuple(kind.split(".")[1:3]): kind for kind in EVENTS}
 _DATE_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\d")
 _TIMESTAMP_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z")
 
@@ -68,7 +78,12 @@ def describe_recorded_entry(
         formatted["ballot"] = f"“{ballot_name}”"
     if target := targets.get(formatted.get("target", "")):
         formatted["target"] = target
-    template = templates.en if language == "en" else terms.say(templates.vi)
+    withdrawn = (row["facts"] or {}).get("event", "")
+    if kind := _TYPE_BY_SHORT_NAME.get((row["type"].split(".")[1], withdrawn)):
+        name = event_name(kind, language)
+        formatted["event"] = name if language == "en" else terms.say(name)
+    vi, en = _REOPENINGS.get(withdrawn, (templates.vi, templates.en))
+    template = en if language == "en" else terms.say(vi)
     return template.format_map(
         {**formatted, "who": publisher_display_name(row["source"], names, language, day)}
     )

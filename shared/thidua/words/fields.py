@@ -316,6 +316,12 @@ FIELDS: Final[dict[str, FieldWords]] = {
     ),
     "ends": FieldWords("Kết thúc", "Ends"),
     "points-adjusted/kind": FieldWords("Loại điểm", "Kind", codes="ground"),
+    "points-adjusted/points": FieldWords(
+        "Điểm",
+        "Points",
+        "Ví dụ 2 hoặc 0,5. Điểm trừ cũng ghi số dương, không gõ dấu trừ.",
+        "Such as 2 or 0.5. Enter minus points without the minus sign.",
+    ),
     "deduction": FieldWords("Tên lần trừ điểm", "Deduction"),
     "claimed": FieldWords("Điểm đề nghị", "Points claimed"),
     "outcome": FieldWords("Kết luận", "Outcome", codes="protest outcome"),

@@ -31,7 +31,7 @@ class Clerk:
         self.desk, self.code = desk, code
 
     def get(self, path):
-        response = httpx.get(self.desk.url(path))
+        response = httpx.get(self.desk.url(path), timeout=60)
         assert response.status_code == 200, path
         return response.text
 
@@ -46,7 +46,7 @@ class Clerk:
         values = {}
         for name, text in html.fromstring(self.get(path)).get_element_by_id("form").form_values():
             values.setdefault(name, []).append(text or "")
-        return httpx.post(self.desk.url(path), data=values | changed).text
+        return httpx.post(self.desk.url(path), data=values | changed, timeout=60).text
 
     def sign(self, review):
         event = to_sign(review)
@@ -93,6 +93,7 @@ def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scori
     form = chair.actions(original)["Đính chính"]
     assert "Lý do đính chính: Cần điền mục này." in chair.submit(form, points="0,5")
     assert 'id="wrong"' not in chair.get(form)
+    assert "không gõ dấu trừ" in chair.get(form)
     assert "chưa khác bản gốc" in chair.submit(form, correction=REASON)
 
     review = chair.submit(form, points="0,5", correction=REASON, unit="XX", adjustment="other")
@@ -120,6 +121,7 @@ def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scori
     withdrawal = chair.sign(chair.submit(chair.actions(correction)["Rút lại"], reason=REASON))
     replaced = json.loads(chair.get(f"/v1/timeline/{correction}"))["data"]["replaced"]
     assert (replaced["change"], replaced["position"]) == ("withdrawn", withdrawal)
+    assert "rút lại “điểm thưởng, điểm trừ”" in Page.read(chair.get("/su-kien")).text
     for path in (
         f"/dinh-chinh/{CYCLE}",
         f"/ban-lam-viec/{chair.code}/sua-sai",
@@ -167,16 +169,30 @@ def test_only_the_authority_reopens_scoring_and_a_blocked_remedy_is_explained(sc
         chair.latest(kind)["position"] for kind in (u.ScoringClosed, u.PointsAdjusted)
     )
     assert chair.actions(closed) == {}
-    assert (
-        "Rút lại: hiện chưa được"
-        in Page.read(chair.get(f"/ban-lam-viec/{chair.code}/sua-sai?muc={adjusted}")).text
-    )
+    home = f"/ban-lam-viec/{chair.code}"
+    assert chair.actions(adjusted) == {}
+    listing = Page.read(chair.get(f"{home}/sua-sai?nam={CYCLE}")).text
+    assert "Rút lại: hiện chưa được" in listing
+    assert "Đính chính: hiện chưa được" in listing
+    assert "Chỉ cơ quan chủ trì sửa được" in listing
+    assert listing.count("đề nghị cơ quan chủ trì mở lại việc chấm điểm") == 1
+    assert "Chỉ gửi thành sự kiện mới" not in listing
+    assert "đã mở lại việc chấm điểm" not in chair.get(home)
 
     authority.sign(
         authority.submit(authority.actions(closed)["Mở lại việc chấm điểm"], reason=REASON)
     )
 
-    assert "Rút lại" in chair.actions(adjusted)
+    assert {"Đính chính", "Rút lại"} <= set(chair.actions(adjusted))
+    [notice] = html.fromstring(chair.get(home)).xpath("//section[@aria-labelledby='reopened-1']")
+    assert REASON in notice.text_content()
+    assert "/dinh-chinh." in chair.get(notice.xpath(".//a/@href")[0])
+    assert f"mở lại việc chấm điểm: {REASON}" in Page.read(chair.get("/su-kien")).text
+
+    [form] = set(
+        html.fromstring(chair.get(home)).xpath("//a[contains(@href, '/scoring-closed')]/@href")
+    )
+    assert "chỉ cơ quan chủ trì mở lại được" in chair.get(form)
 
 
 def test_closing_a_year_lists_the_unfinished_work_first(scoring):
@@ -187,6 +203,39 @@ def test_closing_a_year_lists_the_unfinished_work_first(scoring):
     )
     [work] = html.fromstring(authority.get(form)).xpath("//section[@aria-labelledby='unfinished']")
     assert "chốt" in work.text_content().casefold()
+    for step in ("Gửi báo cáo của cụm", "Quyết định khen thưởng", "Thông báo kết quả"):
+        assert step in work.text_content()
+    assert "Hồ sơ." not in work.text_content()
+
+    authority.sign(
+        authority.submit(form) if 'id="form"' in authority.get(form) else authority.get(form)
+    )
+    page = authority.get(f"/ban-lam-viec/BVHTTDL/sua-sai?nam={CYCLE}")
+    assert page.count(">Mở lại năm thi đua<") == 1
+    assert "hãy mở lại năm thi đua trước" in page
+    assert "Liên hệ cơ quan chủ trì" not in page
+
+
+def test_a_mistyped_unit_name_is_corrected_in_the_registry(scoring):
+    desk, _ = scoring
+    authority, home = Clerk(desk, "BVHTTDL"), "/ban-lam-viec/BVHTTDL"
+    rename = html.fromstring(authority.get(home)).xpath(
+        "//a[contains(@href, 'unit-renamed')]/@href"
+    )[0]
+    for path in (f"{home}/sua-sai?nam={CYCLE}", rename):
+        [link] = html.fromstring(authority.get(path)).xpath("//a[.='Sổ đơn vị và quy định']/@href")
+        assert "Nội dung đã nộp: Sổ đơn vị và quy định" in Page.read(authority.get(link)).text
+
+    entry = json.loads(authority.get(f"/v1/timeline?type={u.UnitRegistered.TYPE}"))["data"][0]
+    assert (
+        f"Mã đơn vị {entry['unit']}"
+        in Page.read(authority.get(f"/su-kien/{entry['position']}")).text
+    )
+    review = authority.submit(
+        authority.actions(entry["position"])["Đính chính"], name_vi="Sở Văn hóa", correction=REASON
+    )
+    [names] = html.fromstring(review).xpath("//*[@id='review']/@data-names")
+    assert entry["unit"] not in json.loads(names)
 
 
 def test_every_remedy_of_the_seed_year_has_a_form_that_starts_from_its_original(tmp_path):
@@ -206,7 +255,13 @@ def test_every_remedy_of_the_seed_year_has_a_form_that_starts_from_its_original(
         forms = 0
         for entry in newest.values():
             clerk = Clerk(desk, entry["source"].rpartition("/")[2])
-            for path in clerk.actions(entry["position"]).values():
+            home, position = f"/ban-lam-viec/{clerk.code}", entry["position"]
+            paths = list(clerk.actions(position).values())
+            # A blocked correction has no link, but its form exists.
+            listing = Page.read(clerk.get(f"{home}/sua-sai?muc={position}")).text
+            if "Đính chính: hiện chưa được" in listing:
+                paths.append(f"{home}/dinh-chinh.{position:08}")
+            for path in paths:
                 if "/dinh-chinh." in path or "/rut-lai." in path:
                     reason = "correction" if "/dinh-chinh." in path else "reason"
                     page = clerk.submit(path, **{reason: REASON})
