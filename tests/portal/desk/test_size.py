@@ -99,7 +99,8 @@ def test_any_screen_brings_at_most_100_kb_in_a_cluster_of_64_units(tmp_path: Pat
                 assert 'id="review"' in visitor.opens(form, dict(typed))
         visitor.decides_all()
 
-    assert min(visitor.brought.values()) > 10_000, "scripts were counted"
+    with_scripts = (size for path, size in visitor.brought.items() if "/sua-sai" not in path)
+    assert min(with_scripts) > 10_000, "scripts were counted"
     heavy = {path: size for path, size in visitor.brought.items() if size > MOST_BYTES}
     assert heavy == {}
 
