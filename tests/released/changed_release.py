@@ -15,18 +15,18 @@ READ_MODEL = columns.read_model
 
 
 def changed(name: str, vi: str, en: str, *declared: Column[Any], appended: bool = False) -> Table:
-    """Declare a read model, adding or removing a column of the officers' table if that change is selected."""
-    if name == "officer_steps" and CHANGE == "column-added":
+    """Declare a read model, adding or removing a column of an eligibility table if that change is selected."""
+    if name == "eligibility_findings" and CHANGE == "column-added":
         declared = (*declared, columns.text("colour", "màu", "colour"))
-    if name == "officer_steps" and CHANGE == "column-removed":
-        declared = tuple(column for column in declared if column.name != "basis")
+    if name == "eligibility_findings" and CHANGE == "column-removed":
+        declared = tuple(column for column in declared if column.name != "fact")
     return READ_MODEL(name, vi, en, *declared, appended=appended)
 
 
 columns.read_model = changed
 from services.reporting import projections  # noqa: E402 - after the change above
 from services.reporting.projection import Projection  # noqa: E402 - after the change above
-from services.reporting.projections.officers import OFFICERS  # noqa: E402 - after the change above
+from services.reporting.projections.eligibility import ELIGIBILITY  # noqa: E402 - after the change above
 from thidua.cli.app import main  # noqa: E402 - after the change above
 
 if CHANGE == "model-added":
@@ -39,10 +39,10 @@ if CHANGE == "model-added":
     )
     projections.ALL = (*projections.ALL, new)
 elif CHANGE == "model-gone":
-    projections.ALL = tuple(one for one in projections.ALL if one is not OFFICERS)
+    projections.ALL = tuple(one for one in projections.ALL if one is not ELIGIBILITY)
 elif CHANGE.startswith("meaning"):
-    OFFICERS.handlers.clear()
-    OFFICERS.version += CHANGE == "meaning-changed"
+    ELIGIBILITY.handlers.clear()
+    ELIGIBILITY.version += CHANGE == "meaning-changed"
 
 sys.argv[1:] = WORDS
 main()

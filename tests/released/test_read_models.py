@@ -51,7 +51,7 @@ def test_what_a_release_published_names_it(release: str, folder: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("change", "officers"),
+    ("change", "eligibility"),
     [
         ("column-added", CHANGED),
         ("column-removed", CHANGED),
@@ -61,12 +61,12 @@ def test_what_a_release_published_names_it(release: str, folder: Path) -> None:
     ],
 )
 def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
-    release: str, change: str, officers: str | None, folder: Path
+    release: str, change: str, eligibility: str | None, folder: Path
 ) -> None:
     published = releases()[release]
     unlike = {name: CHANGED for name, version in published.items() if versions()[name] != version}
-    if officers is not None:
-        unlike["officers"] = officers
+    if eligibility is not None:
+        unlike["eligibility"] = eligibility
     told = "; ".join(f"{name}: {unlike[name].format(release)}" for name in sorted(unlike)) or "–"
     agree = len(published) - len(unlike)
     code, found = verified_by(change, folder)
@@ -78,7 +78,7 @@ def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
 def test_a_meaning_that_changed_under_the_same_version_is_found(folder: Path) -> None:
     code, found = verified_by("meaning-changed-unsaid", folder)
     assert (code, found["verdict"]) == (4, "fails")
-    assert found["en"].endswith("officers")
+    assert found["en"].endswith("eligibility")
 
 
 def test_the_list_of_releases_has_todays_read_models() -> None:
