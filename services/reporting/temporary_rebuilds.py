@@ -133,7 +133,7 @@ def fingerprints_at(pages: PageReader, position: int) -> dict[str, str]:
             for after, raw in page:
                 entry = read_entry(after, raw)
                 rebuild.take(entry)
-        return rebuild.prints()
+        return dict(rebuild.prints())
 
 
 def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
@@ -141,4 +141,4 @@ def fingerprints_of_log(entries: Sequence[Entry]) -> dict[str, str]:
     with temporary_rebuild() as rebuild:
         for entry in entries:
             rebuild.take(entry)
-        return rebuild.prints()
+        return dict(rebuild.prints())
