@@ -17,7 +17,7 @@ SYSTEM := (system or postgres or redis or ballots or foreign)
 EVERYDAY := not $(SYSTEM) and not $(BROWSER) and not long
 LONG_RUNS := THIDUA_RULES=300 THIDUA_MUTATIONS=300 THIDUA_ACTIVATIONS=all THIDUA_TEST_INPUTS=200000 THIDUA_TEST_DOOR_EXAMPLES=150
 LONG_TESTS := tests/rules tests/publishers tests/audit/foreign tests/ballots/kills tests/portal/journeys \
-  tests/system/test_judge_activation.py tests/door/test_mutations.py tests/door/test_openapi.py
+  tests/system/test_judge_activation.py tests/door/test_mutations.py tests/door/test_openapi.py tests/portal/desk/test_remedies.py
 
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }
@@ -75,15 +75,15 @@ run: server
 test: server
 	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(EVERYDAY)" $(ARGS)
 
-# With ARGS, only the selected pytest tests run.
+# With ARGS, only the selected pytest tests run. The crash tests mostly wait, so they come first, while CI runs the browser tests.
 test-system: servers
 	@$(call require,belenios-tool,belenios-tool); $(call require,nginx,nginx-light); $(call require,npm,npm)
-	@THIDUA_ACTIVATIONS=12 $(BIN)/python -m pytest -q $(WORKERS) -m "$(SYSTEM) and not $(BROWSER) and not long" $(ARGS)
 ifeq ($(ARGS),)
 	@$(BIN)/python -m tests.faults --short
 	@npm install --silent --no-package-lock --no-save --ignore-scripts --prefix $(VENV)/npm @asyncapi/parser@3.6.6
 	@NODE_PATH=$(VENV)/npm/node_modules node tests/system/parse_asyncapi.cjs services/asyncapi.json
 endif
+	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(SYSTEM) and not $(BROWSER) and not long" $(ARGS)
 
 test-browser: server
 	@$(call require,node,nodejs); command -v chromium-headless-shell >/dev/null || $(call require,chromium,chromium-headless-shell)

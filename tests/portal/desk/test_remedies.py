@@ -238,6 +238,7 @@ def test_a_mistyped_unit_name_is_corrected_in_the_registry(scoring):
     assert entry["unit"] not in json.loads(names)
 
 
+@pytest.mark.long
 def test_every_remedy_of_the_seed_year_has_a_form_that_starts_from_its_original(tmp_path):
     with desk_before(tmp_path, u.ScoringClosed) as desk:
         desk.play_rest(0)
