@@ -194,11 +194,9 @@ def ask_passphrase(settings: Identity, desk: Path, file: Path | None, *, new: bo
 
 
 @contextmanager
-def at_desk(settings: Identity, secret_ballot: Told) -> Iterator[VoterDesk]:
+def at_desk(settings: Identity, told: Told) -> Iterator[VoterDesk]:
     """Open and lock the voter's local workspace for one ballot."""
-    desk = VoterDesk(
-        settings.custody_folder / secret_ballot.draft.uuid / "voter", secrets.token_bytes, COST
-    )
+    desk = VoterDesk(settings.custody_folder / told.draft.uuid / "voter", secrets.token_bytes, COST)
     with desk.alone():
         yield desk
 
@@ -239,12 +237,12 @@ def finish(item: Item, lines: Iterable[str] = (), *, as_json: bool, **more: Any)
     raise typer.Exit(code)
 
 
-def election_words(secret_ballot: Told, election: Election) -> list[str]:
+def election_words(told: Told, election: Election) -> list[str]:
     """Return the summary lines that a user reads before confirming an election or voting in it."""
-    draft, rule = secret_ballot.draft, election.rule
+    draft, rule = told.draft, election.rule
     needed = f"{_COMPARISON_SIGNS[rule.threshold.op]} {rule.threshold.num}/{rule.threshold.den}"
     lines = [
-        f"Cuộc bỏ phiếu / ballot\t{secret_ballot.subject} · {draft.ballot} · {draft.about}",
+        f"Cuộc bỏ phiếu / ballot\t{told.subject} · {draft.ballot} · {draft.about}",
         *(
             f"Hỏi / asks\t{question.text}: {' | '.join(question.answers)} ({question.least}–{question.most})"
             for question in election.questions

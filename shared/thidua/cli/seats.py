@@ -79,14 +79,14 @@ def _find_trustee_position(keys: Told, source: str, office: str | None) -> Place
 
 
 @contextmanager
-def seated(options: Where, cycle: str, ballot: str, office: str | None) -> Iterator[Seat]:
+def seated(where: Where, cycle: str, ballot: str, office: str | None) -> Iterator[Seat]:
     """
     Prepare a command for a trustee (key holder): verify the log, then load and lock the trustee's local folder.
 
     The trustee is the publisher named in the settings. One publisher can hold key shares for several offices;
     the argument *office* then selects which share to use.
     """
-    settings = options.settings()
+    settings = where.settings()
     source = settings.need("source")
     log = read_log(settings, cycle, judged=True)
     secret_ballot = log.ballots.named(ballot)

@@ -90,15 +90,15 @@ def verify_folder(
         raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
 
 
-def report(verified: Verified) -> str:
+def report(found: Verified) -> str:
     """Format a verification report as text, Vietnamese first."""
     lines = [
-        f"Sổ / log        {verified.origin}",
-        f"Số mục / entries {verified.size}",
-        f"Gốc / root      {verified.root or '–'}",
+        f"Sổ / log        {found.origin}",
+        f"Số mục / entries {found.size}",
+        f"Gốc / root      {found.root or '–'}",
         "",
     ]
-    for result in verified.results:
+    for result in found.results:
         check = CHECKS[result.check]
         number = f" ({result.count})" if result.count is not None else ""
         lines.append(
@@ -110,17 +110,17 @@ def report(verified: Verified) -> str:
             )
             detail = result.vi if result.vi == result.en else f"{result.vi} / {result.en}"
             lines.append(f"      {location}{detail}")
-    lines += [_format_disclosed_row(result) for result in verified.disclosed]
-    if versions := [name for name in verified.counts if name.startswith("judge-")]:
+    lines += [_format_disclosed_row(result) for result in found.disclosed]
+    if versions := [name for name in found.counts if name.startswith("judge-")]:
         detail = ", ".join(
-            f"{name.removeprefix('judge-')}: {verified.counts[name]}" for name in versions
+            f"{name.removeprefix('judge-')}: {found.counts[name]}" for name in versions
         )
         lines.append(f"Số mục xét theo từng phiên bản / entries by judge version  {detail}")
-    if schema_refusals := verified.counts.get("said"):
+    if schema_refusals := found.counts.get("said"):
         lines.append(
             f"Sai dạng, không xét lại được / refused by schema validation, not replayed: {schema_refusals}"
         )
-    return "\n".join([*lines, "", _format_conclusion(verified)])
+    return "\n".join([*lines, "", _format_conclusion(found)])
 
 
 def _format_disclosed_row(row: RowFound) -> str:
