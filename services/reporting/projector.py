@@ -190,7 +190,7 @@ class Projector:
                     connection, generation, last
                 )
         except BaseException:
-            rows.forget()
+            rows.clear_cache()
             raise
 
     def _check_parked_limit(self, rows: Rows, last: int) -> None:

@@ -211,7 +211,7 @@ def _project_pages(
                 if error.position not in known_bad:
                     raise
                 left_out[error.position] = known_bad[error.position]
-                rows.forget()
+                rows.clear_cache()
         position = page[-1][0]
     return position
 

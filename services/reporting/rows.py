@@ -80,7 +80,7 @@ class Rows:
         if not store.appended:
             store.cache[key] = row
 
-    def change(self, table: Table, *key: object, **values: object) -> None:
+    def upsert(self, table: Table, *key: object, **values: object) -> None:
         """Update the given columns of the row with this primary key, creating the row if needed."""
         store = self._stores[table.name]
         before = self.get(table, *key)
@@ -112,10 +112,10 @@ class Rows:
         for store in self._stores.values():
             store.limit_cache()
 
-    def forget(self) -> None:
+    def clear_cache(self) -> None:
         """Discard all cached rows and pending changes, for example after a rollback."""
         for store in self._stores.values():
-            store.forget()
+            store.clear_cache()
 
     @property
     def _batch_connection(self) -> Connection:
@@ -206,7 +206,7 @@ class _TableCache:
             self.cache.clear()
             self.is_fully_loaded = False
 
-    def forget(self) -> None:
+    def clear_cache(self) -> None:
         self.cache.clear()
         self.pending.clear()
         self.is_fully_loaded = False

@@ -52,7 +52,7 @@ class ReadSnapshot:
         """Return the copy of *table* that this snapshot reads from, for use in custom SQL statements."""
         return table_in_generation(self.generation, table)
 
-    def one(self, table: Table, **equals: object) -> Row | None:
+    def first(self, table: Table, **equals: object) -> Row | None:
         """Return the first row with the given column values, or ``None`` if there is none."""
         return next(iter(self.rows(table, **equals)), None)
 

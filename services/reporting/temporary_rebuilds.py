@@ -113,7 +113,7 @@ class TemporaryRebuild:
                 self._plan.project_batch(projectable, rows)
                 rows.flush()
         except BaseException:
-            rows.forget()
+            rows.clear_cache()
             raise
 
 

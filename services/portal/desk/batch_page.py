@@ -98,7 +98,7 @@ class _Pages(DeskPages):
                 return self._render_form(visit, group, typed, picked, result.faults)
             if result.refused_task is not None and result.refused is not None:
                 refused = {"code": result.refused.code, "facts": result.refused.facts}
-                detail = visit.speech.reason(refused)["detail"]
+                detail = visit.formatter.reason(refused)["detail"]
                 title = task_title(result.refused_task, visit.names(result.refused_task))
                 fault = FieldError(SELECTION_FIELD, f"{title}: {detail}", f"{title}: {detail}")
                 return self._render_form(visit, group, typed, picked, (fault,))
@@ -112,7 +112,7 @@ class _Pages(DeskPages):
         picked: Collection[str],
         faults: tuple[FieldError, ...] = (),
     ) -> Response:
-        english = visit.speech.english
+        english = visit.formatter.english
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
         names = visit.names(group.tasks[0])
         writer = FormBuilder(
@@ -177,7 +177,7 @@ class _Pages(DeskPages):
             events=json.dumps([{**item, **time} for item in envelopes], ensure_ascii=False),
             called=json.dumps({item: _event_title(item, self.language) for item in types}),
             labels=json.dumps(
-                {item: _field_labels(item, english=visit.speech.english) for item in types}
+                {item: _field_labels(item, english=visit.formatter.english) for item in types}
             ),
             names=json.dumps(names, ensure_ascii=False),
             persons=tuple(persons),
@@ -204,10 +204,10 @@ def _field_labels(wire_type: str, *, english: bool) -> Mapping[str, str]:
 
 def _names_and_fields(visit: DeskRequest, event: UnsignedEvent) -> tuple[Names, tuple[Field, ...]]:
     """Return the name lookup for an event's cycle and the event's data as form fields."""
-    names = Names(visit.ledger, visit.read, visit.speech, event.subject, visit.now)
+    names = Names(visit.ledger, visit.read, visit.formatter, event.subject, visit.now)
     shapes = field_specs(CONTRACTS[event.type].data)
     typed = to_form_input(shapes, event.data)
     writer = FormBuilder(
-        visit.speech.english, names.of, names.word, names.heading, typed, spare=0, own=names.own
+        visit.formatter.english, names.of, names.word, names.heading, typed, spare=0, own=names.own
     )
     return names, writer.fields(shapes)

@@ -62,7 +62,7 @@ class _Page(DeskPages):
             ledger, now = visit.ledger, visit.now
             of_year = require_found(cycle_of(read, cycle), cycle)
             members = ledger.members(cycle, local_day(now))
-            names = Names(ledger, read, visit.speech, cycle, now)
+            names = Names(ledger, read, visit.formatter, cycle, now)
             chair_tasks = [
                 item
                 for item in tasks(ledger, visit.source, now)
@@ -89,6 +89,6 @@ class _Page(DeskPages):
                 teams=team_progress(read, cycle),
                 criteria=names.criteria,
                 ranking=preview.ranking,
-                problem=reason and visit.speech.reason(reason, cycle),
+                problem=reason and visit.formatter.reason(reason, cycle),
                 tasks=[(item, task_title(item, names)) for item in chair_tasks],
             )

@@ -92,7 +92,7 @@ class _Page(DeskPages):
                 agree=counts_agree,
                 keyless=members_without_keys(registry, members),
                 took_over=board_successors(registry, view, local_day(visit.now)),
-                brief=shorten_names({unit: visit.speech.name(unit) for unit in members}),
+                brief=shorten_names({unit: visit.formatter.name(unit) for unit in members}),
                 steps={
                     step: [with_title(step_task) for step_task in step_tasks]
                     for step, step_tasks in tasks_by_step.items()

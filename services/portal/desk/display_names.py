@@ -63,9 +63,9 @@ class Names:
     """A lookup of display names for one cycle or one authority's registry."""
 
     def __init__(
-        self, ledger: Ledger, read: ReadSnapshot, speech: Formatter, subject: str, now: datetime
+        self, ledger: Ledger, read: ReadSnapshot, formatter: Formatter, subject: str, now: datetime
     ) -> None:
-        self._ledger, self._read, self._speech = ledger, read, speech
+        self._ledger, self._read, self._formatter = ledger, read, formatter
         self._subject, self._day = subject, local_day(now)
         self.cycle = subject if "/" in subject else None
 
@@ -77,11 +77,13 @@ class Names:
             case "cluster":
                 return self._ledger.registry(self._subject.partition("/")[0]).clusters
             case "tied":
-                return {code: self._speech.name(code) for code in sorted(self._tied_units)}
+                return {code: self._formatter.name(code) for code in sorted(self._tied_units)}
             case "title":
                 return self.titles
             case "about":
-                offices = {code: self._speech.word("office", code) for code in ("chair", "deputy")}
+                offices = {
+                    code: self._formatter.label("office", code) for code in ("chair", "deputy")
+                }
                 return {**self.titles, **offices}
             case "criterion":
                 return self.criteria
@@ -96,27 +98,27 @@ class Names:
             case "holder":
                 authority = self._subject.partition("/")[0]
                 units = {f"/units/{code}": name for code, name in self.units.items()}
-                return {f"/authorities/{authority}": self._speech.name(authority), **units}
+                return {f"/authorities/{authority}": self._formatter.name(authority), **units}
             case "document":
-                usual = {kind: name[self._speech.english] for kind, name in PAPERS.items()}
+                usual = {kind: name[self._formatter.english] for kind, name in PAPERS.items()}
                 return usual | self.papers
             case _:
                 return {}
 
     def own(self, ours: str) -> str:
         """Replace the standard terms in a Vietnamese label with the cluster's own terms."""
-        return self._speech.terms.say(ours)
+        return self._formatter.terms.say(ours)
 
     def word(self, kind: str, code: str) -> str:
         """Return the display label of a *code*, such as a status or an option, of the given kind."""
-        return self._speech.word(kind, code) if kind in WORDS else code
+        return self._formatter.label(kind, code) if kind in WORDS else code
 
     @cached_property
     def units(self) -> Mapping[str, str]:
         """The names of the cluster's members, or of all units in the registry."""
         registry = self._ledger.registry(self._subject.partition("/")[0])
         codes = self._ledger.members(self.cycle, self._day) if self.cycle else registry.units
-        return {code: self._speech.name(code) for code in codes}
+        return {code: self._formatter.name(code) for code in codes}
 
     @cached_property
     def _tied_units(self) -> frozenset[str]:
@@ -132,7 +134,7 @@ class Names:
             regulations = (*registry.regulations.values(), *registry.group_regulations.values())
             year = max((regulation.year for regulation in regulations), default=0)
             return {title.code: title.name_vi for title in registry.titles(year)}
-        return title_names(self._read, self.cycle, english=self._speech.english)
+        return title_names(self._read, self.cycle, english=self._formatter.english)
 
     @cached_property
     def papers(self) -> dict[str, str]:
@@ -181,10 +183,10 @@ class Names:
         line = next((item for item in path if item.code == code), None)
         if line is None:
             return name
-        t, most = self._speech.t, self._speech.points(str(line.maximum))
+        t, most = self._formatter.t, self._formatter.points(str(line.maximum))
         shown = t("; cần ghi chú hoặc tệp", "; needs a note or a file") if line.evidence else ""
         if line.target is not None:
-            target = self._speech.points(str(line.target))
+            target = self._formatter.points(str(line.target))
             shown += f"; {t('theo tỷ lệ số đo so với', 'in proportion to the measured value out of')} {target}"
         sections = "".join(f"{item.section} – " for item in path if item.section)
         guidance = "".join(f" {item.guidance}" for item in path if item.guidance)
@@ -241,7 +243,7 @@ class Names:
         known |= self.examples
         if self.cycle is not None:
             for conference in conferences_of(self._read, self.cycle):
-                known[conference.conference] = self._speech.t(
+                known[conference.conference] = self._formatter.t(
                     "Hội nghị của cụm", "The cluster's conference"
                 )
                 known |= {
@@ -253,7 +255,9 @@ class Names:
         display_names = {text: known[text] for text in _collect_strings(data) if text in known}
         new_code = str(data.get(NEW_CODE_FIELDS.get(event, ""), ""))
         return (
-            {new_code: self._speech.t("mới", "new"), **display_names} if new_code else display_names
+            {new_code: self._formatter.t("mới", "new"), **display_names}
+            if new_code
+            else display_names
         )
 
     def event(self, digest: str) -> str:
@@ -261,7 +265,7 @@ class Names:
         record = find_timeline_entry(self._read, event=digest)
         if record is None:
             return digest
-        return f"{self._speech.t(record.vi, record.en)} ({self._speech.moment(record.rx)})"
+        return f"{self._formatter.t(record.vi, record.en)} ({self._formatter.timestamp(record.rx)})"
 
     def context(self, task: Task) -> dict[str, Any]:
         """Return the background information shown above a task's form."""
@@ -284,9 +288,11 @@ class Names:
             case b.ScoresAccepted(ranking=version) | b.RankingApproved(ranking=version):
                 return {"ranking": ranking(self._read, self.cycle, version)}
             case b.ConferenceOpened(conference=name):
-                return {"convened": self._read.one(conferences, cycle=self.cycle, conference=name)}
+                return {
+                    "convened": self._read.first(conferences, cycle=self.cycle, conference=name)
+                }
             case b.DossierCompleted(unit=unit):
-                return {"returned": self._read.one(dossiers, cycle=self.cycle, unit=unit)}
+                return {"returned": self._read.first(dossiers, cycle=self.cycle, unit=unit)}
             case _:
                 pass
         if task.event == "hands-recorded":
@@ -329,18 +335,18 @@ class Names:
 def task_title(task: Task, names: Names) -> str:
     """Return a task's display title, which names the action and what it applies to."""
     if task.original is not None:
-        kind, t = task.original.data, names._speech.t
+        kind, t = task.original.data, names._formatter.t
         label = t(*remedy_label(task))
         if not task.is_correction and kind.word() in FINAL_RESULTS:
             return label
         return f"{label}: {t(event_name(kind.TYPE, 'vi'), event_name(kind.TYPE, 'en'))}"
-    language = "en" if names._speech.english else "vi"
+    language = "en" if names._formatter.english else "vi"
     data = task.offer.data
     action = event_name(data.TYPE, language)
     if task.event in RESUBMISSION_TITLES and replaced_position(names._read, task) is not None:
-        action = RESUBMISSION_TITLES[task.event][names._speech.english]
+        action = RESUBMISSION_TITLES[task.event][names._formatter.english]
     if language == "vi":
-        action = names._speech.terms.say(action)
+        action = names._formatter.terms.say(action)
     parts = (
         _title_text_for_field(task, names, member)
         for member in _DISTINGUISHING_FIELDS
@@ -349,7 +355,7 @@ def task_title(task: Task, names: Names) -> str:
     details = ", ".join(part for part in parts if part)
     if isinstance(data, CycleOpened):
         # Name the year being opened, because the page belongs to a different year.
-        details = names._speech.terms.year(int(task.offer.subject.rpartition("/")[2]))
+        details = names._formatter.terms.year(int(task.offer.subject.rpartition("/")[2]))
     return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
 
 
@@ -367,7 +373,7 @@ def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
     if member in {"kind", "mode"}:
         return names.word(field_words(task.event, (member,)).codes, code)
     if member == "period":
-        return names._speech.terms.period(code)
+        return names._formatter.terms.period(code)
     if member == "inspection":
         return names.inspections.get((code, getattr(task.offer.data, "shortcoming", "")))
     if member == "commendation":

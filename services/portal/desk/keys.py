@@ -90,13 +90,13 @@ class _Pages:
         """Return the public keys of all units and authorities, and the possible owners, as JSON for the pages' scripts."""
         ledger = self.live.newest()
         with self.moments.reading() as read:
-            speech = Formatter(self.language, read)
-            owners = self._owners(ledger, speech)
+            formatter = Formatter(self.language, read)
+            owners = self._owners(ledger, formatter)
             keys = [
                 {
                     "kid": key.kid,
                     "source": key.owner,
-                    "name": speech.full(key.owner.rpartition("/")[2]),
+                    "name": formatter.full_name(key.owner.rpartition("/")[2]),
                     "authority": authority,
                     "alg": key.alg,
                     "spki": key.spki,
@@ -110,20 +110,20 @@ class _Pages:
         body = {"keys": keys, "owners": [owner._asdict() for owner in owners]}
         return JSONResponse(body, headers={"cache-control": "no-store"})
 
-    def _owners(self, ledger: Ledger, speech: Formatter) -> list[Owner]:
+    def _owners(self, ledger: Ledger, formatter: Formatter) -> list[Owner]:
         """Return the authorities, followed by the existing units sorted by name."""
         day = local_day(ledger.now(self.clock.now()))
         registries = [ledger.registry(code) for code in ledger.authorities()]
         authorities = [
             Owner(
                 f"/authorities/{registry.authority}",
-                speech.full(registry.authority),
+                formatter.full_name(registry.authority),
                 registry.authority,
             )
             for registry in registries
         ]
         units = [
-            Owner(f"/units/{code}", speech.full(code), registry.authority)
+            Owner(f"/units/{code}", formatter.full_name(code), registry.authority)
             for registry in registries
             for code, unit in registry.units.items()
             if unit.ended is None or day < unit.ended

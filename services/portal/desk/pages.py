@@ -250,7 +250,7 @@ class _Pages(DeskPages):
         problem = (
             None
             if refused is None
-            else visit.speech.reason(
+            else visit.formatter.reason(
                 {"code": refused.code, "facts": refused.facts}, task.offer.subject
             )
         )
@@ -300,10 +300,13 @@ class _Pages(DeskPages):
         refused, event = filled.refused, filled.event
         if refused is None or event is None:
             return self._render_form(visit, task, typed)
-        problem = visit.speech.reason({"code": refused.code, "facts": refused.facts})
+        problem = visit.formatter.reason({"code": refused.code, "facts": refused.facts})
         if voter := refused.facts.get("voter"):
             # A show of hands contains many votes, so tell the secretary which one is invalid.
-            problem = {**problem, "detail": f"{visit.speech.name(str(voter))}: {problem['detail']}"}
+            problem = {
+                **problem,
+                "detail": f"{visit.formatter.name(str(voter))}: {problem['detail']}",
+            }
         field_name = field_of_refusal(refused, event.data)
         if field_name is None:
             return self._render_form(visit, task, typed, problem=problem)
@@ -319,7 +322,7 @@ class _Pages(DeskPages):
         problem: dict[str, str] | None = None,
     ) -> Response:
         names = visit.names(task)
-        english = visit.speech.english
+        english = visit.formatter.english
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
         start = initial_rules(visit.ledger, task, visit.now)
         notes = {name: word[english] for name, word in start.notes.items()} if start else {}
@@ -382,7 +385,7 @@ class _Pages(DeskPages):
         shapes = _review_shapes(task)
         signed = {**event.data, **({CORRECTION.name: event.correction} if event.correction else {})}
         writer = FormBuilder(
-            visit.speech.english,
+            visit.formatter.english,
             names.of,
             names.word,
             names.heading,
@@ -433,7 +436,7 @@ class _Pages(DeskPages):
                 for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
             ],
             doubts=list(
-                signing_warnings(event, typed, dict(labels(fields)), context, visit.speech, at)
+                signing_warnings(event, typed, dict(labels(fields)), context, visit.formatter, at)
             ),
             total=score_sheet_total(event.data),
             ranking=last_ranking(tried.follows) or context.get("ranking"),
@@ -471,11 +474,11 @@ def _remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
     """
     data = task.original.data if task.original else upcast(task.offer.data)
     remedy = REMEDIES.get(type(data))
-    note = mending(task.event, english=visit.speech.english)
+    note = mending(task.event, english=visit.formatter.english)
     if task.original is not None:
         note = ""
     elif remedy is not None and has_remedies(visit.ledger, type(data)):
-        t = visit.speech.t
+        t = visit.formatter.t
         note = (
             f"{t('Thời hạn sửa', 'Mistakes can be put right')}: {t(*remedy.until)}"
             if isinstance(remedy, Remedy)
@@ -524,15 +527,15 @@ def _review_shapes(task: Task) -> tuple[FieldSpec, ...]:
 
 def _original_names(visit: DeskRequest, task: Task, original: Original) -> dict[str, str]:
     """Return display names for the event type and codes that a correction or withdrawal copies from the *original* event."""
-    data, speech = original.data, visit.speech
+    data, formatter = original.data, visit.formatter
     values = data.model_dump(mode="json", exclude_none=True)
-    same = f"{speech.t('như ở mục', 'as in entry')} {original.position}"
+    same = f"{formatter.t('như ở mục', 'as in entry')} {original.position}"
     internal = {
         values[shape.name]: same
         for shape in field_specs(type(data))
         if shape.is_internal and shape.name in values
     }
-    action = speech.t(event_name(data.TYPE, "vi"), event_name(data.TYPE, "en"))
+    action = formatter.t(event_name(data.TYPE, "vi"), event_name(data.TYPE, "en"))
     return {**internal, **visit.names(task).called(values), data.word(): action}
 
 

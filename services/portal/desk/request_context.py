@@ -56,7 +56,7 @@ class DeskRequest:
     ledger: Ledger
     now: datetime
     read: ReadSnapshot
-    speech: Formatter
+    formatter: Formatter
     _names_by_subject: dict[str, Names] = field(default_factory=dict, repr=False, compare=False)
     _tasks: dict[datetime, tuple[Task, ...]] = field(
         default_factory=dict, repr=False, compare=False
@@ -72,9 +72,9 @@ class DeskRequest:
         """Return the name lookup for the task's cycle, cached for this request."""
         subject = task.offer.subject
         if subject not in self._names_by_subject:
-            speech = self.speech.of(subject)
+            formatter = self.formatter.for_cycle(subject)
             self._names_by_subject[subject] = Names(
-                self.ledger, self.read, speech, subject, self.now
+                self.ledger, self.read, formatter, subject, self.now
             )
         return self._names_by_subject[subject]
 
@@ -93,8 +93,8 @@ class DeskPages:
         ledger = self.live.newest()
         source = require_found(source_of(ledger, code), code)
         now = ledger.now(self.clock.now())
-        speech = Formatter(self.language, read, cluster=ledger.cluster_of(code))
-        return DeskRequest(code, source, ledger, now, read, speech)
+        formatter = Formatter(self.language, read, cluster=ledger.cluster_of(code))
+        return DeskRequest(code, source, ledger, now, read, formatter)
 
     def page(
         self, template: str, path: str, read: ReadSnapshot, ledger: Ledger, **extra: Any

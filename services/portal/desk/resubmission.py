@@ -27,9 +27,9 @@ def replaced_position(read: ReadSnapshot, task: Task) -> int | None:
     row: Any = None
     match task.offer.data:
         case ScoreSheetSubmittedV3(unit=unit):
-            row = read.one(sheets, cycle=task.offer.subject, unit=unit)
+            row = read.first(sheets, cycle=task.offer.subject, unit=unit)
         case ReportSubmittedV3(unit=unit, kind=kind):
-            row = read.one(reports, cycle=task.offer.subject, unit=unit, kind=kind)
+            row = read.first(reports, cycle=task.offer.subject, unit=unit, kind=kind)
             row = row if row and row["state"] == "submitted" else None
         case HandsRecorded(ballot=ballot):
             rows = read.rows(votes, cycle=task.offer.subject, ballot=ballot, kind="hands")

@@ -28,7 +28,7 @@ def signing_warnings(
     typed: FormInput,
     labels: Mapping[str, str],
     context: Mapping[str, Any],
-    speech: Formatter,
+    formatter: Formatter,
     at: datetime,
 ) -> Iterator[str]:
     """
@@ -40,23 +40,23 @@ def signing_warnings(
     if convened := context.get("convened"):
         starts = convened["resumes"] or convened["starts"]
         if local_day(at) < local_day(parse_instant(starts)):
-            message = speech.t("Chưa đến ngày họp", "It is not the day of the conference yet")
-            yield f"{message} ({speech.moment(starts)})."
+            message = formatter.t("Chưa đến ngày họp", "It is not the day of the conference yet")
+            yield f"{message} ({formatter.timestamp(starts)})."
     score, claimed = context.get("score"), event.data.get("claimed")
     if score and claimed and score.points and Decimal(claimed) <= Decimal(score.points):
-        message = speech.t(
+        message = formatter.t(
             "Điểm đề nghị không cao hơn điểm hiện nay", "No more than the points now"
         )
-        yield f"{message} ({speech.points(score.points)})."
+        yield f"{message} ({formatter.points(score.points)})."
     if event.type.split(".")[2] in _REPORTS:
         for name, translations in _CONTENT.items():
             if not event.data.get(name):
-                yield speech.t(*translations)
+                yield formatter.t(*translations)
     for field in (
         name.removeprefix(PENDING_FILE_PREFIX)
         for name in typed
         if name.startswith(PENDING_FILE_PREFIX)
     ):
         if names := "; ".join(pending_files(typed, field)):
-            message = speech.t("còn thiếu tệp", "a file is still missing")
+            message = formatter.t("còn thiếu tệp", "a file is still missing")
             yield f"{labels.get(field, '')} – {message}: {names}".removeprefix(" – ")

@@ -27,7 +27,7 @@ def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | No
         return None
     cycle, names = task.offer.subject, visit.names(task)
     authority, cluster, _ = cycle.split("/")
-    progress, word = board(visit.read, cycle), visit.speech.word
+    progress, word = board(visit.read, cycle), visit.formatter.label
     proposed = {row["unit"] for row in visit.read.rows(proposals, cycle=cycle)}
     reached = {item.milestone for item in milestones_of(visit.read, cycle)}
     work = {

@@ -30,39 +30,39 @@ class EventField(NamedTuple):
     parts: tuple[EventField, ...] = ()
 
 
-def describe_event(payload: str | None, speech: Formatter) -> tuple[EventField, ...]:
+def describe_event(payload: str | None, formatter: Formatter) -> tuple[EventField, ...]:
     """Return the labelled fields of the event in a signed *payload*, omitting technical fields."""
     if payload is None:
         return ()
     event = json.loads(payload)
-    return tuple(_describe_fields(event["data"], event["type"].split(".")[2], (), speech))
+    return tuple(_describe_fields(event["data"], event["type"].split(".")[2], (), formatter))
 
 
 def _describe_fields(
-    data: dict[str, Any], event: str, path: tuple[str, ...], speech: Formatter
+    data: dict[str, Any], event: str, path: tuple[str, ...], formatter: Formatter
 ) -> Iterator[EventField]:
     for name, value in data.items():
         field_path = (*path, name)
         words = field_words(event, field_path)
         has_words = words.vi != name.replace("_", " ")
         # Per-unit and per-criterion values are keyed by code and have no label of their own.
-        label = words.en if speech.english else speech.terms.say(words.vi)
+        label = words.en if formatter.english else formatter.terms.say(words.vi)
         is_shown = has_words or path
         if is_shown and name not in COMMITMENTS and value not in (None, "", [], {}):
-            heading = label if has_words else speech.called(name) or name
-            yield _describe_field(heading, value, event, field_path, speech)
+            heading = label if has_words else formatter.display_name(name) or name
+            yield _describe_field(heading, value, event, field_path, formatter)
 
 
 def _describe_field(
-    label: str, value: Any, event: str, path: tuple[str, ...], speech: Formatter
+    label: str, value: Any, event: str, path: tuple[str, ...], formatter: Formatter
 ) -> EventField:
     if isinstance(value, dict) and "num" in value:
-        return EventField(label, format_share(value, english=speech.english))
+        return EventField(label, format_share(value, english=formatter.english))
     if isinstance(value, dict):
-        return EventField(label, parts=tuple(_describe_fields(value, event, path, speech)))
+        return EventField(label, parts=tuple(_describe_fields(value, event, path, formatter)))
     if isinstance(value, list) and any(isinstance(item, dict) for item in value):
         lines = (
-            _describe_field(str(number), item, event, path, speech)
+            _describe_field(str(number), item, event, path, formatter)
             for number, item in enumerate(value, 1)
         )
         return EventField(label, parts=tuple(lines))
@@ -72,19 +72,19 @@ def _describe_field(
     texts = value if isinstance(value, list) else [value]
     # Per-unit values use the code list of their parent field.
     codes = field_words(event, path).codes or field_words(event, path[:-1] or path).codes
-    return EventField(label, ", ".join(_format_value(item, codes, speech) for item in texts))
+    return EventField(label, ", ".join(_format_value(item, codes, formatter) for item in texts))
 
 
-def _format_value(value: Any, codes: str, speech: Formatter) -> str:
+def _format_value(value: Any, codes: str, formatter: Formatter) -> str:
     if isinstance(value, bool):
-        return speech.t("có", "yes") if value else speech.t("không", "no")
+        return formatter.t("có", "yes") if value else formatter.t("không", "no")
     text = str(value)
     if text in WORDS.get(codes, ()):
-        return speech.inside(codes, text)
+        return formatter.inline_label(codes, text)
     if _NUMBER.fullmatch(text):
         is_long = len(text.partition(".")[0].lstrip("-")) >= _MIN_GROUPED_DIGITS
-        return speech.number(text) if is_long or "." in text else text
+        return formatter.number(text) if is_long or "." in text else text
     if _HASH.fullmatch(text):
         return f"{text[:16]}…"
-    formatted = speech.fact(text)
-    return formatted if formatted != text else speech.called(text) or text
+    formatted = formatter.fact_label(text)
+    return formatted if formatted != text else formatter.display_name(text) or text

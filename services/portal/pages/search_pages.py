@@ -93,10 +93,10 @@ def _recent_documents(
     read: ReadSnapshot, boxes: BallotArchiveCache, language: str
 ) -> Iterator[FoundPaper]:
     for summary in all_cycles(read)[:_CYCLES_SEARCHED]:
-        speech = Formatter(language, read, summary.cycle)
+        formatter = Formatter(language, read, summary.cycle)
         for kind, abouts in available_documents(read, boxes, summary.cycle):
             for about in abouts:
-                called = speech.called(about) or ""
+                called = formatter.display_name(about) or ""
                 yield FoundPaper(summary.cycle, kind.code, kind.vi, kind.en, about, called)
 
 

@@ -72,7 +72,7 @@ class Formatter:
         """Return the text in the page's language."""
         return english if self.english else self.terms.say(vietnamese)
 
-    def of(self, subject: str) -> Formatter:
+    def for_cycle(self, subject: str) -> Formatter:
         """Return a formatter for the same language that uses the terminology of another cycle's cluster."""
         if subject not in self._by_subject:
             self._by_subject[subject] = Formatter(self.language, self._read, subject)
@@ -86,19 +86,19 @@ class Formatter:
         """
         return self.terms.span(year) if self.english else self.terms.year(year)
 
-    def span(self, cycle: str) -> str:
+    def year_span(self, cycle: str) -> str:
         """Format the calendar year or years that a cycle spans, such as ``2020`` or ``2024–2025``."""
         terms = terms_of(self._read, cycle) if self._read else self.terms
         return terms.span(int(cycle.rpartition("/")[2]))
 
-    def word(self, kind: str, code: str | None) -> str:
+    def label(self, kind: str, code: str | None) -> str:
         """Return the display label of a code stored in the read models, or a dash for ``None``."""
         if code is None:
             return NOTHING
         known = WORDS[kind].get(code)
         return self.t(known.vi, known.en) if known else code
 
-    def inside(self, kind: str, code: str) -> str:
+    def inline_label(self, kind: str, code: str) -> str:
         """Return the display label of a status or other stored value, without its leading symbol, for use in a sentence."""
         word = WORDS[kind][code]
         return self.t(word.inside("vi"), word.inside("en")).lstrip("✓✗⚠○– ")
@@ -108,21 +108,21 @@ class Formatter:
         if self._names is None:
             return code
         in_full = self.english and not self._has_no_english(code)
-        return self.full(code) if in_full else self._names.short(code)
+        return self.full_name(code) if in_full else self._names.short(code)
 
     def _has_no_english(self, code: str) -> bool:
         names = self._names
         return names is not None and names.full(code, english=True) == names.full(code)
 
-    def full(self, code: str) -> str:
+    def full_name(self, code: str) -> str:
         """Return the full name of a unit, cluster or authority."""
         return self._names.full(code, english=self.english) if self._names else code
 
     def title(self, code: str) -> str:
         """Return the name of a title or office."""
-        return self._titles.get(code) or self.word("office", code)
+        return self._titles.get(code) or self.label("office", code)
 
-    def called(self, code: str) -> str | None:
+    def display_name(self, code: str) -> str | None:
         """Return the display name for the identifier of a ballot, title, office or unit; ``None`` if it is none of these."""
         office = WORDS["office"].get(code)
         known = self._ballots.get(code) or self._titles.get(code)
@@ -132,7 +132,7 @@ class Formatter:
             or (self.name(code) if _UNIT.fullmatch(code) else None)
         )
 
-    def who(self, source: str | None) -> str:
+    def source_name(self, source: str | None) -> str:
         """Return the display name of an event's ``source``."""
         if not source or self._names is None:
             return NOTHING
@@ -146,7 +146,7 @@ class Formatter:
         day = moment or date.fromisoformat(raw)
         return day.isoformat() if self.english else display_date(day)
 
-    def moment(self, raw: str | None) -> str:
+    def timestamp(self, raw: str | None) -> str:
         """Format a timestamp in Vietnam time, to the minute."""
         if not raw:
             return NOTHING
@@ -180,7 +180,7 @@ class Formatter:
         """Format an amount in đồng."""
         return NOTHING if amount is None else f"{self.number(amount)} đồng"
 
-    def text(self, raw: str | None) -> Markup | str:
+    def user_text(self, raw: str | None) -> Markup | str:
         """Return user-entered text, marked as Vietnamese on an English page."""
         if not raw:
             return NOTHING
@@ -193,13 +193,13 @@ class Formatter:
         if self._read is not None and subject is not None and "/" in subject:
             terms = terms_of(self._read, subject)
         words = CATALOGUE[Code(problem["code"])].words(
-            problem["facts"], lambda fact: self.fact(fact, {**ballots, **titles}), terms
+            problem["facts"], lambda fact: self.fact_label(fact, {**ballots, **titles}), terms
         )
         if self.english:
             return {"title": words.title_en, "detail": words.detail_en, "fix": words.fix_en}
         return {"title": words.title_vi, "detail": words.detail_vi, "fix": words.fix_vi}
 
-    def fact(self, fact: str, of_year: Mapping[str, str] = MappingProxyType({})) -> str:
+    def fact_label(self, fact: str, of_year: Mapping[str, str] = MappingProxyType({})) -> str:
         """
         Format a value for display in the message that explains why an event was refused.
 
@@ -211,7 +211,7 @@ class Formatter:
             if _DAY.fullmatch(fact):
                 return self.day(fact)
             if _MOMENT.fullmatch(fact):
-                return self.moment(format_instant(parse_rfc3339(fact)))
+                return self.timestamp(format_instant(parse_rfc3339(fact)))
         return of_year.get(fact) or (self.name(fact) if _UNIT.fullmatch(fact) else fact)
 
     def link(self, path: str, shown: str) -> Markup:
@@ -229,7 +229,7 @@ class Formatter:
         linked = Markup(", ").join(self.unit(code, cycle) for code in codes)
         return linked or escape(NOTHING)
 
-    def at(self, position: int | None) -> Markup:
+    def entry_link(self, position: int | None) -> Markup:
         """Return a link to the log entry at *position*."""
         if position is None:
             return escape(NOTHING)
@@ -245,9 +245,9 @@ class Formatter:
         """Return the name of a ballot in any cycle, derived from its title or office."""
         return self._cycle_names(cycle)[1].get(ballot, ballot)
 
-    def decided(self, decision: str | None, on: str | None) -> Markup:
+    def decision(self, decision: str | None, on: str | None) -> Markup:
         """Format a decision with its date, unless the decision's text already contains the date."""
-        text = escape(self.text(decision))
+        text = escape(self.user_text(decision))
         if on is None or (
             decision is not None and display_date(date.fromisoformat(on)) in decision
         ):
@@ -256,7 +256,7 @@ class Formatter:
 
     def target(self, sense: str, value: str, measure: str) -> str:
         """Format a pledge target, such as ``ít nhất 80%`` or ``giảm không quá 30%``."""
-        number, comparison = Decimal(value), self.word("sense", sense)
+        number, comparison = Decimal(value), self.label("sense", sense)
         if number < 0:
             comparison = {
                 "at-least": self.t("giảm không quá", "a fall of at most"),
@@ -282,7 +282,7 @@ class Formatter:
         _, cluster, year = cycle.split("/")
         terms = terms_of(self._read, cycle) if self._read else self.terms
         named = terms.span(int(year)) if self.english else f"năm {terms.year(int(year))}"
-        return f"{self.full(cluster)}, {named}"
+        return f"{self.full_name(cluster)}, {named}"
 
     def subject(self, subject: str) -> Markup:
         """
@@ -294,8 +294,8 @@ class Formatter:
             label = self.cycle(subject)
             has_page = self._read is not None and cycle_of(self._read, subject) is not None
             return self.link(f"/nam/{subject}", label) if has_page else escape(label)
-        return self.link("/don-vi", f"{self.t('Sổ đơn vị', 'Registry')}: {self.full(subject)}")
+        return self.link("/don-vi", f"{self.t('Sổ đơn vị', 'Registry')}: {self.full_name(subject)}")
 
-    def events(self, **filters: str | int) -> str:
+    def timeline_url(self, **filters: str | int) -> str:
         """Return the URL of the timeline, filtered by subject or unit."""
         return f"{self.root}/su-kien?{urlencode(filters)}" if filters else f"{self.root}/su-kien"

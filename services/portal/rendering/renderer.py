@@ -75,15 +75,15 @@ class Renderer:
             "sealed": self._latest_checkpoint(),
             "address": current_address(),
         }
-        speech = Formatter(language, read, cycle, cluster)
-        html = self._render(template, speech, path, **common, **context)
+        formatter = Formatter(language, read, cycle, cluster)
+        html = self._render(template, formatter, path, **common, **context)
         return HTMLResponse(_pin_links(html, read.position) if read.is_earlier else html)
 
     def fault(self, path: str, document: dict[str, Any]) -> HTMLResponse:
         """Render a problem document as an error page."""
         english = path == "/en" or path.startswith("/en/")
-        speech = Formatter("en" if english else "vi")
-        html = self._render("fault.html", speech, "/", problem=document)
+        formatter = Formatter("en" if english else "vi")
+        html = self._render("fault.html", formatter, "/", problem=document)
         return HTMLResponse(html, document["status"])
 
     def _latest_checkpoint(self) -> Checkpoint | None:
@@ -92,13 +92,13 @@ class Renderer:
             return self._archive.checkpoint()
         return None
 
-    def _render(self, template: str, speech: Formatter, path: str, **context: Any) -> str:
+    def _render(self, template: str, formatter: Formatter, path: str, **context: Any) -> str:
         common = dict.fromkeys(("followed", "cycle", "source", "sealed", "address"))
         return self._templates.get_template(template).render(
             {
                 **common,
-                "s": speech,
-                "t": speech.t,
+                "s": formatter,
+                "t": formatter.t,
                 "path": path,
                 "sandbox": self.sandbox,
                 "voting_page": self._voting_page,

@@ -169,7 +169,7 @@ def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -
     if earlier is not None and entry.correction is None:
         vote = {name: value for name, value in earlier.items() if name != "position"}
         key = (entry.subject, data.title, earlier["position"])
-        rows.change(replaced_council_votes, *key, vote=vote)
+        rows.upsert(replaced_council_votes, *key, vote=vote)
     rows.put(
         council_votes,
         cycle=entry.subject,
@@ -193,7 +193,7 @@ def _on_award_decided(entry: ProjectedEntry, data: b.AwardDecided, rows: Rows) -
 @AWARDS.on(b.AwardRefused)
 def _on_award_refused(entry: ProjectedEntry, data: b.AwardRefused, rows: Rows) -> None:
     if entry.correction is not None:
-        rows.change(awards, entry.subject, data.unit, data.title, reason=data.reason)
+        rows.upsert(awards, entry.subject, data.unit, data.title, reason=data.reason)
         return
     refused_on = local_day(parse_instant(entry.rx)).isoformat()
     columns = {"reward": 0, "reason": data.reason, "decided_on": refused_on}
@@ -265,7 +265,7 @@ def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.AwardRefused, rows: Row
 @AWARDS.on_withdrawn(b.AwardRevoked, b.AwardDowngraded)
 def _on_award_restored(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
     ending = dict.fromkeys(("reason", "replaced_by", "ended_by", "ended_on", "ended_at"))
-    rows.change(awards, entry.subject, item.unit, item.award, state="decided", **ending)
+    rows.upsert(awards, entry.subject, item.unit, item.award, state="decided", **ending)
     if isinstance(item, b.AwardDowngraded):
         rows.delete(awards, entry.subject, item.unit, item.to)
 
@@ -297,7 +297,7 @@ def _delete_refusal(entry: ProjectedEntry, rows: Rows, unit: str, title: str) ->
         rows.delete(awards, entry.subject, unit, title)
     else:
         state = "downgraded" if row["replaced_by"] else "revoked"
-        rows.change(awards, entry.subject, unit, title, state=state)
+        rows.upsert(awards, entry.subject, unit, title, state=state)
 
 
 def _delete_notices(entry: ProjectedEntry, item: b.ResultNotified, rows: Rows) -> None:
@@ -308,7 +308,7 @@ def _delete_notices(entry: ProjectedEntry, item: b.ResultNotified, rows: Rows) -
 def _set_award_state(
     entry: ProjectedEntry, rows: Rows, unit: str, award: str, state: str, **columns: object
 ) -> None:
-    rows.change(
+    rows.upsert(
         awards,
         entry.subject,
         unit,
@@ -328,7 +328,7 @@ def _end_award(
     **columns: object,
 ) -> None:
     """Record the revocation or downgrade of an award, keeping the original decision, date and log position."""
-    rows.change(
+    rows.upsert(
         awards,
         entry.subject,
         data.unit,

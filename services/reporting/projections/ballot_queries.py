@@ -160,7 +160,7 @@ def ballots_of(read: ReadSnapshot, cycle: str) -> list[Ballot]:
 
 def ballot_details(read: ReadSnapshot, cycle: str, ballot: str) -> BallotDetails | None:
     """Return a ballot with its votes and counts. Signed votes are hidden while the ballot is open."""
-    row = read.one(ballots, cycle=cycle, ballot=ballot)
+    row = read.first(ballots, cycle=cycle, ballot=ballot)
     if row is None:
         return None
     vote_rows = read.rows(votes, cycle=cycle, ballot=ballot)

@@ -135,7 +135,7 @@ def _on_nomination_submitted(
 ) -> None:
     if entry.correction is not None:
         for key in _nomination_keys(entry, data, rows):
-            rows.change(nominations, *key, reason=data.reason)
+            rows.upsert(nominations, *key, reason=data.reason)
         return
     rows.put(
         nominations,
@@ -175,7 +175,7 @@ def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -
 
 @BALLOTS.on(b.RollFrozen)
 def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         ballots,
         entry.subject,
         data.ballot,
@@ -190,14 +190,14 @@ def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> No
 
 @BALLOTS.on(b.BallotExtended)
 def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
-    rows.change(ballots, entry.subject, data.ballot, closes=format_log_time(data.closes))
+    rows.upsert(ballots, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @BALLOTS.on(b.BallotVoided)
 def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
     if rows.get(ballots, entry.subject, data.ballot) is None:
         return
-    rows.change(
+    rows.upsert(
         ballots,
         entry.subject,
         data.ballot,
@@ -238,17 +238,17 @@ def _on_written_opinion_received(
 @BALLOTS.on(b.SlipsIssued)
 def _on_slips_issued(entry: ProjectedEntry, data: b.SlipsIssued, rows: Rows) -> None:
     slips = {"prepared": data.prepared, "issued_to": list(data.issued_to), "unused": data.unused}
-    rows.change(ballots, entry.subject, data.ballot, slips=slips, issued=len(data.issued_to))
+    rows.upsert(ballots, entry.subject, data.ballot, slips=slips, issued=len(data.issued_to))
 
 
 @BALLOTS.on(b.BoxSealed)
 def _on_box_sealed(entry: ProjectedEntry, data: b.BoxSealed, rows: Rows) -> None:
-    rows.change(ballots, entry.subject, data.ballot, box="sealed", seal_set=entry.rx)
+    rows.upsert(ballots, entry.subject, data.ballot, box="sealed", seal_set=entry.rx)
 
 
 @BALLOTS.on(b.BoxOpened)
 def _on_box_opened(entry: ProjectedEntry, data: b.BoxOpened, rows: Rows) -> None:
-    rows.change(ballots, entry.subject, data.ballot, box="opened", seal_broken=entry.rx)
+    rows.upsert(ballots, entry.subject, data.ballot, box="opened", seal_broken=entry.rx)
 
 
 @BALLOTS.on(b.CountRecorded)
@@ -276,7 +276,7 @@ def _on_count_recorded(entry: ProjectedEntry, data: b.CountRecorded, rows: Rows)
 def _on_count_signed(entry: ProjectedEntry, data: b.CountSigned, rows: Rows) -> None:
     row = rows.get(counts, entry.subject, data.ballot, data.count)
     signed = [*((row and row["signed_by"]) or []), data.member]
-    rows.change(counts, entry.subject, data.ballot, data.count, signed_by=signed)
+    rows.upsert(counts, entry.subject, data.ballot, data.count, signed_by=signed)
 
 
 @BALLOTS.on(b.CountDisputed)
@@ -287,12 +287,12 @@ def _on_count_disputed(entry: ProjectedEntry, data: b.CountDisputed, rows: Rows)
     if entry.correction is not None:
         earlier = [other for other in earlier if other["member"] != data.member]
     disputed = [*earlier, dispute]
-    rows.change(counts, entry.subject, data.ballot, data.count, disputed_by=disputed)
+    rows.upsert(counts, entry.subject, data.ballot, data.count, disputed_by=disputed)
 
 
 @BALLOTS.on(b.BallotClosed)
 def _on_ballot_closed(entry: ProjectedEntry, data: b.BallotClosed, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         ballots,
         entry.subject,
         data.ballot,
@@ -304,7 +304,7 @@ def _on_ballot_closed(entry: ProjectedEntry, data: b.BallotClosed, rows: Rows) -
 
 @BALLOTS.on(b.TallyPublished)
 def _on_tally_published(entry: ProjectedEntry, data: b.TallyPublished, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         ballots,
         entry.subject,
         data.ballot,
@@ -320,7 +320,7 @@ def _on_tally_published(entry: ProjectedEntry, data: b.TallyPublished, rows: Row
 
 @BALLOTS.on(b.OutcomeDecided)
 def _on_outcome_decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         ballots,
         entry.subject,
         data.ballot,
@@ -353,7 +353,7 @@ def _on_revote_ordered(entry: ProjectedEntry, data: b.RevoteOrdered, rows: Rows)
         "round": data.round,
         "reason": data.reason,
     }
-    rows.change(ballots, entry.subject, data.ballot, revote=revote)
+    rows.upsert(ballots, entry.subject, data.ballot, revote=revote)
 
 
 @BALLOTS.on_withdrawn(b.NominationSubmitted)
@@ -367,7 +367,7 @@ def _on_nomination_withdrawn(
 @BALLOTS.on_withdrawn(b.BallotOpened)
 def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: Rows) -> None:
     """Mark an annulled ballot as void and remove its outcome. Its votes and totals stay visible."""
-    rows.change(
+    rows.upsert(
         ballots,
         entry.subject,
         item.ballot,
@@ -387,17 +387,17 @@ def _on_opinion_withdrawn(
 
 @BALLOTS.on_withdrawn(b.SlipsIssued)
 def _on_slips_withdrawn(entry: ProjectedEntry, item: b.SlipsIssued, rows: Rows) -> None:
-    rows.change(ballots, entry.subject, item.ballot, slips=None, issued=None)
+    rows.upsert(ballots, entry.subject, item.ballot, slips=None, issued=None)
 
 
 @BALLOTS.on_withdrawn(b.BoxSealed)
 def _on_sealing_withdrawn(entry: ProjectedEntry, item: b.BoxSealed, rows: Rows) -> None:
-    rows.change(ballots, entry.subject, item.ballot, box=None, seal_set=None)
+    rows.upsert(ballots, entry.subject, item.ballot, box=None, seal_set=None)
 
 
 @BALLOTS.on_withdrawn(b.BoxOpened)
 def _on_box_opening_withdrawn(entry: ProjectedEntry, item: b.BoxOpened, rows: Rows) -> None:
-    rows.change(ballots, entry.subject, item.ballot, box="sealed", seal_broken=None)
+    rows.upsert(ballots, entry.subject, item.ballot, box="sealed", seal_broken=None)
 
 
 @BALLOTS.on_withdrawn(b.CountRecorded)
@@ -417,14 +417,14 @@ def _on_count_withdrawn(entry: ProjectedEntry, item: b.CountRecorded, rows: Rows
 def _on_signature_withdrawn(entry: ProjectedEntry, item: b.CountSigned, rows: Rows) -> None:
     if row := rows.get(counts, entry.subject, item.ballot, item.count):
         signed = [member for member in row["signed_by"] if member != item.member]
-        rows.change(counts, entry.subject, item.ballot, item.count, signed_by=signed)
+        rows.upsert(counts, entry.subject, item.ballot, item.count, signed_by=signed)
 
 
 @BALLOTS.on_withdrawn(b.CountDisputed)
 def _on_dispute_withdrawn(entry: ProjectedEntry, item: b.CountDisputed, rows: Rows) -> None:
     if row := rows.get(counts, entry.subject, item.ballot, item.count):
         disputed = [other for other in row["disputed_by"] if other["member"] != item.member]
-        rows.change(counts, entry.subject, item.ballot, item.count, disputed_by=disputed)
+        rows.upsert(counts, entry.subject, item.ballot, item.count, disputed_by=disputed)
 
 
 def withdrawal_reason(entry: ProjectedEntry) -> str | None:

@@ -101,7 +101,7 @@ def classes_of(read: ReadSnapshot, cycle: str, version: int | None = None) -> Cl
     A unit's category follows from its points in the ranking, unless an explicit decision overrides it. The
     argument *version* selects the version of the ranking (default: the latest).
     """
-    row = read.one(class_lists, cycle=cycle)
+    row = read.first(class_lists, cycle=cycle)
     if row is None:
         return None
     levels = tuple(c.UnitClass(**fields) for fields in row["classes"])

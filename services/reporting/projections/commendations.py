@@ -70,7 +70,7 @@ def _on_commendation_proposed(
     fields = data.model_dump(mode="json", exclude={"award", "reason"})
     if entry.correction is not None:
         changed = fields | {"proposed": data.award, "achieved": data.reason}
-        rows.change(commendations, entry.subject, data.commendation, **changed)
+        rows.upsert(commendations, entry.subject, data.commendation, **changed)
         return
     rows.put(
         commendations,
@@ -102,7 +102,7 @@ def _on_commendation_refused(
 def _on_commendation_revoked(
     entry: ProjectedEntry, data: c.CommendationRevoked, rows: Rows
 ) -> None:
-    rows.change(
+    rows.upsert(
         commendations,
         entry.subject,
         data.commendation,
@@ -122,7 +122,7 @@ def _on_proposal_withdrawn(entry: ProjectedEntry, item: c.CommendationProposed, 
 @COMMENDATIONS.on_withdrawn(c.CommendationDecided, c.CommendationRefused)
 def _on_answer_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
     answer = ("award", "decision", "decided_on", "reward", "reason", "answered", "answered_at")
-    rows.change(
+    rows.upsert(
         commendations, entry.subject, item.commendation, state="proposed", **dict.fromkeys(answer)
     )
 
@@ -132,7 +132,7 @@ def _on_revocation_withdrawn(
     entry: ProjectedEntry, item: c.CommendationRevoked, rows: Rows
 ) -> None:
     ending = dict.fromkeys(("reason", "ended_by", "ended_on", "ended_at"))
-    rows.change(commendations, entry.subject, item.commendation, state="decided", **ending)
+    rows.upsert(commendations, entry.subject, item.commendation, state="decided", **ending)
 
 
 def _record_answer(
@@ -145,7 +145,7 @@ def _record_answer(
     answered = {"answered": entry.rx, "answered_at": entry.position}
     if entry.correction is None:
         fields |= answered
-    rows.change(commendations, entry.subject, data.commendation, **fields, **columns)
+    rows.upsert(commendations, entry.subject, data.commendation, **fields, **columns)
 
 
 @dataclass(frozen=True, slots=True)

@@ -94,7 +94,7 @@ CONFERENCES = Projection(
 @CONFERENCES.on(b.ConferenceConvened)
 def _on_conference_convened(entry: ProjectedEntry, data: b.ConferenceConvened, rows: Rows) -> None:
     first = {"state": "convened", "convened": entry.rx, "position": entry.position}
-    rows.change(
+    rows.upsert(
         conferences,
         entry.subject,
         data.conference,
@@ -107,7 +107,7 @@ def _on_conference_convened(entry: ProjectedEntry, data: b.ConferenceConvened, r
 
 @CONFERENCES.on(b.ConferenceOpened)
 def _on_conference_opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         conferences,
         entry.subject,
         data.conference,
@@ -123,7 +123,7 @@ def _on_conference_opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows:
 def _on_conference_adjourned(
     entry: ProjectedEntry, data: b.ConferenceAdjourned, rows: Rows
 ) -> None:
-    rows.change(
+    rows.upsert(
         conferences,
         entry.subject,
         data.conference,
@@ -135,7 +135,7 @@ def _on_conference_adjourned(
 
 @CONFERENCES.on(b.AttendanceRecorded)
 def _on_attendance_recorded(entry: ProjectedEntry, data: b.AttendanceRecorded, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         conferences,
         entry.subject,
         data.conference,
@@ -150,23 +150,23 @@ def _on_counting_board_elected(
     entry: ProjectedEntry, data: b.CountingBoardElected, rows: Rows
 ) -> None:
     board = [{"member": m.member, "unit": m.unit, "head": m.head} for m in data.members]
-    rows.change(conferences, entry.subject, data.conference, board=board)
+    rows.upsert(conferences, entry.subject, data.conference, board=board)
 
 
 @CONFERENCES.on(b.ScoresAccepted)
 def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
-    rows.change(conferences, entry.subject, data.conference, ranking_accepted=data.ranking)
+    rows.upsert(conferences, entry.subject, data.conference, ranking_accepted=data.ranking)
 
 
 @CONFERENCES.on(b.RankingApproved)
 def _on_ranking_approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
     if data.conference is not None:
-        rows.change(conferences, entry.subject, data.conference, ranking_approved=data.ranking)
+        rows.upsert(conferences, entry.subject, data.conference, ranking_approved=data.ranking)
 
 
 @CONFERENCES.on(b.MinutesIssued)
 def _on_minutes_issued(entry: ProjectedEntry, data: b.MinutesIssued, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         conferences,
         entry.subject,
         data.conference,
@@ -179,7 +179,7 @@ def _on_minutes_issued(entry: ProjectedEntry, data: b.MinutesIssued, rows: Rows)
 
 @CONFERENCES.on(b.ConferenceClosed)
 def _on_conference_closed(entry: ProjectedEntry, data: b.ConferenceClosed, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         conferences,
         entry.subject,
         data.conference,
@@ -251,7 +251,7 @@ _BEFORE_STEP: Final[Mapping[type[EventData], Mapping[str, str | None]]] = {
 
 @CONFERENCES.on_withdrawn(*_BEFORE_STEP)
 def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
-    rows.change(conferences, entry.subject, item.conference, **_BEFORE_STEP[type(item)])
+    rows.upsert(conferences, entry.subject, item.conference, **_BEFORE_STEP[type(item)])
 
 
 @CONFERENCES.on_withdrawn(b.ConferenceConvened)
@@ -262,7 +262,7 @@ def _on_conference_withdrawn(entry: ProjectedEntry, item: b.ConferenceConvened, 
 @CONFERENCES.on_withdrawn(b.RankingApproved)
 def _on_approval_withdrawn(entry: ProjectedEntry, item: b.RankingApproved, rows: Rows) -> None:
     for row in rows.where(conferences, cycle=entry.subject, ranking_approved=item.ranking):
-        rows.change(conferences, entry.subject, row["conference"], ranking_approved=None)
+        rows.upsert(conferences, entry.subject, row["conference"], ranking_approved=None)
 
 
 @CONFERENCES.on_withdrawn(b.ClusterReportSubmitted)
@@ -318,5 +318,5 @@ def conferences_of(read: ReadSnapshot, cycle: str) -> list[Conference]:
 
 def cluster_report(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:
     """Return the cluster's report to the authority (sender, time and ranking version), or ``None``."""
-    row = read.one(cluster_reports, cycle=cycle)
+    row = read.first(cluster_reports, cycle=cycle)
     return None if row is None else dict(row)

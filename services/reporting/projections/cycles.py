@@ -118,7 +118,7 @@ MILESTONES: Final[dict[type[EventData], str]] = {
 def _on_cycle_opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
     if entry.correction:
         return
-    rows.change(
+    rows.upsert(
         cycles,
         entry.subject,
         authority=entry.authority,
@@ -131,7 +131,7 @@ def _on_cycle_opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> Non
 
 @CYCLES.on(u.CycleClosed)
 def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         cycles,
         entry.subject,
         closed=entry.rx,
@@ -143,14 +143,14 @@ def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> 
 @CYCLES.on_withdrawn(u.CycleOpened)
 def _on_opening_withdrawn(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
     if rows.where(officer_steps, cycle=entry.subject):
-        rows.change(cycles, entry.subject, opened=None, opened_at=None)
+        rows.upsert(cycles, entry.subject, opened=None, opened_at=None)
     else:
         rows.delete(cycles, entry.subject)
 
 
 @CYCLES.on_withdrawn(u.CycleClosed)
 def _on_cycle_reopened(entry: ProjectedEntry, _: u.CycleClosed, rows: Rows) -> None:
-    rows.change(cycles, entry.subject, closed=None, closed_at=None, closed_reason=None)
+    rows.upsert(cycles, entry.subject, closed=None, closed_at=None, closed_reason=None)
 
 
 @CYCLES.on_withdrawn(u.MidYearReviewHeld, u.CrossCheckPlanned, u.ScoringClosed)
@@ -188,7 +188,7 @@ def _on_suspension_withdrawn(entry: ProjectedEntry, item: u.UnitSuspended, rows:
 def _on_lifting_withdrawn(entry: ProjectedEntry, item: u.SuspensionLifted, rows: Rows) -> None:
     reason = cast("u.CycleEventWithdrawn", entry.data).reason
     columns = {"reason": reason, "basis": None, "rx": entry.rx, "position": entry.position}
-    rows.change(suspensions, entry.subject, item.unit, state="suspended", **columns)
+    rows.upsert(suspensions, entry.subject, item.unit, state="suspended", **columns)
 
 
 @CYCLES.on(*(kind for kind in MILESTONES if kind is not p.PledgeContinued))
@@ -202,7 +202,7 @@ def _on_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) 
     key = (entry.subject, MILESTONES[type(item)])
     row = rows.get(milestones, *key)
     if row is not None and row["times"] > 1:
-        rows.change(milestones, *key, times=row["times"] - 1)
+        rows.upsert(milestones, *key, times=row["times"] - 1)
     else:
         rows.delete(milestones, *key)
 
@@ -280,14 +280,14 @@ def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: R
         rows.delete(steps, entry.subject, data.unit, _report_step_name(data.kind))
     else:
         columns = {name: current_report[name] for name in ("rx", "hash", "position")}
-        rows.change(steps, entry.subject, data.unit, _report_step_name(data.kind), **columns)
+        rows.upsert(steps, entry.subject, data.unit, _report_step_name(data.kind), **columns)
 
 
 @CYCLES.on_withdrawn(u.ReportWithdrawn)
 def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Rows) -> None:
     if report := latest_active_report(rows, entry.subject, item.unit, item.kind):
         columns = {name: report[name] for name in ("rx", "hash", "position")}
-        rows.change(steps, entry.subject, item.unit, _report_step_name(item.kind), **columns)
+        rows.upsert(steps, entry.subject, item.unit, _report_step_name(item.kind), **columns)
 
 
 @CYCLES.on(u.ScoreSheetSubmittedV3)
@@ -317,7 +317,7 @@ def _on_dossier_withdrawn(entry: ProjectedEntry, item: b.DossierSubmitted, rows:
 
 @CYCLES.on_withdrawn(b.DossierReceived)
 def _on_receipt_withdrawn(entry: ProjectedEntry, item: b.DossierReceived, rows: Rows) -> None:
-    rows.change(steps, entry.subject, item.unit, "dossier", sent_on=None)
+    rows.upsert(steps, entry.subject, item.unit, "dossier", sent_on=None)
 
 
 @CYCLES.on(b.DossierReceived)
@@ -325,7 +325,7 @@ def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: R
     row = rows.get(steps, entry.subject, data.unit, "dossier")
     if row is None:
         _record_step(entry, rows, data.unit, "dossier")
-    rows.change(steps, entry.subject, data.unit, "dossier", sent_on=format_log_time(data.postmark))
+    rows.upsert(steps, entry.subject, data.unit, "dossier", sent_on=format_log_time(data.postmark))
 
 
 @CYCLES.on(u.UnitSuspended)
@@ -420,7 +420,7 @@ def cycle_of(read: ReadSnapshot, cycle: str) -> Cycle | None:
 
     A cycle is known once it has been opened or an officer has been elected for it.
     """
-    row = read.one(cycles, cycle=cycle)
+    row = read.first(cycles, cycle=cycle)
     return None if row is None else _build_cycle(row)
 
 

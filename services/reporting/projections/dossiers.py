@@ -89,7 +89,7 @@ def _step_columns(entry: ProjectedEntry, step: str) -> dict[str, object]:
 
 @DOSSIERS.on(b.DossierSubmitted)
 def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         dossiers,
         entry.subject,
         data.unit,
@@ -103,7 +103,7 @@ def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows:
 
 @DOSSIERS.on(b.DossierReceived)
 def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         dossiers,
         entry.subject,
         data.unit,
@@ -115,7 +115,7 @@ def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: R
 
 @DOSSIERS.on(b.DossierReturned)
 def _on_dossier_returned(entry: ProjectedEntry, data: b.DossierReturned, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         dossiers,
         entry.subject,
         data.unit,
@@ -127,7 +127,7 @@ def _on_dossier_returned(entry: ProjectedEntry, data: b.DossierReturned, rows: R
 
 @DOSSIERS.on(b.DossierCompleted)
 def _on_dossier_completed(entry: ProjectedEntry, data: b.DossierCompleted, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         dossiers,
         entry.subject,
         data.unit,
@@ -138,7 +138,7 @@ def _on_dossier_completed(entry: ProjectedEntry, data: b.DossierCompleted, rows:
 
 @DOSSIERS.on(b.DossierAppraised)
 def _on_dossier_appraised(entry: ProjectedEntry, data: b.DossierAppraised, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         dossiers,
         entry.subject,
         data.unit,
@@ -168,7 +168,7 @@ def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
     row = {**(rows.get(dossiers, entry.subject, item.unit) or {}), **cleared}
     steps = [columns[0] for columns in _STEP_COLUMNS.values() if row.get(columns[0])]
     state = max(reversed(steps), key=lambda step: row[step], default="submitted")
-    rows.change(dossiers, entry.subject, item.unit, state=state, last_at=entry.position, **cleared)
+    rows.upsert(dossiers, entry.subject, item.unit, state=state, last_at=entry.position, **cleared)
 
 
 @dataclass(frozen=True, slots=True)

@@ -70,7 +70,7 @@ def _on_inspection_planned(entry: ProjectedEntry, data: p.InspectionPlanned, row
 @INSPECTIONS.on(p.InspectionRecorded)
 def _on_inspection_recorded(entry: ProjectedEntry, data: p.InspectionRecorded, rows: Rows) -> None:
     fields = data.model_dump(mode="json", exclude={"unit", "inspection"})
-    rows.change(inspections, entry.subject, data.inspection, recorded_at=entry.position, **fields)
+    rows.upsert(inspections, entry.subject, data.inspection, recorded_at=entry.position, **fields)
 
 
 @INSPECTIONS.on(p.ShortcomingMended)
@@ -87,7 +87,7 @@ def _on_plan_withdrawn(entry: ProjectedEntry, item: p.InspectionPlanned, rows: R
 @INSPECTIONS.on_withdrawn(p.InspectionRecorded)
 def _on_result_withdrawn(entry: ProjectedEntry, item: p.InspectionRecorded, rows: Rows) -> None:
     cleared = dict.fromkeys(("held_on", "result", "shortcomings", "document", "recorded_at"))
-    rows.change(inspections, entry.subject, item.inspection, **cleared)
+    rows.upsert(inspections, entry.subject, item.inspection, **cleared)
 
 
 @INSPECTIONS.on_withdrawn(p.ShortcomingMended)

@@ -87,12 +87,12 @@ def _on_key_rotated(entry: ProjectedEntry, data: u.KeyRotated, rows: Rows) -> No
     before = rows.get(keys, data.kid) or {"use": "sign"}
     new = (data.new_kid, entry.source, data.alg, data.spki)
     _put_key(entry, rows, *new, replaces=data.kid, use=before["use"])
-    rows.change(keys, data.kid, status="rotated", ended=entry.rx, replaced_by=data.new_kid)
+    rows.upsert(keys, data.kid, status="rotated", ended=entry.rx, replaced_by=data.new_kid)
 
 
 @KEYS.on(u.KeyRevoked)
 def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         keys,
         data.kid,
         status="revoked",

@@ -146,7 +146,7 @@ def acting_officers(read: ReadSnapshot, cycle: str) -> ActingOfficers:
     )
     frame = officer_frame(read, cycle)
     previous_frame = officer_frame(read, f"{authority}/{cluster}/{int(year) - 1}")
-    row = read.one(judge_versions, service="ballots")
+    row = read.first(judge_versions, service="ballots")
     version = row["version"] if row else 1
     chair = acting_chair(registry, frame, previous_frame, today, version)
     deputy = acting_deputy(registry, frame, previous_frame, today, version)

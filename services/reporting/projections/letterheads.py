@@ -56,5 +56,5 @@ class Letterhead(NamedTuple):
 
 def letterhead(read: ReadSnapshot, unit: str | None) -> Letterhead:
     """Return the current letterhead of *unit*."""
-    row = read.one(letterheads, unit=unit) if unit else None
+    row = read.first(letterheads, unit=unit) if unit else None
     return Letterhead(row["parent"], row["place"], row["symbol"]) if row else Letterhead()

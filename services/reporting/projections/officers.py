@@ -141,7 +141,7 @@ def _put_officer_step(
 ) -> None:
     if entry.correction is not None:
         for original in _status_change_positions_since(rows, cycle, office, unit, status)[:1]:
-            rows.change(officer_steps, cycle, office, original, **columns)
+            rows.upsert(officer_steps, cycle, office, original, **columns)
         return
     rows.put(
         officer_steps,

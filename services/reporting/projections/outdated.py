@@ -106,7 +106,7 @@ def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
         list(read.rows(proposals, cycle=cycle)),
         list(read.rows(awards, cycle=cycle)),
         [row for row in read.rows(conferences, cycle=cycle) if row["minutes_at"] is not None],
-        read.one(cluster_reports, cycle=cycle),
+        read.first(cluster_reports, cycle=cycle),
     )
     found = list(_outdated_by_new_ranking(results, versions)) if len(versions) > 1 else []
     for annulment in sorted(annulled, key=lambda row: row["position"]):

@@ -113,7 +113,7 @@ class Pledge:
 
 def pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
     """Return the pledge of a cycle, or ``None`` if it has not been drafted."""
-    row = read.one(pledges, cycle=cycle)
+    row = read.first(pledges, cycle=cycle)
     if row is None:
         return None
     versions = read.rows(drafts, cycle=cycle)
@@ -149,7 +149,7 @@ def movement_launch(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:
 
     The details are the theme, contents, phases, place, publisher and time.
     """
-    row = read.one(launches, cycle=cycle)
+    row = read.first(launches, cycle=cycle)
     return None if row is None else dict(row)
 
 

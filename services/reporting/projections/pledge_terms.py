@@ -67,5 +67,5 @@ def _put_term(entry: ProjectedEntry, version: int, first: int, until: int, rows:
 
 def term_of(read: ReadSnapshot, cycle: str, version: int) -> Term | None:
     """Return the years that a cycle's pledge covers, or ``None`` for a single-year pledge."""
-    row = read.one(terms, cycle=cycle, version=version)
+    row = read.first(terms, cycle=cycle, version=version)
     return None if row is None else Term(row["first"], row["until"])

@@ -155,7 +155,7 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Row
 
 @PLEDGES.on(p.PledgeOpened)
 def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         pledges,
         entry.subject,
         state="opened",
@@ -231,7 +231,7 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Row
 
 @PLEDGES.on(p.PledgeConcluded)
 def _on_pledge_concluded(entry: ProjectedEntry, data: p.PledgeConcluded, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         pledges,
         entry.subject,
         state="concluded",
@@ -244,9 +244,9 @@ def _on_pledge_concluded(entry: ProjectedEntry, data: p.PledgeConcluded, rows: R
 @PLEDGES.on(p.PledgeSent)
 def _on_pledge_sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> None:
     if entry.correction is not None:
-        rows.change(pledges, entry.subject, document=data.document)
+        rows.upsert(pledges, entry.subject, document=data.document)
         return
-    rows.change(
+    rows.upsert(
         pledges,
         entry.subject,
         state="sent",
@@ -304,7 +304,7 @@ def _on_answer_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> 
 def _on_sending_withdrawn(entry: ProjectedEntry, _item: p.PledgeSent, rows: Rows) -> None:
     for row in rows.where(pledges, cycle=entry.subject):
         state = "opened" if row["concluded"] is None else "concluded"
-        rows.change(pledges, entry.subject, state=state, sent=None, document=None, sent_at=None)
+        rows.upsert(pledges, entry.subject, state=state, sent=None, document=None, sent_at=None)
 
 
 @PLEDGES.on_withdrawn(p.TargetResultReportedV2)

@@ -131,24 +131,24 @@ def _store_change_reason(
 
 @RANKING.on(b.ScoresAccepted)
 def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         rankings, entry.subject, data.ranking, accepted=entry.rx, accepted_at=entry.position
     )
 
 
 @RANKING.on_withdrawn(b.ScoresAccepted)
 def _on_acceptance_withdrawn(entry: ProjectedEntry, item: b.ScoresAccepted, rows: Rows) -> None:
-    rows.change(rankings, entry.subject, item.ranking, accepted=None, accepted_at=None)
+    rows.upsert(rankings, entry.subject, item.ranking, accepted=None, accepted_at=None)
 
 
 @RANKING.on_withdrawn(b.RankingApproved)
 def _on_approval_withdrawn(entry: ProjectedEntry, item: b.RankingApproved, rows: Rows) -> None:
-    rows.change(rankings, entry.subject, item.ranking, approved=None, approved_at=None)
+    rows.upsert(rankings, entry.subject, item.ranking, approved=None, approved_at=None)
 
 
 @RANKING.on(b.RankingApproved)
 def _on_ranking_approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         rankings, entry.subject, data.ranking, approved=entry.rx, approved_at=entry.position
     )
 

@@ -108,7 +108,7 @@ def refused_events(
 
 def refused_at(read: ReadSnapshot, position: int) -> RefusedEvent | None:
     """Return the refused event at a log position, or ``None`` if there is none."""
-    row = read.one(refusals, position=position)
+    row = read.first(refusals, position=position)
     return (
         None
         if row is None

@@ -55,7 +55,7 @@ def _on_requirements_withdrawn(
 def required_documents(read: ReadSnapshot, cycle: str) -> tuple[u.RequiredPaper, ...] | None:
     """Return the documents that the authority requires for a cycle's year, or ``None`` if it has set no list."""
     authority, _, year = cycle.split("/")
-    row = read.one(requirements, authority=authority, year=int(year))
+    row = read.first(requirements, authority=authority, year=int(year))
     if row is None:
         return None
     return tuple(

@@ -285,7 +285,7 @@ class Rulebook:
 
 def regulation(read: ReadSnapshot, authority: str, year: int) -> u.RegulationIssuedV3 | None:
     """Return the authority's general regulation for a year, or ``None`` if it has issued none."""
-    row = read.one(regulations, authority=authority, year=year)
+    row = read.first(regulations, authority=authority, year=year)
     return None if row is None else u.RegulationIssuedV3.model_validate_json(row["body"])
 
 

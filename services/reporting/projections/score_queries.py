@@ -63,7 +63,7 @@ class Scores:
 
 def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
     """Return a unit's scores in a cycle, with the criteria in the order of the scoring table."""
-    sheet = read.one(sheets, cycle=cycle, unit=unit)
+    sheet = read.first(sheets, cycle=cycle, unit=unit)
     marks: dict[str, Any] = sheet["marks"] if sheet else {}
     findings_by_criterion = {
         row["criterion"]: row for row in read.rows(findings, cycle=cycle, unit=unit)
@@ -145,7 +145,7 @@ def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]
             cited[attachment["sha256"]] = attachment
             if attachment["criterion"] is not None:
                 criteria.setdefault(attachment["sha256"], set()).add(attachment["criterion"])
-    sheet = read.one(sheets, cycle=cycle, unit=unit)
+    sheet = read.first(sheets, cycle=cycle, unit=unit)
     for criterion, mark in (sheet["marks"] if sheet else {}).items():
         for sha256 in mark["evidence"]:
             criteria.setdefault(sha256, set()).add(criterion)

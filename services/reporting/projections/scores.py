@@ -207,7 +207,7 @@ def _put_current_report(entry: ProjectedEntry, rows: Rows, unit: str, kind: str)
 def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
     if _put_current_report(entry, rows, data.unit, data.kind):
         return
-    rows.change(
+    rows.upsert(
         reports,
         entry.subject,
         data.unit,
@@ -348,12 +348,12 @@ def _on_adjustment_withdrawn(entry: ProjectedEntry, item: u.PointsAdjusted, rows
 
 @SCORES.on(s.BonusApproved)
 def _on_bonus_approved(entry: ProjectedEntry, data: s.BonusApproved, rows: Rows) -> None:
-    rows.change(adjustments, entry.subject, data.unit, data.adjustment, approved_at=entry.position)
+    rows.upsert(adjustments, entry.subject, data.unit, data.adjustment, approved_at=entry.position)
 
 
 @SCORES.on_withdrawn(s.BonusApproved)
 def _on_approval_withdrawn(entry: ProjectedEntry, item: s.BonusApproved, rows: Rows) -> None:
-    rows.change(adjustments, entry.subject, item.unit, item.adjustment, approved_at=None)
+    rows.upsert(adjustments, entry.subject, item.unit, item.adjustment, approved_at=None)
 
 
 @SCORES.on(s.PointsDeducted)
@@ -383,7 +383,7 @@ def _on_review_withdrawn(entry: ProjectedEntry, item: s.ScoreReviewed, rows: Row
 @SCORES.on(*_PROTESTS)
 def _on_protested(entry: ProjectedEntry, data: _Protest, rows: Rows) -> None:
     # ``change`` keeps the answer to a protest that is being corrected.
-    rows.change(
+    rows.upsert(
         protests,
         entry.subject,
         data.unit,
@@ -406,7 +406,7 @@ def _on_protest_withdrawn(entry: ProjectedEntry, item: _Protest, rows: Rows) -> 
 @SCORES.on(u.ProtestResolved)
 def _on_protest_resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: Rows) -> None:
     protest = rows.get(protests, entry.subject, data.unit, data.protest)
-    rows.change(
+    rows.upsert(
         protests,
         entry.subject,
         data.unit,

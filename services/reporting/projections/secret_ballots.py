@@ -182,7 +182,7 @@ def _on_trustee_key_confirmed(
 
 @SECRET_BALLOTS.on(s.ElectionFixed)
 def _on_election_fixed(entry: ProjectedEntry, data: s.ElectionFixed, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         elections,
         entry.subject,
         data.ballot,
@@ -194,7 +194,7 @@ def _on_election_fixed(entry: ProjectedEntry, data: s.ElectionFixed, rows: Rows)
 
 @SECRET_BALLOTS.on(s.TrusteeDrillPassed)
 def _on_trustee_drill_passed(entry: ProjectedEntry, data: s.TrusteeDrillPassed, rows: Rows) -> None:
-    rows.change(key_shares, entry.subject, data.ballot, data.owner, drilled=True)
+    rows.upsert(key_shares, entry.subject, data.ballot, data.owner, drilled=True)
 
 
 @SECRET_BALLOTS.on(s.CredentialRegistered)
@@ -215,24 +215,24 @@ def _on_credential_registered(
 @SECRET_BALLOTS.on(b.BallotOpened, fills=False)
 def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
     if data.mode == "secret":
-        rows.change(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
+        rows.upsert(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @SECRET_BALLOTS.on(b.RollFrozen, fills=False)
 def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
     if _get_election(entry, data.ballot, rows):
-        rows.change(elections, entry.subject, data.ballot, roll=list(data.roll))
+        rows.upsert(elections, entry.subject, data.ballot, roll=list(data.roll))
 
 
 @SECRET_BALLOTS.on(b.BallotExtended, fills=False)
 def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
     if _get_election(entry, data.ballot, rows):
-        rows.change(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
+        rows.upsert(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @SECRET_BALLOTS.on(s.ElectionOpened)
 def _on_election_opened(entry: ProjectedEntry, data: s.ElectionOpened, rows: Rows) -> None:
-    rows.change(elections, entry.subject, data.ballot, state="open", box_opened=data.timestamp)
+    rows.upsert(elections, entry.subject, data.ballot, state="open", box_opened=data.timestamp)
 
 
 @SECRET_BALLOTS.on(s.SecretVoteCast)
@@ -259,13 +259,13 @@ def _on_tracker_checked(entry: ProjectedEntry, data: s.TrackerChecked, rows: Row
         if vote is None:
             return
         if vote["tracker"] == data.tracker:
-            rows.change(secret_votes, entry.subject, data.ballot, unit, sequence, checked=True)
+            rows.upsert(secret_votes, entry.subject, data.ballot, unit, sequence, checked=True)
             return
 
 
 @SECRET_BALLOTS.on(s.TallyEncrypted)
 def _on_tally_encrypted(entry: ProjectedEntry, data: s.TallyEncrypted, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         elections,
         entry.subject,
         data.ballot,
@@ -277,31 +277,31 @@ def _on_tally_encrypted(entry: ProjectedEntry, data: s.TallyEncrypted, rows: Row
 
 @SECRET_BALLOTS.on(s.PartiallyDecrypted)
 def _on_partially_decrypted(entry: ProjectedEntry, data: s.PartiallyDecrypted, rows: Rows) -> None:
-    rows.change(key_shares, entry.subject, data.ballot, data.owner, decryption=data.decryption)
+    rows.upsert(key_shares, entry.subject, data.ballot, data.owner, decryption=data.decryption)
 
 
 @SECRET_BALLOTS.on(s.ResultPublished)
 def _on_result_published(entry: ProjectedEntry, data: s.ResultPublished, rows: Rows) -> None:
     sums = [list(row) for row in data.result]
-    rows.change(elections, entry.subject, data.ballot, state="counted", sums=sums)
+    rows.upsert(elections, entry.subject, data.ballot, state="counted", sums=sums)
 
 
 @SECRET_BALLOTS.on(b.BallotVoided, fills=False)
 def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
     if _get_election(entry, data.ballot, rows):
-        rows.change(elections, entry.subject, data.ballot, state="void", void_reason=data.reason)
+        rows.upsert(elections, entry.subject, data.ballot, state="void", void_reason=data.reason)
 
 
 @SECRET_BALLOTS.on(s.KeyShareDestroyed)
 def _on_key_share_destroyed(entry: ProjectedEntry, data: s.KeyShareDestroyed, rows: Rows) -> None:
-    rows.change(key_shares, entry.subject, data.ballot, data.owner, destroyed=True)
+    rows.upsert(key_shares, entry.subject, data.ballot, data.owner, destroyed=True)
 
 
 def _store_trustee_message(
     entry: ProjectedEntry, data: s.TrusteeEvent, rows: Rows, column: str, *names: str
 ) -> None:
     message = data.model_dump(mode="json", include=set(names))
-    rows.change(key_shares, entry.subject, data.ballot, data.owner, **{column: message})
+    rows.upsert(key_shares, entry.subject, data.ballot, data.owner, **{column: message})
 
 
 def _get_election(entry: ProjectedEntry, ballot: str, rows: Rows) -> Row | None:

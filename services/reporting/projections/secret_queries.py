@@ -116,7 +116,7 @@ class ReusableKeys:
 
 def secret_election(read: ReadSnapshot, cycle: str, ballot: str) -> SecretElection | None:
     """Return the setup of a secret ballot, or ``None`` if there is no such secret ballot."""
-    row = read.one(elections, cycle=cycle, ballot=ballot)
+    row = read.first(elections, cycle=cycle, ballot=ballot)
     if row is None:
         return None
     registered = {
@@ -161,7 +161,7 @@ def secret_election(read: ReadSnapshot, cycle: str, ballot: str) -> SecretElecti
 
 def trackers_of(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrackedVote] | None:
     """Return the votes cast in a secret ballot, oldest first, or ``None`` if there is no such secret ballot."""
-    if read.one(elections, cycle=cycle, ballot=ballot) is None:
+    if read.first(elections, cycle=cycle, ballot=ballot) is None:
         return None
     rows = sorted(
         read.rows(secret_votes, cycle=cycle, ballot=ballot), key=lambda row: row["position"]
@@ -244,7 +244,7 @@ def key_generation(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrusteeS
 
     They are ordered by trustee number. Return ``None`` if there is no such secret ballot.
     """
-    if read.one(elections, cycle=cycle, ballot=ballot) is None:
+    if read.first(elections, cycle=cycle, ballot=ballot) is None:
         return None
     return [
         TrusteeShare(
@@ -270,7 +270,7 @@ def _trustee_key_data_text(read: ReadSnapshot, row: Row) -> str:
     The data comes from the ballot for which the keys were generated.
     """
     while row["keys_of"] is not None:
-        earlier = read.one(elections, cycle=row["cycle"], ballot=row["keys_of"])
+        earlier = read.first(elections, cycle=row["cycle"], ballot=row["keys_of"])
         if earlier is None:
             break
         row = earlier

@@ -45,7 +45,7 @@ def subject_index(read: ReadSnapshot, until: int) -> SubjectIndex | None:
 
     Return ``None`` if a log entry is missing from the read models.
     """
-    last = read.one(timeline, position=min(read.position, until))
+    last = read.first(timeline, position=min(read.position, until))
     if last is None or read.count(parked):
         return None
     columns = read.table(timeline).c

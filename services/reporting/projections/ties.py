@@ -50,7 +50,7 @@ def _on_tie_left_open(entry: ProjectedEntry, data: b.TieLeftOpen, rows: Rows) ->
 
 @TIES.on(b.TieDecided, fills=False)
 def _on_tie_decided(entry: ProjectedEntry, data: b.TieDecided, rows: Rows) -> None:
-    rows.change(
+    rows.upsert(
         ties,
         entry.subject,
         data.ballot,
@@ -64,7 +64,7 @@ def _on_tie_decided(entry: ProjectedEntry, data: b.TieDecided, rows: Rows) -> No
 @TIES.on_withdrawn(b.TieDecided)
 def _on_tie_decision_withdrawn(entry: ProjectedEntry, item: b.TieDecided, rows: Rows) -> None:
     undecided = dict.fromkeys(("chosen", "conference", "reason", "decided_at"))
-    rows.change(ties, entry.subject, item.ballot, **undecided)
+    rows.upsert(ties, entry.subject, item.ballot, **undecided)
 
 
 @TIES.on_withdrawn(b.BallotOpened)

@@ -210,13 +210,13 @@ def find_timeline_entry(
         position = min(
             (candidate for candidate, full_hash in candidates if full_hash == event), default=0
         )
-    row = read.one(timeline, position=position)
+    row = read.first(timeline, position=position)
     return None if row is None else _describe_rows(read, [row])[0]
 
 
 def timeline_entries_at(read: ReadSnapshot, positions: Iterable[int]) -> dict[int, TimelineEntry]:
     """Return the timeline entries at *positions*, by position, looking up each cycle's display names only once."""
-    rows = (read.one(timeline, position=position) for position in positions)
+    rows = (read.first(timeline, position=position) for position in positions)
     described = _describe_rows(read, [row for row in rows if row is not None])
     return {entry.position: entry for entry in described}
 

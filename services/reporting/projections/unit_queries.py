@@ -131,7 +131,7 @@ def names(read: ReadSnapshot) -> Names:
 
 def unit(read: ReadSnapshot, code: str) -> Unit | None:
     """Return a unit with its history, or ``None`` if it was never registered."""
-    row = read.one(units, unit=code)
+    row = read.first(units, unit=code)
     return None if row is None else _build_unit(read, row, kinds_of_units(read))
 
 

@@ -152,7 +152,7 @@ def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: R
         rows.put(units, unit=data.unit, into=[], predecessors=[])
     for change in rows.where(unit_changes, unit=data.unit, change="registered"):
         _delete_name(rows, change)
-    rows.change(
+    rows.upsert(
         units,
         data.unit,
         authority=entry.subject,
@@ -180,7 +180,7 @@ def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> No
     if entry.correction is not None:
         _undo_restructuring(entry, data, rows)
     for merged in data.units:
-        rows.change(units, merged, ended=format_log_time(data.on), into=[data.into])
+        rows.upsert(units, merged, ended=format_log_time(data.on), into=[data.into])
         _put_unit_change(entry, rows, merged, "merged", data.on, data.basis, (data.into,))
     _add_predecessors(rows, data.into, data.units)
     _put_unit_change(entry, rows, data.into, "took-over", data.on, data.basis, data.units)
@@ -193,7 +193,7 @@ def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None
     parent: dict[str, Any] = {"into": list(data.into)}
     if not data.continues:
         parent["ended"] = format_log_time(data.on)
-    rows.change(units, data.unit, **parent)
+    rows.upsert(units, data.unit, **parent)
     _put_unit_change(entry, rows, data.unit, "split", data.on, data.basis, data.into)
     for part in data.into:
         _add_predecessors(rows, part, (data.unit,))
@@ -205,7 +205,7 @@ def _on_unit_dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: Rows)
     if entry.correction is not None:
         _undo_restructuring(entry, data, rows)
     into = [data.receiving] if data.receiving else []
-    rows.change(units, data.unit, ended=format_log_time(data.on), into=into)
+    rows.upsert(units, data.unit, ended=format_log_time(data.on), into=into)
     _put_unit_change(entry, rows, data.unit, "dissolved", data.on, data.basis, tuple(into))
 
 
@@ -313,14 +313,14 @@ def _restore_lineage(rows: Rows, undone: Row) -> None:
     if undone["change"] in {"merged", "split", "dissolved"} and rows.where(
         units, unit=unit, ended=undone["on"]
     ):
-        rows.change(units, unit, ended=None)
-    rows.change(units, unit, into=[], predecessors=[])
+        rows.upsert(units, unit, ended=None)
+    rows.upsert(units, unit, into=[], predecessors=[])
     for change in sorted(rows.where(unit_changes, unit=unit), key=itemgetter("position")):
         match change["change"]:
             case "merged" | "dissolved":
-                rows.change(units, unit, ended=change["on"], into=change["others"])
+                rows.upsert(units, unit, ended=change["on"], into=change["others"])
             case "split":
-                rows.change(units, unit, into=change["others"])
+                rows.upsert(units, unit, into=change["others"])
             case "took-over" | "split-from":
                 _add_predecessors(rows, unit, change["others"])
             case _:
@@ -367,7 +367,7 @@ def _put_unit_name(
 def _add_predecessors(rows: Rows, heir: str, from_units: tuple[str, ...]) -> None:
     row = rows.get(units, heir)
     before = list(row["predecessors"] or []) if row else []
-    rows.change(units, heir, predecessors=[*before, *from_units])
+    rows.upsert(units, heir, predecessors=[*before, *from_units])
 
 
 def _put_unit_change(

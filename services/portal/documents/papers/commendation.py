@@ -38,7 +38,7 @@ def commendation_submission(facts: DocumentData) -> Paper | None:
     if not proposed:
         return None
     authority, unit, asked = (
-        facts.formatter.full(facts.authority),
+        facts.formatter.full_name(facts.authority),
         facts.unit(facts.about),
         _commendation_type_name(proposed),
     )

@@ -125,7 +125,7 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
         *signature_block(
             Signature(("Thư ký",)),
             Signature(("Chủ trì",)),
-            recipients=(facts.formatter.full(facts.authority), facts.members),
+            recipients=(facts.formatter.full_name(facts.authority), facts.members),
         ),
         source=f"hội nghị triệu tập ở mục {conference.position}",
     )
@@ -142,32 +142,32 @@ def _list_proceedings(facts: DocumentData, conference: Conference) -> tuple[str,
             approved = f"Hội nghị thông qua bảng xếp hạng phiên bản {entry.facts.get('ranking')}"
             description = approved if entry.type in _APPROVED else entry.vi
             if entry.replaced is not None:
-                description += f" ({facts.formatter.word('replaced', entry.replaced.change)} mục {entry.replaced.position})"
+                description += f" ({facts.formatter.label('replaced', entry.replaced.change)} mục {entry.replaced.position})"
             lines.append(f"{local:%H} giờ {local:%M}: {description}")
     return tuple(lines)
 
 
 def _list_corrections(facts: DocumentData) -> tuple[str, ...]:
     """Return the year's corrections and withdrawals, each with its author, original and reason."""
-    found, speech = corrections_of(facts.read, facts.cycle), facts.formatter
+    found, formatter = corrections_of(facts.read, facts.cycle), facts.formatter
     originals = timeline_entries_at(facts.read, [item.original for item in found])
     return tuple(
-        f"Ngày {speech.day(item.rx)}, {speech.who(item.source)} {speech.word('replaces', item.change)} nội dung "
+        f"Ngày {formatter.day(item.rx)}, {formatter.source_name(item.source)} {formatter.label('replaces', item.change)} nội dung "
         f"“{originals[item.original].vi}” (mục {item.original}, sửa tại mục {item.position}). Lý do: {item.reason}"
         for item in found
     )
 
 
 def _list_outdated_results(facts: DocumentData) -> tuple[str, ...]:
-    speech, lines = facts.formatter, []
+    formatter, lines = facts.formatter, []
     for result in outdated_results(facts.read, facts.cycle):
-        what = speech.word("outdated result", result.kind)
+        what = formatter.label("outdated result", result.kind)
         if result.name is not None and result.unit is not None:
-            what += f" {speech.title(result.name)} cho {facts.unit(result.unit)}"
+            what += f" {formatter.title(result.name)} cho {facts.unit(result.unit)}"
         elif result.name is not None and result.kind == "ballot":
-            what += f" {speech.ballot_name(facts.cycle, result.name)}"
+            what += f" {formatter.ballot_name(facts.cycle, result.name)}"
         lines.append(
-            f"{what} (mục {result.position}): {speech.word('outdated cause', result.cause)} (mục {result.since})"
+            f"{what} (mục {result.position}): {formatter.label('outdated cause', result.cause)} (mục {result.since})"
         )
     return tuple(lines)
 

@@ -102,7 +102,7 @@ class _MinutesBody:
         self._add_blocks(Heading("I. Thời gian, địa điểm, thành phần"))
         closed = ""
         if ballot.closed:
-            why = f" ({formatter.word('closed by', ballot.closed_by)})" if ballot.closed_by else ""
+            why = f" ({formatter.label('closed by', ballot.closed_by)})" if ballot.closed_by else ""
             closed = f" Kết thúc: {format_time(ballot.closed)}{why}."
         self._add_blocks(Line(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}"))
         if conference is None:
@@ -170,7 +170,7 @@ class _MinutesBody:
 
     def _describe_trustee(self, holder: KeyHolder) -> str:
         part = "đã tham gia mở tổng" if holder.took_part else "không tham gia"
-        return f"{holder.owner}. {self.formatter.who(holder.source)}, {PERSON}: {part}"
+        return f"{holder.owner}. {self.formatter.source_name(holder.source)}, {PERSON}: {part}"
 
     def _add_question(self) -> None:
         ballot, formatter = self.ballot, self.formatter
@@ -189,7 +189,7 @@ class _MinutesBody:
         self._add_blocks(
             Heading("II. Nội dung bỏ phiếu"),
             Line(
-                f"1. {formatter.title(ballot.about)}, hình thức: {formatter.word('mode', ballot.mode)}{after}. "
+                f"1. {formatter.title(ballot.about)}, hình thức: {formatter.label('mode', ballot.mode)}{after}. "
                 f"Danh sách: {self._join_unit_names(ballot.nominees)}."
             ),
             Line(f"2. {' '.join(lines) or f'Danh sách có quyền bỏ phiếu: {DOTS}.'}"),
@@ -236,7 +236,9 @@ class _MinutesBody:
             unused = f"còn lại, đã hủy: {slips['unused']}"
             lines.append(f"Số phiếu chuẩn bị: {slips['prepared']}, {unused}")
         written = f", trong đó ý kiến bằng văn bản: {ballot.written}" if ballot.written else ""
-        whys = [f"{self.formatter.word('invalid', w)}: {n}" for w, n in ballot.invalid.items() if n]
+        whys = [
+            f"{self.formatter.label('invalid', w)}: {n}" for w, n in ballot.invalid.items() if n
+        ]
         if self.minutes.secret is not None:
             whys.append("phiếu sai mẫu bị từ chối ngay khi bỏ")
         why = f" ({'; '.join(whys)})" if whys else ""
@@ -253,7 +255,7 @@ class _MinutesBody:
         answered = any(line.no is not None for line in lines)
         answers = ("yes", "no", "none") if answered else ("yes",)
         columns = [Column("TT", 10, figures=True), Column("Đơn vị", 50)]
-        columns += [Column(formatter.word("answer", each), 20, figures=True) for each in answers]
+        columns += [Column(formatter.label("answer", each), 20, figures=True) for each in answers]
         if ballot.base:
             columns.append(Column(f"Tỷ lệ trên {ballot.base}", 20, figures=True))
         columns.append(Column("Kết quả", _TEXT_WIDTH_MM - sum(each.width for each in columns)))
@@ -264,7 +266,7 @@ class _MinutesBody:
                 row += [formatter.number(line.no), formatter.number(line.none)]
             if ballot.base:
                 row.append(f"{formatter.points(line.percent)}%")
-            rows.append((*row, formatter.word("nominee outcome", line.outcome)))
+            rows.append((*row, formatter.label("nominee outcome", line.outcome)))
         return Table("Kết quả từng đơn vị", tuple(columns), tuple(rows))
 
     def _count_table(self) -> Table:

@@ -84,7 +84,7 @@ class DocumentData:
     @cached_property
     def cluster(self) -> str:
         """The cluster's name."""
-        return self.formatter.full(self.cycle.split("/")[1])
+        return self.formatter.full_name(self.cycle.split("/")[1])
 
     @cached_property
     def year(self) -> int:
@@ -175,7 +175,7 @@ class DocumentData:
 
     def step(self, unit: str, step: str) -> Row | None:
         """Return the record that a unit completed a step of the year, such as its registration, or ``None``."""
-        return self.read.one(steps, cycle=self.cycle, unit=unit, step=step)
+        return self.read.first(steps, cycle=self.cycle, unit=unit, step=step)
 
     def paper(self, title: str, *blocks: Block, source: str = "") -> Paper:
         """
@@ -191,7 +191,9 @@ class DocumentData:
         """Return the opening of a document issued by the cluster: letterhead, title and legal bases."""
         number = f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}"
         place = place_and_date(letterhead(self.read, self.leading.chair).place)
-        head = Letterhead(self.formatter.full(self.authority), self.cluster, number, place=place)
+        head = Letterhead(
+            self.formatter.full_name(self.authority), self.cluster, number, place=place
+        )
         return self._opening_blocks(head, kind, subject, to)
 
     def by_unit(
@@ -222,7 +224,7 @@ class DocumentData:
         """
         head = Letterhead(
             "",
-            issuer or self.formatter.full(self.authority),
+            issuer or self.formatter.full_name(self.authority),
             f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}",
         )
         bases = (expand_reference(self.regulation.basis), DOTS) if self.regulation else (DOTS,)
@@ -232,7 +234,7 @@ class DocumentData:
         """Return the letterhead and addressee that start a letter from the authority."""
         number = f"Số: {SHORT_BLANK}/{SHORT_BLANK}-{SHORT_BLANK}"
         return (
-            Letterhead("", self.formatter.full(self.authority), number, about),
+            Letterhead("", self.formatter.full_name(self.authority), number, about),
             _DRAFT_NOTICE,
             Addressees((to,)),
         )

@@ -52,11 +52,11 @@ def movement_plan(facts: DocumentData) -> Paper | None:
         *_deadline_blocks(facts),
         Heading("V. Tổ chức thực hiện"),
         Line(
-            f"1. {facts.formatter.full(facts.leading.chair) if facts.leading.chair else facts.own('Cụm trưởng')} "
+            f"1. {facts.formatter.full_name(facts.leading.chair) if facts.leading.chair else facts.own('Cụm trưởng')} "
             "chủ trì, theo dõi, đôn đốc các đơn vị thực hiện Kế hoạch này."
         ),
         Line(f"2. {facts.members} phát động phong trào tại đơn vị mình và báo cáo theo thời hạn trên."),
-        *facts.signed_by_chair(facts.formatter.full(facts.authority), facts.members),
+        *facts.signed_by_chair(facts.formatter.full_name(facts.authority), facts.members),
     )  # fmt: skip
 
 
@@ -127,7 +127,8 @@ def registration(facts: DocumentData) -> Paper | None:
         Table("Danh hiệu, hình thức đăng ký", columns, rows),
         Line(f"Đã gửi đăng ký vào sổ thi đua {format_date(step['rx'])}."),
         *signature_block(
-            Signature((facts.head,)), recipients=("Như trên", facts.formatter.full(facts.authority))
+            Signature((facts.head,)),
+            recipients=("Như trên", facts.formatter.full_name(facts.authority)),
         ),
     )
 

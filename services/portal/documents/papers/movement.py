@@ -58,7 +58,7 @@ def describe_commendations(facts: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the commendations outside the yearly awards that the authority granted at a unit's request."""
     return tuple(
         f"{commendation.name_vi}: {facts.formatter.title(commendation.award or commendation.proposed)}, "
-        f"{facts.formatter.decided(commendation.decision, commendation.decided_on).striptags()}"
+        f"{facts.formatter.decision(commendation.decision, commendation.decided_on).striptags()}"
         for commendation in commendations_of(facts.read, facts.cycle)
         if commendation.unit == unit and commendation.state == "decided"
     )

@@ -44,7 +44,7 @@ def submission(facts: DocumentData) -> Paper | None:
         f"{facts.formatter.title(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number} đơn vị"
         for title, number in counted.items()
     )
-    authority = facts.formatter.full(facts.authority)
+    authority = facts.formatter.full_name(facts.authority)
     balloted = {item.ballot is not None for item in proposed}
     how = ", ".join(
         word for voted, word in ((True, "bỏ phiếu"), (False, "thống nhất")) if voted in balloted
@@ -115,7 +115,7 @@ def achievement_report(facts: DocumentData) -> Paper | None:
         achievements.insert(0, f"Điểm thi đua năm {facts.year_named}: {facts.formatter.points(line.total)}, xếp hạng {line.rank} {facts.own('trong Cụm')}")  # fmt: skip
     return facts.paper(
         f"Báo cáo thành tích của {facts.about}",
-        *facts.by_unit("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=facts.formatter.full(facts.authority)),
+        *facts.by_unit("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=facts.formatter.full_name(facts.authority)),
         Heading("I. Sơ lược đặc điểm, tình hình"),
         Items((f"Tên đơn vị: {facts.unit(facts.about)}", f"Địa điểm trụ sở: {DOTS}", f"Quá trình thành lập, tổ chức bộ máy: {DOTS}", f"Chức năng, nhiệm vụ: {DOTS}")),
         Heading("II. Thành tích đạt được"),
@@ -134,7 +134,7 @@ def _earlier_awards(facts: DocumentData) -> Table:
     rows = [
         (
             facts.formatter.terms.span(year),
-            facts.formatter.of(f"{authority}/{cluster}/{year}").title(item.award),
+            facts.formatter.for_cycle(f"{authority}/{cluster}/{year}").title(item.award),
             item.decision or SHORT_BLANK,
         )
         for year in range(facts.year - _YEARS_BACK, facts.year)
@@ -189,7 +189,7 @@ def return_letter(facts: DocumentData) -> Paper | None:
     about = f"bổ sung hồ sơ đề nghị khen thưởng năm {facts.year_named}"
     blocks: list[Block] = [
         *facts.letter(about, unit),
-        Line(f"{facts.formatter.full(facts.authority)} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
+        Line(f"{facts.formatter.full_name(facts.authority)} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
         Items(tuple(dossier.missing)) if dossier.missing else Line(DOTS),
     ]  # fmt: skip
     if dossier.return_reason:
@@ -214,8 +214,8 @@ def notice(facts: DocumentData) -> Paper | None:
             f"{place}",
             facts.unit(item.unit),
             facts.formatter.title(item.award),
-            facts.formatter.word("award state", item.state),
-            facts.formatter.decided(item.decision, item.decided_on).striptags(),
+            facts.formatter.label("award state", item.state),
+            facts.formatter.decision(item.decision, item.decided_on).striptags(),
         )
         for place, item in enumerate(decided, 1)
     )
@@ -230,7 +230,7 @@ def notice(facts: DocumentData) -> Paper | None:
         "Thông báo kết quả khen thưởng",
         *facts.by_authority("TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {facts.year_named}, {facts.cluster}"),
         Table("Kết quả xét khen thưởng", columns, rows),
-        Line(f"{facts.formatter.full(facts.authority)} thông báo để các đơn vị biết và thực hiện."),
+        Line(f"{facts.formatter.full_name(facts.authority)} thông báo để các đơn vị biết và thực hiện."),
         *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=(facts.members,)),
     )  # fmt: skip
 
@@ -258,7 +258,7 @@ def decision(facts: DocumentData) -> Paper | None:
         Column("Đơn vị", 98),
         Column("Tiền thưởng (đồng)", 50, figures=True),
     )
-    authority = facts.formatter.full(facts.authority)
+    authority = facts.formatter.full_name(facts.authority)
     issuer = conferring_bodies(facts.read, facts.cycle).get(facts.about)
     titles = facts.regulation.titles if facts.regulation else ()
     money = "Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."

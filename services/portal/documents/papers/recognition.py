@@ -27,7 +27,7 @@ def year_if_officers(facts: DocumentData) -> list[str]:
 def recognition_decision(facts: DocumentData) -> Paper:
     """Build the draft decision that recognises the year's chair and deputies."""
     named = [
-        (facts.formatter.word("office", officer.office), facts.unit(officer.unit))
+        (facts.formatter.label("office", officer.office), facts.unit(officer.unit))
         for officer in _officers_to_recognise(facts)
     ]
     offices = ", ".join(dict.fromkeys(office for office, _ in named))

@@ -103,7 +103,8 @@ def _unit_report(facts: DocumentData, kind: str) -> Paper | None:
         Heading("VII. Kiến nghị, đề xuất"),
         Line(DOTS),
         *signature_block(
-            Signature((facts.head,)), recipients=("Như trên", facts.formatter.full(facts.authority))
+            Signature((facts.head,)),
+            recipients=("Như trên", facts.formatter.full_name(facts.authority)),
         ),
     )
 
@@ -164,7 +165,7 @@ def _target_results(facts: DocumentData, until: date) -> list[Block]:
 def cluster_report(facts: DocumentData) -> Paper:
     """Build the cluster's yearly report, prefilled with the log's data on all members."""
     about, ahead = _HEADINGS_BY_KIND["yearly"]
-    authority = facts.formatter.full(facts.authority)
+    authority = facts.formatter.full_name(facts.authority)
 
     def describe_all_units(
         describe: Callable[[DocumentData, str], tuple[str, ...]],

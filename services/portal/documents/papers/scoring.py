@@ -195,7 +195,7 @@ def consolidated_ranking(facts: DocumentData) -> Paper | None:
         *([Column("Xếp loại", 32)] if classes else []),
     )  # fmt: skip
     reasons = tuple(
-        f"{facts.formatter.name(line.unit)}: {formatter.word('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
+        f"{facts.formatter.name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
         for line in ranked.rows
         for each in line.reasons
         if each["criterion"] is None
@@ -229,6 +229,6 @@ def consolidated_ranking(facts: DocumentData) -> Paper | None:
         *([Line(f"Không xếp hạng: {facts.list(out)}.")] if out else []),
         *list_with_lead(Heading("Điểm thưởng, điểm trừ"), reasons),
         Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(rows)} đơn vị."),
-        *facts.signed_by_chair(facts.formatter.full(facts.authority), facts.members),
+        *facts.signed_by_chair(facts.formatter.full_name(facts.authority), facts.members),
         source=f"bảng xếp hạng ở mục {ranked.position}",
     )

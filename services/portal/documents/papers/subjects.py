@@ -40,7 +40,7 @@ def year_if_launched(facts: DocumentData) -> list[str]:
 
     The result is the whole year once the campaign is launched, and is empty before that.
     """
-    return _year_subject_if(facts.read.one(launches, cycle=facts.cycle))
+    return _year_subject_if(facts.read.first(launches, cycle=facts.cycle))
 
 
 def registered_units(facts: DocumentData) -> list[str]:
@@ -54,7 +54,7 @@ def year_if_pledged(facts: DocumentData) -> list[str]:
 
     The result is the whole year once the pledge is drafted, and is empty before that.
     """
-    return _year_subject_if(facts.read.one(pledges, cycle=facts.cycle))
+    return _year_subject_if(facts.read.first(pledges, cycle=facts.cycle))
 
 
 def members(facts: DocumentData) -> list[str]:
