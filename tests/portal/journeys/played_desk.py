@@ -11,7 +11,7 @@ import pytest
 from playwright.sync_api import expect
 
 from services.ballots.app import voting_page
-from services.portal.desk.pages import ROOT
+from services.portal.desk.request_context import ROOT
 from tests.portal.desk.open_desk import OpenDesk
 from tests.portal.desk.sitting import open_key
 from tests.portal.journeys.person import wait_for_outcome

@@ -19,7 +19,7 @@ from services.archive.check_results import (
     store_check,
 )
 from services.archive.store import SealedLog
-from services.portal.desk.pages import ROOT as DESK
+from services.portal.desk.request_context import ROOT as DESK
 from services.portal.history_cache import (
     MAX_CACHED,
     InvalidAsOfError,

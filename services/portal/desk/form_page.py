@@ -1,0 +1,258 @@
+"""A task's form: its initial values, its submission and its errors."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TYPE_CHECKING, Annotated, Final
+
+from fastapi import APIRouter, Path, Query, Request, Response
+
+from services.portal.desk.display_names import task_title
+from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD
+from services.portal.desk.form_parsing import (
+    FieldError,
+    FormInput,
+    format_input,
+)
+from services.portal.desk.form_validation import (
+    field_of_refusal,
+    input_shapes,
+    validate_form,
+)
+from services.portal.desk.forms import FormBuilder, labels
+from services.portal.desk.initial_rules import initial_rules, templates_for
+from services.portal.desk.initial_values import initial_input, with_unticked_rows
+from services.portal.desk.remedies import find_remedy_task, obstacle
+from services.portal.desk.request_context import (
+    EDIT_FIELD,
+    ROOT,
+    SANDBOX_TIME,
+    DeskPages,
+    DeskRequest,
+    read_form,
+    submission_time,
+)
+from services.portal.desk.resubmission import previous_voters, replaced_position
+from services.portal.desk.review_page import render_review
+from services.portal.desk.secret_drafts import (
+    ELECTION_DRAFTED,
+    default_closing_time,
+    draft_context,
+    initial_draft_input,
+    with_reused_keys,
+)
+from services.portal.desk.task_context import back_links, cluster_of, remedy_context
+from services.portal.desk.tasks import Task
+from services.portal.desk.workbooks import rules_for
+from services.portal.rendering import parameters as given
+from thidua.clock import format_instant
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from services.portal.desk.form_validation import FormResult
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+
+VOTES: Final = frozenset({"vote-cast", "vote-corrected", "written-opinion-received"})
+_MIN_PROSE_WORDS: Final = 4
+"""The minimum number of words for input to be shown back to the user when its task has closed."""
+
+TemplateName = Annotated[str | None, Query(max_length=40)]
+TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
+
+
+def form_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """Return the routes of the task forms. Register them last, because their paths match other pages' too."""
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _FormPages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{{task}}", pages.form)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{{task}}", pages.submit, methods=["POST"])
+    return routes
+
+
+class _FormPages(DeskPages):
+    """The handlers for one language."""
+
+    def form(self, code: given.Code, task: TaskName, mau: TemplateName = None) -> Response:
+        """Render a task's form; *mau* selects the cluster template that supplies the initial values."""
+        with self.moments.reading() as read:
+            visit = self.visit(code, read)
+            selected = self._find_task(visit, task)
+            if selected is None:
+                return self._render_closed_task(visit, task)
+            if selected.original is not None:
+                return self._render_remedy_form(visit, selected)
+            # A task without fields goes straight to the review page.
+            if not input_shapes(selected):
+                return self._validate_and_render(visit, selected, {}, visit.now)
+            template = mau if mau in templates_for(selected) else None
+            start = initial_rules(visit.ledger, selected, visit.now, template)
+            if start is not None:
+                return self._render_form(visit, selected, start.typed)
+            if selected.event == ELECTION_DRAFTED:
+                open_tasks = visit.tasks(visit.now)
+                return self._render_form(
+                    visit,
+                    selected,
+                    initial_draft_input(read, selected, open_tasks, visit.names(selected).units),
+                )
+            typed = {
+                **initial_input(visit.ledger, selected),
+                **default_closing_time(selected, visit.now),
+                **previous_voters(read, selected),
+            }
+            return self._render_form(visit, selected, typed)
+
+    def _render_remedy_form(self, visit: DeskRequest, task: Task) -> Response:
+        """Render the form for correcting or withdrawing an event, with a notice if that would currently be refused."""
+        refused = obstacle(visit, task)
+        problem = (
+            None
+            if refused is None
+            else visit.formatter.reason(
+                {"code": refused.code, "facts": refused.facts}, task.offer.subject
+            )
+        )
+        response = self._render_form(
+            visit, task, initial_input(visit.ledger, task), problem=problem
+        )
+        response.status_code = 200
+        return response
+
+    async def submit(self, request: Request, code: given.Code, task: TaskName) -> Response:
+        """Handle a submitted form: show it again with errors, or show the review page."""
+        typed = await read_form(request)
+        if typed is None:
+            return Response(status_code=413)
+        return await asyncio.to_thread(self._handle_submission, code, task, typed)
+
+    def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
+        with self.moments.reading() as read:
+            visit = self.visit(code, read)
+            task = self._find_task(visit, name)
+            if task is None:
+                return self._render_closed_task(visit, name, typed)
+            # On a ballot with checkboxes, an unticked nominee counts as not chosen.
+            is_slip = task.event in VOTES and visit.names(task).most(task) is not None
+            typed = with_unticked_rows(visit.ledger, task, typed, "none" if is_slip else "")
+            typed = with_reused_keys(read, task, typed)
+            at = submission_time(visit, typed)
+            if isinstance(at, FieldError):
+                return self._render_form(visit, task, typed, (at,))
+            if EDIT_FIELD in typed:
+                return self._render_form(visit, task, typed)
+            return self._validate_and_render(visit, task, typed, at)
+
+    def _validate_and_render(
+        self, visit: DeskRequest, task: Task, typed: FormInput, at: datetime
+    ) -> Response:
+        filled = validate_form(visit.ledger, task, typed, at)
+        if filled.faults:
+            return self._render_form(visit, task, typed, filled.faults)
+        if filled.refused is not None:
+            return self._render_refusal(visit, task, typed, filled)
+        review = render_review(self, visit, task, typed, filled, at)
+        return review or self._render_form(visit, task, typed)
+
+    def _render_refusal(
+        self, visit: DeskRequest, task: Task, typed: FormInput, filled: FormResult
+    ) -> Response:
+        refused, event = filled.refused, filled.event
+        if refused is None or event is None:
+            return self._render_form(visit, task, typed)
+        problem = visit.formatter.reason({"code": refused.code, "facts": refused.facts})
+        if voter := refused.facts.get("voter"):
+            # A show of hands contains many votes, so tell the secretary which one is invalid.
+            problem = {
+                **problem,
+                "detail": f"{visit.formatter.name(str(voter))}: {problem['detail']}",
+            }
+        field_name = field_of_refusal(refused, event.data)
+        if field_name is None:
+            return self._render_form(visit, task, typed, problem=problem)
+        detail = problem["detail"]
+        return self._render_form(visit, task, typed, (FieldError(field_name, detail, detail),))
+
+    def _render_form(
+        self,
+        visit: DeskRequest,
+        task: Task,
+        typed: FormInput,
+        faults: tuple[FieldError, ...] = (),
+        problem: dict[str, str] | None = None,
+    ) -> Response:
+        names = visit.names(task)
+        english = visit.formatter.english
+        errors = {fault.field: fault.en if english else fault.vi for fault in faults}
+        start = initial_rules(visit.ledger, task, visit.now)
+        notes = {name: word[english] for name, word in start.notes.items()} if start else {}
+        more = typed.get(EDIT_FIELD, ("",))[0]
+        writer = FormBuilder(
+            english=english,
+            names=names.choices_in(task),
+            word=names.word,
+            heading=names.heading,
+            typed=typed,
+            faults=errors,
+            idle=names.idle,
+            notes=notes,
+            more=more,
+            own=names.own,
+        )
+        fields = writer.fields(input_shapes(task))
+        field_labels = dict(labels(fields))
+        clock = typed.get(SANDBOX_TIME, (format_input("moment", format_instant(visit.now)),))[0]
+        response = self.page(
+            "form.html",
+            f"{ROOT}/{visit.code}/{task.name}",
+            visit.read,
+            visit.ledger,
+            code=visit.code,
+            task=task,
+            title=task_title(task, names),
+            now=visit.now,
+            fields=fields,
+            more=more,
+            is_again=EDIT_FIELD in typed,
+            faults=errors,
+            wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
+            problem=problem,
+            **remedy_context(visit, task),
+            clock=(SANDBOX_TIME, clock),
+            before=(PREVIOUS_INPUT_FIELD, typed[PREVIOUS_INPUT_FIELD][0])
+            if PREVIOUS_INPUT_FIELD in typed
+            else None,
+            context=names.context(task),
+            replaces=None if task.original else replaced_position(visit.read, task),
+            drafting=draft_context(visit.read, task, typed),
+            workbook=not task.original and rules_for(visit.read, task, visit.code) is not None,
+            kept=start.untouched(typed, errors) if start else (),
+            kept_year=start.year if start else None,
+            templates={code: word[english] for code, word in templates_for(task).items()},
+            **back_links(visit, task),
+            **cluster_of(task),
+        )
+        response.status_code = 422 if faults or problem else 200
+        return response
+
+    def _render_closed_task(
+        self, visit: DeskRequest, name: str, typed: FormInput | None = None
+    ) -> Response:
+        """Render a 404 page for a closed or unknown task, showing any submitted text so that it can be copied."""
+        path = f"{ROOT}/{visit.code}/{name}"
+        texts = [text for all_ in (typed or {}).values() for text in all_]
+        prose = [text for text in texts if len(text.split()) >= _MIN_PROSE_WORDS and text[0] != "{"]
+        response = self.page(
+            "over.html", path, visit.read, visit.ledger, code=visit.code, prose=prose
+        )
+        response.status_code = 404
+        return response
+
+    def _find_task(self, visit: DeskRequest, name: str) -> Task | None:
+        remedy_task = find_remedy_task(visit, self.live, name)
+        return remedy_task or next(
+            (task for task in visit.tasks(visit.now) if task.name == name), None
+        )

@@ -1,0 +1,43 @@
+"""The desk's explanatory pages."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from fastapi import APIRouter, Response
+
+from services.portal.desk.request_context import (
+    ROOT,
+    DeskPages,
+)
+
+if TYPE_CHECKING:
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+
+
+def guide_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """Return the routes of the explanatory pages."""
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _GuidePages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}/chu-ky", pages.signature)
+        routes.add_api_route(f"{prefix}{ROOT}/giua-nam", pages.midyear)
+    return routes
+
+
+class _GuidePages(DeskPages):
+    """The handlers for one language."""
+
+    def signature(self) -> Response:
+        """Render the page that explains how an electronic signature relates to the signed paper document."""
+        with self.moments.reading() as read:
+            path = f"{ROOT}/chu-ky"
+            return self.page("signature.html", path, read, self.live.newest())
+
+    def midyear(self) -> Response:
+        """Render the guide for a cluster that starts mid-year, with its pledge already signed on paper."""
+        with self.moments.reading() as read:
+            path = f"{ROOT}/giua-nam"
+            return self.page("midyear.html", path, read, self.live.newest())

@@ -1,0 +1,167 @@
+"""The review page, on which a user checks an event and signs it."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from fastapi import Response
+
+from services.portal.desk.chair_dashboard import last_ranking
+from services.portal.desk.display_names import task_title
+from services.portal.desk.draft_changes import changed_fields
+from services.portal.desk.field_specs import FieldSpec, field_specs
+from services.portal.desk.form_parsing import (
+    FormInput,
+    file_names,
+    to_form_input,
+)
+from services.portal.desk.form_validation import (
+    CORRECTION,
+    input_shapes,
+)
+from services.portal.desk.forms import FormBuilder, labels, selected_options
+from services.portal.desk.initial_values import initial_input
+from services.portal.desk.late_penalties import late_penalties
+from services.portal.desk.personal_data import find_personal_data
+from services.portal.desk.protests import (
+    score_sheet_total,
+)
+from services.portal.desk.request_context import (
+    ROOT,
+    DeskPages,
+    DeskRequest,
+)
+from services.portal.desk.signing_warnings import signing_warnings
+from services.portal.desk.task_context import back_links, cluster_of, remedy_context
+from services.portal.desk.tasks import Original, Task, newly_available, tasks
+from thidua.clock import format_instant
+from thidua.contracts.remedies import item_of
+from thidua.words.events import event_name
+from thidua.words.fields import FieldWords
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from services.portal.desk.form_validation import FormResult
+
+_NEXT_TASKS_SHOWN: Final = 3
+
+
+def render_review(
+    pages: DeskPages,
+    visit: DeskRequest,
+    task: Task,
+    typed: FormInput,
+    filled: FormResult,
+    at: datetime,
+) -> Response | None:
+    """Render the review of a valid form; return ``None`` if the form produced no event."""
+    event, tried = filled.event, filled.tried
+    if event is None or tried is None:
+        return None
+    names = visit.names(task)
+    shapes = _review_shapes(task)
+    signed = {**event.data, **({CORRECTION.name: event.correction} if event.correction else {})}
+    writer = FormBuilder(
+        visit.formatter.english,
+        names.of,
+        names.word,
+        names.heading,
+        to_form_input(shapes, signed),
+        idle=names.idle,
+        spare=0,
+        own=names.own,
+    )
+    fields = [item for item in writer.fields(shapes) if item.name in signed]
+    display_names = {**names.called(event.data, task.event), **dict(selected_options(fields))}
+    if task.original is not None:
+        display_names |= _original_names(visit, task, task.original)
+    if task.event == "unit-registered":
+        # A registration introduces these codes, so they are not replaced with names.
+        for field in ("unit", "province"):
+            display_names.pop(event.data.get(field, ""), None)
+    context = names.context(task)
+    later_tasks = tasks(tried.ledger, visit.source, at)
+    required = [item for item in later_tasks if item.offer.owed]
+    new_tasks = newly_available(visit.tasks(at), required)
+    envelope = event.envelope()
+    if visit.ledger.is_sandbox:
+        envelope["time"] = format_instant(at)
+    return pages.page(
+        "review.html",
+        f"{ROOT}/{visit.code}/{task.name}",
+        visit.read,
+        visit.ledger,
+        code=visit.code,
+        task=task,
+        title=task_title(task, names),
+        event=json.dumps(envelope, ensure_ascii=False),
+        time=envelope.get("time"),
+        fields=fields,
+        costs=late_penalties(visit.ledger, task, later_tasks),
+        typed=typed,
+        called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
+        persons=find_personal_data(fields),
+        changes=changed_fields(
+            [shape for shape in input_shapes(task) if shape is not CORRECTION],
+            typed,
+            fields,
+            display_names,
+            initial_input(visit.ledger, task) if task.is_correction else None,
+        ),
+        next=[
+            (item, task_title(item, visit.names(item)))
+            for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
+        ],
+        doubts=list(
+            signing_warnings(event, typed, dict(labels(fields)), context, visit.formatter, at)
+        ),
+        total=score_sheet_total(event.data),
+        ranking=last_ranking(tried.follows) or context.get("ranking"),
+        **back_links(visit, task),
+        late=task.is_late(at),
+        **remedy_context(visit, task),
+        **cluster_of(task),
+    )
+
+
+def _review_shapes(task: Task) -> tuple[FieldSpec, ...]:
+    """Return the fields of the review page; a withdrawal shows its item with the labels of the original's form."""
+    shapes = field_specs(type(task.offer.data))
+    if task.original is None:
+        return shapes
+    if task.is_correction:
+        return (*shapes, CORRECTION)
+    key = item_of(task.original.data)
+    # A withdrawal gives every key value as text, whatever its type in the original.
+    parts = tuple(
+        shape if shape.kind == "choice" else replace(shape, kind="line")
+        for shape in field_specs(type(task.original.data))
+        if shape.name in key
+    )
+    item = (
+        (FieldSpec("item", "group", FieldWords("Nội dung rút lại", "Item"), parts=parts),)
+        if parts
+        else ()
+    )
+    return (
+        FieldSpec("event", "line", FieldWords("Việc được rút lại", "Withdrawn event")),
+        *item,
+        *input_shapes(task),
+    )
+
+
+def _original_names(visit: DeskRequest, task: Task, original: Original) -> dict[str, str]:
+    """Return display names for the event type and codes that a correction or withdrawal copies from the *original* event."""
+    data, formatter = original.data, visit.formatter
+    values = data.model_dump(mode="json", exclude_none=True)
+    same = f"{formatter.t('như ở mục', 'as in entry')} {original.position}"
+    internal = {
+        values[shape.name]: same
+        for shape in field_specs(type(data))
+        if shape.is_internal and shape.name in values
+    }
+    action = formatter.t(event_name(data.TYPE, "vi"), event_name(data.TYPE, "en"))
+    return {**internal, **visit.names(task).called(values), data.word(): action}

@@ -1,0 +1,71 @@
+"""The template variables that a task's form and its review share."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from services.portal.desk.conference import cycle_in_conference, is_conference_task
+from services.portal.desk.dossiers import SECTION_BY_EVENT
+from services.portal.desk.remedies import has_remedies
+from services.portal.desk.request_context import (
+    DeskRequest,
+)
+from services.portal.desk.secret_drafts import (
+    ELECTION_DRAFTED,
+)
+from services.portal.desk.tasks import Task
+from services.portal.desk.unfinished_work import unfinished_work
+from services.reporting.projections.timeline import find_timeline_entry
+from thidua.contracts import upcast
+from thidua.contracts.remedies import REMEDIES, Remedy
+from thidua.words.mending import mending
+
+
+def remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
+    """
+    Return the template variables that explain how the task's event can later be corrected or withdrawn.
+
+    They also list any unfinished work that the event would end.
+    """
+    data = task.original.data if task.original else upcast(task.offer.data)
+    remedy = REMEDIES.get(type(data))
+    note = mending(task.event, english=visit.formatter.english)
+    if task.original is not None:
+        note = ""
+    elif remedy is not None and has_remedies(visit.ledger, type(data)):
+        t = visit.formatter.t
+        note = (
+            f"{t('Thời hạn sửa', 'Mistakes can be put right')}: {t(*remedy.until)}"
+            if isinstance(remedy, Remedy)
+            else t(*remedy.reason)
+        )
+        if task.event == "scoring-closed":
+            note = t(
+                "Chốt xong, chỉ cơ quan chủ trì mở lại được việc chấm điểm, khi năm thi đua chưa kết thúc.",
+                "Only the authority can reopen scoring, and only while the year is open.",
+            )
+    return {
+        "mending": note,
+        "remedy": remedy,
+        "has_remedies": remedy is not None and has_remedies(visit.ledger, type(data)),
+        "original": task.original
+        and find_timeline_entry(visit.read, position=task.original.position),
+        "unfinished": unfinished_work(visit, task),
+    }
+
+
+def back_links(visit: DeskRequest, task: Task) -> dict[str, str | None]:
+    """Return the cycle whose conference page or dossier page the task's form links back to."""
+    subject = task.offer.subject
+    meeting = cycle_in_conference(visit.read, subject) if is_conference_task(task) else None
+    return {
+        # The conference page shows a secret ballot's progress even if no conference is convened.
+        "meeting": meeting or (subject if task.event == ELECTION_DRAFTED else None),
+        "awards": subject if task.event in SECTION_BY_EVENT else None,
+    }
+
+
+def cluster_of(task: Task) -> dict[str, str]:
+    """Return the template variables that make a page use the terminology of the task's cluster."""
+    subject = task.offer.subject
+    return {"cluster": subject.split("/")[1]} if "/" in subject else {}
