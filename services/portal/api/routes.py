@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from operator import attrgetter, itemgetter
 from typing import TYPE_CHECKING, Annotated, Any
 from urllib.parse import urlencode
 
@@ -75,7 +76,8 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     def units() -> Answer[list[Unit]]:
         """List every unit ever registered, with its names, changes and memberships."""
         with moments.reading() as read:
-            return _wrap_in_envelope(read, all_units(read), sandbox=sandbox)
+            by_code = sorted(all_units(read), key=attrgetter("unit"))
+            return _wrap_in_envelope(read, by_code, sandbox=sandbox)
 
     @routes.get("/units/{code}", summary="Một đơn vị và lịch sử / one unit with its history")
     def unit(code: given.Code) -> Answer[Unit]:
@@ -89,7 +91,8 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     def clusters() -> Answer[list[dict[str, Any]]]:
         """List all clusters with their names and memberships."""
         with moments.reading() as read:
-            return _wrap_in_envelope(read, all_clusters(read), sandbox=sandbox)
+            by_code = sorted(all_clusters(read), key=itemgetter("authority", "cluster"))
+            return _wrap_in_envelope(read, by_code, sandbox=sandbox)
 
     @routes.get(
         "/clusters/{authority}/{cluster}/officers",

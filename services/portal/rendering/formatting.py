@@ -26,7 +26,7 @@ from thidua.words.codes import WORDS
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable, Mapping
 
     from services.reporting.projections.ballot_queries import Ballot
     from services.reporting.snapshot import ReadSnapshot
@@ -117,6 +117,10 @@ class Formatter:
     def full_name(self, code: str) -> str:
         """Return the full name of a unit, cluster or authority."""
         return self._names.full(code, english=self.english) if self._names else code
+
+    def in_order(self, codes: Iterable[str]) -> list[str]:
+        """Return the codes of units or clusters, sorted by name."""
+        return self._names.in_order(codes) if self._names else sorted(codes)
 
     def title(self, code: str) -> str:
         """Return the name of a title or office."""

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any
 
+from services.reporting.name_order import name_key
 from services.reporting.projections.unit_kinds import kinds_of_units
 from services.reporting.projections.units import (
     authorities,
@@ -18,7 +20,9 @@ from services.reporting.projections.units import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Iterable
+
+    from sqlalchemy import Table
 
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
@@ -113,6 +117,10 @@ class Names:
         name_row = self._name_row_on(code, day)
         return self.other(code) if name_row is None else str(name_row["short_vi"])
 
+    def in_order(self, codes: Iterable[str]) -> list[str]:
+        """Return the codes of units or clusters, sorted by their latest short names."""
+        return sorted(codes, key=lambda code: (name_key(self.short(code)), code))
+
     def other(self, code: str, *, english: bool = False) -> str:
         """Return the name of an authority or a cluster."""
         vietnamese, in_english = self._others.get(code, (code, None))
@@ -131,37 +139,51 @@ def names(read: ReadSnapshot) -> Names:
 
 def unit(read: ReadSnapshot, code: str) -> Unit | None:
     """Return a unit with its history, or ``None`` if it was never registered."""
-    row = read.first(units, unit=code)
-    return None if row is None else _build_unit(read, row, kinds_of_units(read))
-
-
-def _build_unit(read: ReadSnapshot, row: Row, kinds: Mapping[str, str]) -> Unit:
-    code = row["unit"]
-    columns = ("name_vi", "short_vi", "name_en", "valid_from", "basis", "position")
-    return Unit(
-        unit=code,
-        authority=row["authority"],
-        kind=row["kind"],
-        province=row["province"],
-        valid_from=row["valid_from"],
-        ended=row["ended"],
-        into=row["into"] or [],
-        predecessors=row["predecessors"] or [],
-        names=[UnitName(*(n[c] for c in columns)) for n in read.rows(unit_names, unit=code)],
-        changes=[
-            UnitChange(c["change"], c["on"], c["basis"], c["others"], c["position"])
-            for c in read.rows(unit_changes, unit=code)
-        ],
-        memberships=_read_memberships(read, unit=code),
-        delegates=[dict(delegate) for delegate in read.rows(delegates, unit=code)],
-        kind_vi=kinds.get(code),
-    )
+    return next(iter(_read_units(read, unit=code)), None)
 
 
 def all_units(read: ReadSnapshot) -> list[Unit]:
-    """Return every unit ever registered, sorted by code."""
+    """Return every unit ever registered, sorted by its latest short name."""
+    return sorted(
+        _read_units(read), key=lambda unit: name_key(unit.names[-1].short_vi if unit.names else "")
+    )
+
+
+def _read_units(read: ReadSnapshot, **equals: str) -> list[Unit]:
+    """Return the matching units, with one query per table however many units there are."""
+
+    def by_unit(table: Table) -> defaultdict[str, list[Row]]:
+        grouped = defaultdict(list)
+        for row in read.rows(table, **equals):
+            grouped[row["unit"]].append(row)
+        return grouped
+
+    name_rows, changes, joined, appointed = map(
+        by_unit, (unit_names, unit_changes, memberships, delegates)
+    )
     kinds = kinds_of_units(read)
-    return [_build_unit(read, row, kinds) for row in read.rows(units)]
+    columns = ("name_vi", "short_vi", "name_en", "valid_from", "basis", "position")
+    return [
+        Unit(
+            unit=row["unit"],
+            authority=row["authority"],
+            kind=row["kind"],
+            province=row["province"],
+            valid_from=row["valid_from"],
+            ended=row["ended"],
+            into=row["into"] or [],
+            predecessors=row["predecessors"] or [],
+            names=[UnitName(*(n[c] for c in columns)) for n in name_rows[row["unit"]]],
+            changes=[
+                UnitChange(c["change"], c["on"], c["basis"], c["others"], c["position"])
+                for c in changes[row["unit"]]
+            ],
+            memberships=[_build_membership(membership) for membership in joined[row["unit"]]],
+            delegates=[dict(delegate) for delegate in appointed[row["unit"]]],
+            kind_vi=kinds.get(row["unit"]),
+        )
+        for row in read.rows(units, **equals)
+    ]
 
 
 def members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list[str]:
@@ -169,24 +191,24 @@ def members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list
     ended = {row["unit"]: row["ended"] for row in read.rows(units)}
     return sorted(
         m.unit
-        for m in _read_memberships(read, authority=authority, cluster=cluster)
+        for m in map(
+            _build_membership, read.rows(memberships, authority=authority, cluster=cluster)
+        )
         if m.holds(day) and (ended.get(m.unit) is None or day.isoformat() < ended[m.unit])
     )
 
 
 def all_clusters(read: ReadSnapshot) -> list[dict[str, Any]]:
-    """Return every cluster with its names and memberships."""
+    """Return every cluster with its names and memberships, sorted by name."""
+    joined = defaultdict(list)
+    for row in read.rows(memberships):
+        joined[row["authority"], row["cluster"]].append(_build_membership(row))
     return [
-        {
-            **row,
-            "memberships": _read_memberships(
-                read, authority=row["authority"], cluster=row["cluster"]
-            ),
-        }
-        for row in read.rows(clusters)
+        {**row, "memberships": joined[row["authority"], row["cluster"]]}
+        for row in sorted(read.rows(clusters), key=lambda row: name_key(row["name_vi"]))
     ]
 
 
-def _read_memberships(read: ReadSnapshot, **equals: str) -> list[Membership]:
+def _build_membership(row: Row) -> Membership:
     columns = ("authority", "cluster", "unit", "valid_from", "last_day", "position")
-    return [Membership(*(row[c] for c in columns)) for row in read.rows(memberships, **equals)]
+    return Membership(*(row[c] for c in columns))

@@ -1,0 +1,20 @@
+"""Names are listed in Vietnamese order, with numbers compared by value."""
+
+from __future__ import annotations
+
+import unicodedata
+
+from services.reporting.name_order import name_key, sorted_by_name
+
+
+def test_names_follow_the_vietnamese_alphabet_and_numbers_their_value() -> None:
+    ordered = ["An Giang", "Ân Thi", "Dương", "Đà Nẵng", "Phường 1", "phường 2", "Phường 2A", "Phường 10", "Phường An", "Xã Ea"]  # fmt: skip
+    assert sorted(reversed(ordered), key=name_key) == ordered
+
+
+def test_decomposed_letters_sort_like_composed_ones() -> None:
+    assert name_key(unicodedata.normalize("NFD", "Phường Đồng")) == name_key("Phường Đồng")
+
+
+def test_choices_are_ordered_by_name_and_not_by_code() -> None:
+    assert list(sorted_by_name({"A": "Phường 10", "B": "Phường 2"})) == ["B", "A"]
