@@ -282,6 +282,8 @@ services:
       <<: *environment
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
       THIDUA_VOTING_PAGE: ${THIDUA_VOTING_PAGE:-/}
+      THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-}
+      THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
     secrets: [database_url_reader]
     volumes: ["archive:/archive:ro"]
     networks: [database, edge]

@@ -7,6 +7,7 @@ from fastapi import FastAPI
 from services.archive.app import ArchiveComponent
 from services.archive.metrics import ArchiveMetrics
 from services.archive.settings import ReportingSettings
+from services.portal.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.app import ProjectorComponent
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
@@ -31,5 +32,12 @@ def create_app(settings: ReportingSettings | None = None) -> FastAPI:
     process = LogConsumerProcess("reporting", side, engine, (projecting, sealed), metrics)
     app = process.app()
     page = settings.voting_page
-    add_site(app, engine, sealed.archive, sandbox=settings.is_sandbox, voting_page=page)
+    add_site(
+        app,
+        engine,
+        sealed.archive,
+        sandbox=settings.is_sandbox,
+        voting_page=page,
+        branding=Branding.from_settings(settings),
+    )
     return app

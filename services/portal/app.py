@@ -12,6 +12,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.store import SealedLog
 from services.portal.metrics import WebMetrics
+from services.portal.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.log_process import engine_from_settings, new_app
 from services.reporting.settings import ArchiveReaderSettings
@@ -69,5 +70,12 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
     app = new_app(lifespan)
     tell_health(app, ready, page)
     archive, voting_page = SealedLog(settings.archive_dir), settings.voting_page
-    add_site(app, engine, archive, sandbox=settings.is_sandbox, voting_page=voting_page)
+    add_site(
+        app,
+        engine,
+        archive,
+        sandbox=settings.is_sandbox,
+        voting_page=voting_page,
+        branding=Branding.from_settings(settings),
+    )
     return app

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from fastapi import Response
+from fastapi.responses import FileResponse
 from fastapi.staticfiles import StaticFiles
 from starlette.exceptions import HTTPException
 
@@ -17,6 +18,7 @@ from services.portal.desk.pages import add_desk
 from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.history_cache import ReadModelProvider
 from services.portal.pages.routes import add_pages
+from services.portal.rendering.branding import LOGO_URL, Branding
 from services.portal.rendering.errors import add_error_handlers
 from services.portal.rendering.renderer import Renderer
 from thidua.tlog.addresses import read_address
@@ -83,14 +85,20 @@ class ArchiveFiles(StaticFiles):
 
 
 def add_site(
-    app: FastAPI, engine: Engine, archive: SealedLog, *, sandbox: bool, voting_page: str = ""
+    app: FastAPI,
+    engine: Engine,
+    archive: SealedLog,
+    *,
+    sandbox: bool,
+    voting_page: str = "",
+    branding: Branding | None = None,
 ) -> None:
     """
     Add the API under ``/v1``, the pages under ``/`` and ``/en/``, and their error handlers to *app*.
 
     *voting_page* is the public URL of the ballots service; if it is empty, no page links to it.
     """
-    renderer = Renderer(archive, sandbox=sandbox, voting_page=voting_page)
+    renderer = Renderer(archive, sandbox=sandbox, voting_page=voting_page, branding=branding)
     moments = ReadModelProvider(engine, archive)
     app.state.moments = moments
     boxes = BallotArchiveCache(
@@ -102,6 +110,11 @@ def add_site(
     add_desk(app, moments, renderer, app.state.ledger)
     # Before the first entry is sealed there is nothing to serve yet.
     app.mount("/archive", ArchiveFiles(directory=archive.public, check_dir=False), name="archive")
+
+    @app.get(LOGO_URL, include_in_schema=False)
+    def logo() -> FileResponse:
+        return FileResponse(renderer.branding.logo, headers={"cache-control": "max-age=3600"})
+
     app.mount("/static", StaticFiles(directory=STATIC), name="static")
 
     def render_error_page(request: Request, document: dict[str, Any]) -> Response:

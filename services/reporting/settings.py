@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Final
 
-from pydantic import Field
+from pydantic import Field, field_validator
 
 from thidua.service.settings import Settings
+
+_IMAGE_SUFFIXES: Final = (".png", ".jpg", ".jpeg", ".svg")
 
 
 class ArchiveReaderSettings(Settings):
@@ -22,3 +24,17 @@ class ArchiveReaderSettings(Settings):
 
     Use ``/`` for the same origin as the portal. If empty, no page links to the voting page.
     """
+
+    site_logo: str = ""
+    """The path of a PNG, JPEG or SVG file to show in the page header. If empty, a plain emblem is shown."""
+
+    site_contact: Annotated[str, Field(max_length=300)] = ""
+    """Whom users can ask for help, shown on every page. If empty, the pages refer to the authority."""
+
+    @field_validator("site_logo")
+    @classmethod
+    def _require_image_file(cls, path: str) -> str:
+        if path and not (path.lower().endswith(_IMAGE_SUFFIXES) and Path(path).is_file()):
+            message = "cần đường dẫn đến một tệp PNG, JPEG hoặc SVG có sẵn / must be the path of an existing PNG, JPEG or SVG file"
+            raise ValueError(message)
+        return path

@@ -122,6 +122,11 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
                 latest=timeline_entries(read, most=RECENT_EVENTS_SHOWN),
             )
 
+    @routes.get("/tro-giup")
+    def help_page() -> HTMLResponse:
+        with moments.reading() as read:
+            return renderer.page("help.html", language, "/tro-giup", read)
+
     @routes.get("/don-vi")
     def units() -> HTMLResponse:
         with moments.reading() as read:

@@ -10,10 +10,12 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi.responses import HTMLResponse
 from jinja2 import ChoiceLoader, Environment, PackageLoader, StrictUndefined
 
+from services.portal.rendering.branding import LOGO_URL, Branding
 from services.portal.rendering.formatting import Formatter
-from services.portal.rendering.navigation import CYCLE_PAGES
+from services.portal.rendering.navigation import CYCLE_PAGES, SITE_PAGES, VERIFICATION_PAGES
 from services.portal.rendering.page_route import current_address
 from services.reporting.projections.timeline import last_arrival_time
+from services.reporting.projections.units import authorities
 from thidua.clock import format_instant
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
@@ -28,7 +30,15 @@ _LINK: Final = re.compile(r'href="(/(?!static/|archive/|v1/openapi|bo-phieu)[^"#
 class Renderer:
     """The renderer of the site's page templates."""
 
-    def __init__(self, archive: SealedLog, *, sandbox: bool, voting_page: str = "") -> None:
+    def __init__(
+        self,
+        archive: SealedLog,
+        *,
+        sandbox: bool,
+        voting_page: str = "",
+        branding: Branding | None = None,
+    ) -> None:
+        self.branding = branding or Branding()
         self.sandbox = sandbox
         self._voting_page = voting_page
         self._archive = archive
@@ -74,6 +84,7 @@ class Renderer:
             "source": source,
             "sealed": self._latest_checkpoint(),
             "address": current_address(),
+            "site_authority": _authority_name(read, cycle, english=language == "en"),
         }
         formatter = Formatter(language, read, cycle, cluster)
         html = self._render(template, formatter, path, **common, **context)
@@ -93,7 +104,9 @@ class Renderer:
         return None
 
     def _render(self, template: str, formatter: Formatter, path: str, **context: Any) -> str:
-        common = dict.fromkeys(("followed", "cycle", "source", "sealed", "address"))
+        common = dict.fromkeys(
+            ("followed", "cycle", "source", "sealed", "address", "site_authority")
+        )
         return self._templates.get_template(template).render(
             {
                 **common,
@@ -102,11 +115,26 @@ class Renderer:
                 "path": path,
                 "sandbox": self.sandbox,
                 "voting_page": self._voting_page,
+                "logo_url": LOGO_URL,
+                "contact": self.branding.contact,
+                "site_pages": SITE_PAGES,
+                "verification_pages": VERIFICATION_PAGES,
                 "cycle_pages": CYCLE_PAGES,
                 "next_table": count(1).__next__,
                 **context,
             }
         )
+
+
+def _authority_name(read: ReadSnapshot, cycle: str | None, *, english: bool) -> str | None:
+    """Return the name of the cycle's authority, or else of the authority that was registered first."""
+    code = (cycle or "").partition("/")[0]
+    row = min(
+        read.rows(authorities),
+        key=lambda row: (row["authority"] != code, row["position"]),
+        default=None,
+    )
+    return None if row is None else str((english and row["name_en"]) or row["name_vi"])
 
 
 def _pin_links(html: str, position: int) -> str:

@@ -391,7 +391,7 @@ async def test_a_units_page_says_which_files_the_store_holds_and_who_else_uses_t
 async def test_the_menu_marks_the_page_one_is_on_and_no_other(
     root: str, client: httpx.AsyncClient
 ) -> None:
-    for path in ("/", "/don-vi", "/su-kien", "/tu-choi", "/kiem-tra", "/bien-nhan"):
+    for path in ("/", "/tim", "/tro-giup"):
         text = (await client.get(root + path)).text
         assert text.count('aria-current="page"') == 1
         assert f'href="{root}{path}" aria-current="page"' in text

@@ -1,0 +1,26 @@
+"""What an installation shows of itself on every page: its logo and whom to contact."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+if TYPE_CHECKING:
+    from services.reporting.settings import ArchiveReaderSettings
+
+LOGO_URL: Final = "/static/logo"
+_DEFAULT_LOGO: Final = Path(__file__).parent / "static" / "emblem.svg"
+
+
+@dataclass(frozen=True, slots=True)
+class Branding:
+    """The image in the page header and the contact details in the footer."""
+
+    logo: Path = _DEFAULT_LOGO
+    contact: str = ""
+
+    @classmethod
+    def from_settings(cls, settings: ArchiveReaderSettings) -> Branding:
+        """Return the configured branding, with the default logo if none is set."""
+        return cls(Path(settings.site_logo or _DEFAULT_LOGO), settings.site_contact)
