@@ -128,9 +128,8 @@ def _verify_signature(jws: ParsedJws, key: Key | None) -> Key:
     if key is None:
         raise NotAdmittedError(Code.KEY_UNKNOWN, {"kid": jws.kid}, event=jws.hash)
     if key.status != "active":
-        raise NotAdmittedError(
-            Code.KEY_EXPIRED, {"kid": jws.kid, "status": key.status}, event=jws.hash
-        )
+        code = Code.INVITATION_ENDED if key.use == "accept" else Code.KEY_EXPIRED
+        raise NotAdmittedError(code, {"kid": jws.kid, "status": key.status}, event=jws.hash)
     try:
         jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
     except SignatureError as error:
@@ -160,7 +159,8 @@ def _authorize_event(jws: ParsedJws, token: bytes, key: Key, origin: str) -> Aut
         raise NotAdmittedError(Code.SOURCE_WRONG, facts, event=jws.hash)
     if not key.may_say(envelope.type):
         facts = {"kid": jws.kid, "given": envelope.type, "path": "/type"}
-        raise NotAdmittedError(Code.KEY_PREPARES, facts, event=jws.hash)
+        code = Code.INVITATION_ONLY if key.use == "accept" else Code.KEY_PREPARES
+        raise NotAdmittedError(code, facts, event=jws.hash)
     service = service_of(envelope.type)
     if service is None:
         facts = {"given": envelope.type, "path": "/type"}

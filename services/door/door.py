@@ -96,9 +96,9 @@ class Door:
             except NotAdmittedError as error:
                 results[index] = error
         kids = {jws.kid for jws in parsed_tokens.values()}
-        if any(self.receipts.key(kid) is None for kid in kids):
+        if any(self.receipts.event_key(kid) is None for kid in kids):
             await self.reading.catch_up()
-        keys = {kid: self.receipts.key(kid) for kid in kids}
+        keys = {kid: self.receipts.event_key(kid) for kid in kids}
         results |= authenticate_events(parsed_tokens, tokens, keys, self.origin)
         return _values_by_index(results)
 

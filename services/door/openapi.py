@@ -361,6 +361,7 @@ RECEIPT_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
         Code.CHAIN_EXPECTED,
         Code.CHAIN_FORK,
         Code.KEY_EXPIRED,
+        Code.INVITATION_ENDED,
         Code.BUSY,
     ),
 }

@@ -131,6 +131,10 @@ class RecentEvents:
         """Return the key registered under *kid*, if any."""
         return self._registries.key(kid)
 
+    def event_key(self, kid: str) -> Key | None:
+        """Return the registered or one-time key *kid*. Only events may be signed with a one-time key."""
+        return self._registries.event_key(kid)
+
     def registry(self, authority: str) -> Registry | None:
         """Return an authority's registry of units and keys, or ``None`` if the log has no entries for that authority."""
         return self._registries.get(authority)
@@ -243,7 +247,7 @@ class RecentEvents:
             self.clock_ms = to_ms(event.time)
 
     def _publisher_of_key(self, kid: str) -> str:
-        key = self.key(kid)
+        key = self.event_key(kid)
         return (
             "" if key is None or key.owner.startswith("/services/") else _publisher_code(key.owner)
         )

@@ -23,9 +23,12 @@ const PERSONAL_DATA_TYPES = /^thidua\.(units\.(delegate-appointed|personal-data-
 const JUDGES = ["units", "ballots", "pledges"];
 // The genesis entries, in order; service keys follow, sorted by name. No other entry is exempt from being judged.
 const GENESIS_TYPES = ["log-opened", "authority-established", ...JUDGES.map(() => "judge-activated")];
-const KEY_TYPES = /^thidua\.units\.(log-opened\.v1|key-registered\.v[12]|key-rotated\.v1|key-revoked\.v1)$/;
-// Return whether the key may sign this event type. A prepare-only key may sign only its own rotation.
-const maySign = (key, type) => Boolean(key?.active) && (key.use !== "prepare" || type === "thidua.units.key-rotated.v1");
+const KEY_TYPES = /^thidua\.units\.(log-opened\.v1|key-registered\.v[12]|key-rotated\.v1|key-revoked\.v1|invitation-(issued|accepted|revoked)\.v1)$/;
+// The only type that a prepare-only key, or an invitation's one-time key, may sign.
+const ONLY_TYPE = { prepare: "thidua.units.key-rotated.v1", accept: "thidua.units.invitation-accepted.v1" };
+const DAY = 86_400_000;
+// Return whether the key may sign an event of this type that arrives at `rx`.
+const maySign = (key, type, rx) => Boolean(key?.active) && Date.parse(rx) < key.expires && (key.use === "sign" || type === ONLY_TYPE[key.use]);
 
 class CheckFailure extends Error {
   constructor(check, what, position = null) {
@@ -312,7 +315,7 @@ class Log {
     const [service] = String(entry.by).split("/");
     const judge = service === "genesis" ? "units" : service;
     if (entry.said) {
-      if (!maySign(this.keys.get(entry.said.kid), entry.said.type)) throw new CheckFailure("V07", `${entry.said.kid} is not an active signing key here`, position);
+      if (!maySign(this.keys.get(entry.said.kid), entry.said.type, entry.rx)) throw new CheckFailure("V07", `${entry.said.kid} is not an active signing key here`, position);
       this.advanceChain(position, judge, entry.said, entry.said.hash, entry.rx, entry.said.subject);
       return this.checkJudge(position, entry, entry.said);
     }
@@ -335,7 +338,7 @@ class Log {
       this.register(event.data.root_kid, event.source, event.data.root_alg, event.data.root_spki);
     }
     const key = this.keys.get(head.kid);
-    if (!maySign(key, event.type) || key.owner !== event.source) throw new CheckFailure("V07", `${head.kid} is not an active signing key here`, position);
+    if (!maySign(key, event.type, entry.rx) || key.owner !== event.source) throw new CheckFailure("V07", `${head.kid} is not an active signing key here`, position);
     if (head.alg !== key.alg || !checkJws(key, `${header}.${payload}`, bytes)) {
       throw new CheckFailure("V06", `the signature of ${head.kid} is invalid`, position);
     }
@@ -346,7 +349,10 @@ class Log {
     const id = `${event.source}\0${event.id}`;
     if (this.ids.has(id)) throw new CheckFailure("V09", `id ${event.id} twice`, position);
     this.ids.add(id);
-    if (KEY_TYPES.test(event.type)) this.applyKeyEvent(event);
+    if (event.type === ONLY_TYPE.accept && (key.use !== "accept" || event.data.invitation !== head.kid)) {
+      throw new CheckFailure("V07", `${head.kid} is not the invitation's key`, position);
+    }
+    if (KEY_TYPES.test(event.type)) this.applyKeyEvent(event, head.kid, entry.rx);
     if (event.type.startsWith("thidua.units.judge-activated.") && event.subject === this.root.subject) {
       const { service, version, at_once: binding = false } = event.data;
       this.judges.set(service, { version, binding });
@@ -414,7 +420,7 @@ class Log {
     }
     if (disclosure.aud !== this.origin) throw failure(`for another log: ${disclosure.aud}`);
     const key = this.keys.get(head.kid);
-    if (!key || key.owner !== disclosure.by || key.revoked || key.use === "prepare") throw failure(`${head.kid} is not a valid key of ${disclosure.by}`);
+    if (!key || key.owner !== disclosure.by || key.revoked || key.use !== "sign") throw failure(`${head.kid} is not a valid key of ${disclosure.by}`);
     if (head.alg !== key.alg || !checkJws(key, input, signature)) throw failure(`the signature of ${head.kid} is invalid`);
     return disclosure.rows.map(({ ref, unit, subject, field, salt, value, commitment }) => {
       const of = [subject, unit, commitment].join("\0");
@@ -453,17 +459,26 @@ class Log {
   register(kid, owner, alg, spki, use = "sign") {
     if (this.keys.has(kid)) return;
     const key = createPublicKey({ key: base64url(spki), format: "der", type: "spki" });
-    this.keys.set(kid, { owner, alg, key, use, active: true });
+    this.keys.set(kid, { owner, alg, key, use, active: true, expires: Infinity });
   }
 
-  applyKeyEvent({ type, data }) {
+  applyKeyEvent({ type, source, subject, data }, signedWith, rx) {
     const old = this.keys.get(data.kid);
     if (type.includes("key-registered")) this.register(data.kid, data.owner, data.alg, data.spki, data.use);
     if (type.includes("key-rotated")) {
       this.register(data.new_kid, old.owner, data.alg, data.spki, old.use);
       old.active = false;
     }
-    if (type.includes("key-revoked")) Object.assign(old, { active: false, revoked: true });
+    if (type.includes("key-revoked")) {
+      Object.assign(old, { active: false, revoked: true });
+      for (const key of this.keys.values()) if (key.issuedWith === data.kid && key.subject === subject) key.active = false;
+    }
+    if (type.includes("invitation-issued")) {
+      this.register(data.kid, data.owner, data.alg, data.spki, "accept");
+      Object.assign(this.keys.get(data.kid), { issuedWith: signedWith, subject, expires: Date.parse(rx) + (data.days ?? 7) * DAY });
+    }
+    if (type.includes("invitation-accepted") && !data.pending) this.register(data.kid, source, data.alg, data.spki, data.use);
+    if (data.invitation !== undefined) this.keys.get(data.invitation).active = false;
   }
 }
 

@@ -178,6 +178,28 @@ async def _(house: DoorStack) -> str:
     return clerk.sign(REPORT, CYCLE, {"unit": "SOE", "kind": "yearly"}, time=house.now)
 
 
+async def one_time_key(house: DoorStack, kid: str) -> Publisher:
+    invitee = house.publisher("SOE", Algorithm.ES256, kid=kid)
+    answer = await authority(
+        house, "thidua.units.invitation-issued.v1", house.registration(invitee)
+    )
+    assert answer["outcome"] == "recorded", answer
+    return invitee
+
+
+@row("a report signed with an invitation's key", Code.INVITATION_ONLY, publisher="SOE")
+async def _(house: DoorStack) -> str:
+    invitee = await one_time_key(house, "SOE/moi-1")
+    return invitee.sign(REPORT, CYCLE, {"unit": "SOE", "kind": "yearly"}, time=house.now)
+
+
+@row("a revoked invitation", Code.INVITATION_ENDED, publisher="SOE")
+async def _(house: DoorStack) -> str:
+    invitee = await one_time_key(house, "SOE/moi-2")
+    await authority(house, "thidua.units.invitation-revoked.v1", {"invitation": invitee.kid})
+    return invitee.sign("thidua.units.invitation-accepted.v1", AUTHORITY, {}, time=house.now)
+
+
 @row("a bad signature", Code.SIGNATURE_INVALID, retryable=False)
 async def _(house: DoorStack) -> str:
     signing_input, _, _ = house.signed("SOC").rpartition(".")

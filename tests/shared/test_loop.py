@@ -19,6 +19,7 @@ from thidua.contracts import Event
 from thidua.contracts.pledges import PledgeConcluded, PledgeSigned
 from thidua.contracts.units import (
     CycleClosed,
+    InvitationIssued,
     JudgeActivated,
     JudgeActivatedV2,
     KeyRegistered,
@@ -411,6 +412,24 @@ async def test_a_key_to_prepare_signs_nothing_and_is_told_what_it_may_do() -> No
 
     assert desk.said == [("key-registered", None)]
     assert desk.answered == [(Code.KEY_PREPARES, {"kid": "LCA/van-thu", "given": SIGNED})]
+
+
+@pytest.mark.parametrize(("days", "code"), [(6, Code.INVITATION_ONLY), (7, Code.INVITATION_ENDED)])
+async def test_an_invitations_key_writes_nothing_else_to_the_log(days: int, code: Code) -> None:
+    desk = await a_desk()
+    key, kid = SigningKey.generate(Algorithm.EDDSA), "LCA/moi-1"
+    public = {
+        "alg": "EdDSA",
+        "spki": key.verifying_key.spki,
+        "proof": possession_proof(key, ORIGIN, kid),
+    }
+    desk.root_says(InvitationIssued(kid=kid, owner="/units/LCA", **public))
+    desk.speakers["LCA"] = Publisher(ORIGIN, "/units/LCA", kid, key)
+    desk.signs("LCA", rx_ms=NOON + days * 86_400_000)
+    await desk.judging.consume(desk.inbox)
+
+    assert desk.said == [("invitation-issued", None)]
+    assert [answered for answered, _ in desk.answered] == [code]
 
 
 async def test_a_log_in_which_a_key_to_prepare_has_signed_is_not_authentic() -> None:

@@ -16,6 +16,7 @@ from services.reporting.projections.eligibility import ELIGIBILITY
 from services.reporting.projections.examples import EXAMPLES
 from services.reporting.projections.file_signatures import FILE_SIGNATURES
 from services.reporting.projections.inspections import INSPECTIONS
+from services.reporting.projections.invitations import INVITATIONS
 from services.reporting.projections.keys import KEYS
 from services.reporting.projections.leadership import LEADING
 from services.reporting.projections.letterheads import LETTERHEADS
@@ -65,6 +66,7 @@ ALL: tuple[Projection, ...] = (
     AWARDS,
     DOSSIERS,
     KEYS,
+    INVITATIONS,
     REFUSED,
     TIMELINE,
     SIGNED_PAPERS,

@@ -82,6 +82,12 @@ def _on_key_registered(entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Row
     _put_key(entry, rows, data.kid, data.owner, data.alg, data.spki, use=data.use)
 
 
+@KEYS.on(u.InvitationAccepted)
+def _on_invitation_accepted(entry: ProjectedEntry, data: u.InvitationAccepted, rows: Rows) -> None:
+    if not data.pending:
+        _put_key(entry, rows, data.kid, entry.source, data.alg, data.spki, use=data.use)
+
+
 @KEYS.on(u.KeyRotated)
 def _on_key_rotated(entry: ProjectedEntry, data: u.KeyRotated, rows: Rows) -> None:
     before = rows.get(keys, data.kid) or {"use": "sign"}

@@ -12,6 +12,7 @@ from services.units.domain import (
     cycle_lifecycle,
     departments,
     erasure,
+    invitations,
     keys,
     log_administration,
     periods,
@@ -150,6 +151,12 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return keys.judge_key_rotated(data, context)
         case u.KeyRevoked():
             return keys.judge_key_revoked(data, context)
+        case u.InvitationIssued():
+            return invitations.judge_invitation_issued(data, context)
+        case u.InvitationAccepted():
+            return invitations.judge_invitation_accepted(data, context)
+        case u.InvitationRevoked():
+            return invitations.judge_invitation_revoked(data, context)
         case u.DelegateAppointed():
             return keys.judge_delegate_appointed(data, context)
         case u.PersonalDataErased():

@@ -29,9 +29,9 @@ def judge_key_registered(data: u.KeyRegisteredV2, context: RegistryContext) -> J
     The authority registers keys. From version 2 of the event, an owner may also register further keys for
     itself; their ids must start with the owner's code.
     """
-    if refusal := _check_key_publisher(data, context) or _check_key_owner(data.owner, context):
+    if refusal := _check_key_publisher(data, context) or check_key_owner(data.owner, context):
         return refusal
-    return _check_new_key(context, data.kid, data.alg, data.spki, data.proof) or Recorded()
+    return check_new_key(context, data.kid, data.alg, data.spki, data.proof) or Recorded()
 
 
 def judge_key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement:
@@ -46,7 +46,7 @@ def judge_key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement
         )
     if key.status != "active":
         return state_fault(Fact.KEY_WITH_STATUS(data.kid, key.status), Fact.ACTIVE)
-    return _check_new_key(context, data.new_kid, data.alg, data.spki, data.proof) or Recorded()
+    return check_new_key(context, data.new_kid, data.alg, data.spki, data.proof) or Recorded()
 
 
 def judge_key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
@@ -121,14 +121,20 @@ def _check_key_publisher(data: u.KeyRegisteredV2, context: RegistryContext) -> R
         return None
     if context.event.since == 1 or data.owner != source:
         return role_required((Role.AUTHORITY,), roles)
-    owner_code = source.rpartition("/")[2]
-    if data.kid.startswith(f"{owner_code}/"):
+    return check_key_prefix(data.kid, source)
+
+
+def check_key_prefix(kid: str, owner: str) -> Refused | None:
+    """Refuse a key id that does not start with its owner's code, so that nobody takes another owner's ids."""
+    owner_code = owner.rpartition("/")[2]
+    if kid.startswith(f"{owner_code}/"):
         return None
-    facts = {"kid": data.kid, "given": data.kid, "expected": f"{owner_code}/…"}
+    facts = {"kid": kid, "given": kid, "expected": f"{owner_code}/…"}
     return Refused(Code.KEY_INVALID, facts)
 
 
-def _check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
+def check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
+    """Refuse *owner* unless this registry may hold its keys."""
     _, kind, code = owner.split("/")
     if kind == "services":
         unknown_service = (
@@ -154,10 +160,12 @@ def _check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
     return check_unit_exists(context.registry, code, context.day)
 
 
-def _check_new_key(
+def check_new_key(
     context: RegistryContext, kid: str, alg: str, spki: str, proof: str
 ) -> Refused | None:
+    """Refuse a key whose id or material was ever used, or whose proof of possession is invalid."""
     keys = [key for registry in context.all for key in registry.keys.values()]
+    keys += [item.key for registry in context.all for item in registry.invitations.values()]
     if any(kid == key.kid or spki == key.spki for key in keys):
         return Refused(Code.KEY_USED, {"kid": kid})
     try:

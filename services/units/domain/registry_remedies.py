@@ -186,6 +186,9 @@ def _describe_records_depending_on_unit(code: str, registry: Registry) -> Iterat
     keys = registry.keys.values()
     if any((key.owner, key.status) == (f"/units/{code}", "active") for key in keys):
         yield Fact.HAS_ACTIVE_KEY(code)
+    one_time_keys = (invitation.key for invitation in registry.invitations.values())
+    if any((key.owner, key.status) == (f"/units/{code}", "active") for key in one_time_keys):
+        yield Fact.HAS_OPEN_INVITATION(code)
     if any(unit == code for unit, _ in registry.delegates):
         yield Fact.HAS_DELEGATE(code)
     if code in registry.direct:

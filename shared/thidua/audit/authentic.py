@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 from thidua.audit.who_judged import WhoJudged
 from thidua.clock import to_ms
 from thidua.contracts.envelope import EnvelopeError, FormError
-from thidua.contracts.units import ClockCorrected, LogOpened
+from thidua.contracts.units import ClockCorrected, InvitationAccepted, LogOpened
 from thidua.deciding.arrivals import Arrivals
 from thidua.deciding.log_index import (
     ChainHead,
@@ -131,10 +131,8 @@ class Authenticity:
         service = judged_by(entry)
         if entry.said is not None:
             summary = entry.said
-            if not self._require_active_key(entry, summary["kid"]).may_say(summary["type"]):
-                self._raise_not_authentic(
-                    entry, "key", f"{summary['kid']}: khóa soạn / is a prepare-only key"
-                )
+            key = self._require_active_key(entry, summary["kid"])
+            self._check_key_use(entry, key, summary["type"])
             self._check_and_record_event_sequence(
                 entry, service, summary["kid"], summary["seq"], summary["prev"], summary["hash"]
             )
@@ -203,8 +201,8 @@ class Authenticity:
         return self._heads.get((service, kid), _EMPTY_HEAD)
 
     def key(self, kid: str) -> Key | None:
-        """Return the key currently registered under the id *kid*, or ``None``."""
-        return self._registries.key(kid)
+        """Return the registered or one-time key that currently has the id *kid*, or ``None``."""
+        return self._registries.event_key(kid)
 
     def registries(self) -> dict[str, Registry]:
         """Return each authority's current registry (its record of units, clusters and keys)."""
@@ -250,9 +248,16 @@ class Authenticity:
             self._raise_not_authentic(
                 entry, "key", f"{event.kid} thuộc / belongs to {key.owner}, not {event.source}"
             )
-        if not key.may_say(opened.envelope.type):
+        self._check_key_use(entry, key, opened.envelope.type)
+        if (
+            isinstance(event.data, InvitationAccepted)
+            and entry.is_recorded
+            and (key.use, key.kid) != ("accept", event.data.invitation)
+        ):
             self._raise_not_authentic(
-                entry, "key", f"{event.kid}: khóa soạn / is a prepare-only key"
+                entry,
+                "key",
+                f"{event.kid}: không phải khóa của giấy mời / is not the invitation's key",
             )
         if signatures:
             try:
@@ -261,9 +266,22 @@ class Authenticity:
                 raise NotAuthenticError(entry.position, "signature", str(error)) from None
             self.signatures += 1
 
+    def _check_key_use(self, entry: Entry, key: Key, wire_type: str) -> None:
+        if not key.may_say(wire_type):
+            kind = (
+                "khóa của giấy mời / is an invitation's one-time key"
+                if key.use == "accept"
+                else "khóa soạn / is a prepare-only key"
+            )
+            self._raise_not_authentic(entry, "key", f"{key.kid}: {kind}")
+
     def _require_active_key(self, entry: Entry, kid: str) -> Key:
         key = self.key(kid)
-        if key is None or key.status != "active":
+        if (
+            key is None
+            or key.status != "active"
+            or (key.expires and key.has_expired(moment(entry.rx_ms)))
+        ):
             self._raise_not_authentic(
                 entry, "key", f"khóa không hiệu lực ở đây / {kid} is not an active key here"
             )

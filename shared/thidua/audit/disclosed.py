@@ -16,6 +16,7 @@ from thidua.contracts.envelope import EnvelopeError, FormError, type_of
 from thidua.contracts.pledges import ExampleReported, PledgeSigned
 from thidua.contracts.units import (
     DelegateAppointed,
+    InvitationAccepted,
     KeyRegisteredV2,
     KeyRevoked,
     KeyRotated,
@@ -30,6 +31,7 @@ from thidua.text_files import as_utf8
 
 _RELEVANT_TYPES: Final = wire_names(
     LogOpened,
+    InvitationAccepted,
     KeyRegisteredV2,
     KeyRotated,
     KeyRevoked,
@@ -98,6 +100,8 @@ class _CommitmentIndex:
                 )
             case KeyRegisteredV2(use="sign") as data:
                 self.keys.setdefault(data.kid, _OwnedPublicKey(data.owner, data.spki, data.alg))
+            case InvitationAccepted(use="sign", pending=False) as data:
+                self.keys.setdefault(data.kid, _OwnedPublicKey(event.source, data.spki, data.alg))
             case KeyRotated() as data if data.kid in self.keys:
                 self.keys.setdefault(
                     data.new_kid, _OwnedPublicKey(event.source, data.spki, data.alg)

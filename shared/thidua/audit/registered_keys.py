@@ -6,7 +6,13 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
-from thidua.contracts.units import KeyRegisteredV2, KeyRotated, LogOpened
+from thidua.contracts.units import (
+    InvitationAccepted,
+    InvitationIssued,
+    KeyRegisteredV2,
+    KeyRotated,
+    LogOpened,
+)
 from thidua.deciding.log_index import recorded_event
 from thidua.errors import MalformedError
 from thidua.log.entry import EntryError, read_entry
@@ -27,7 +33,9 @@ class KeyLine(NamedTuple):
     alg: str
 
 
-_KEY_EVENT_TYPES: Final = wire_names(LogOpened, KeyRegisteredV2, KeyRotated)
+_KEY_EVENT_TYPES: Final = wire_names(
+    LogOpened, KeyRegisteredV2, KeyRotated, InvitationIssued, InvitationAccepted
+)
 
 
 def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
@@ -38,7 +46,7 @@ def keys_of(folder: Path, size: int) -> dict[str, KeyLine]:
         match data:
             case LogOpened():
                 keys[data.root_kid] = KeyLine(data.root_spki, data.root_alg)
-            case KeyRegisteredV2():
+            case KeyRegisteredV2() | InvitationIssued() | InvitationAccepted(pending=False):
                 keys.setdefault(data.kid, KeyLine(data.spki, data.alg))
             case KeyRotated():
                 keys.setdefault(data.new_kid, KeyLine(data.spki, data.alg))

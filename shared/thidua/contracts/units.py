@@ -438,6 +438,56 @@ class KeyRevoked(RegistryEvent):
     heads: tuple[KeyHead, ...] = ()
 
 
+class InvitationIssued(RegistryEvent):
+    """
+    An invitation to register one key for *owner*: the public half of a one-time key, with proof of possession.
+
+    The private half travels in a link and can sign only ``invitation-accepted``. It expires *days* after this
+    event arrives, or when the key that signed this event is revoked. *use* is the purpose of the key to be
+    registered. The authority invites any of its units; an owner invites its own staff.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.invitation-issued.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+    kid: Kid
+    owner: Source
+    alg: Algorithm
+    spki: Spki
+    proof: Proof
+    use: KeyUse = "sign"
+    days: Annotated[int, Field(ge=1, le=7)] = 7
+
+
+class InvitationAccepted(RegistryEvent):
+    """
+    The invitee's own key, with proof of possession; the one-time key *invitation* signs this event and is used up.
+
+    An owner's first key takes effect at once. If the owner already has a key, *pending* must be true: the new
+    key then takes effect only when the inviter has compared its check code and published ``key-registered``.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.invitation-accepted.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.OWNER,)
+    invitation: Kid
+    kid: Kid
+    alg: Algorithm
+    spki: Spki
+    proof: Proof
+    use: KeyUse = "sign"
+    pending: bool = False
+
+
+class InvitationRevoked(RegistryEvent):
+    """An unused invitation is revoked, or the key that awaits confirmation under it is declined."""
+
+    TYPE: ClassVar[str] = "thidua.units.invitation-revoked.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+    invitation: Kid
+
+
 class DelegateAppointed(RegistryEvent):
     """A unit appoints its representative, identified by role and a hash commitment to the name."""
 
@@ -1149,6 +1199,9 @@ UnitsRegistryEvent = (
     | KeyRegisteredV2
     | KeyRotated
     | KeyRevoked
+    | InvitationIssued
+    | InvitationAccepted
+    | InvitationRevoked
     | DelegateAppointed
     | PersonalDataErased
     | AccessGranted

@@ -194,7 +194,7 @@ class Drafting(Generic[S]):
         if event is None or not isinstance(envelope, Envelope):
             self._handle_invalid_event(draft, read, parsed, jws)
             return
-        if not self._check_key_and_chain(draft, envelope, event.kid, event.hash):
+        if not self._check_key_and_chain(draft, envelope, event.kid, event.hash, item.rx_ms):
             return
         # One view serves every call below, because derived events never change the judge version.
         view = draft.fold.view(draft.noted)
@@ -252,7 +252,7 @@ class Drafting(Generic[S]):
             }
             draft.answers.append(DraftAnswer("", parsed.hash, Code.ENVELOPE_INVALID, facts))
         elif isinstance(error, FormError) and self._check_key_and_chain(
-            draft, error.envelope, parsed.kid, parsed.hash
+            draft, error.envelope, parsed.kid, parsed.hash, read.item.rx_ms
         ):
             self._add_refused_entry_without_data(
                 draft, read.item, error, parsed.kid, parsed.hash, jws
@@ -270,7 +270,7 @@ class Drafting(Generic[S]):
         return f"{self.judge.service}/{fold.version()}"
 
     def _check_key_and_chain(
-        self, draft: Draft[S], envelope: Envelope, kid: str, event_hash: str
+        self, draft: Draft[S], envelope: Envelope, kid: str, event_hash: str, rx_ms: int
     ) -> bool:
         """
         Check that the event's signing key may sign it and that the event follows that key's previous event.
@@ -298,16 +298,17 @@ class Drafting(Generic[S]):
             }
             draft.answers.append(DraftAnswer(source, event_hash, Code.CHAIN_EXPECTED, facts))
             return False
-        if key.status != "active":
+        status = "expired" if key.expires and key.has_expired(moment(rx_ms)) else key.status
+        if status != "active":
+            code = Code.INVITATION_ENDED if key.use == "accept" else Code.KEY_EXPIRED
             draft.answers.append(
-                DraftAnswer(
-                    source, event_hash, Code.KEY_EXPIRED, {"kid": kid, "status": key.status}
-                )
+                DraftAnswer(source, event_hash, code, {"kid": kid, "status": status})
             )
             return False
         if not key.may_say(envelope.type):
             key_facts: dict[str, object] = {"kid": kid, "given": envelope.type}
-            draft.answers.append(DraftAnswer(source, event_hash, Code.KEY_PREPARES, key_facts))
+            code = Code.INVITATION_ONLY if key.use == "accept" else Code.KEY_PREPARES
+            draft.answers.append(DraftAnswer(source, event_hash, code, key_facts))
             return False
         return True
 

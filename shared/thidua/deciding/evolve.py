@@ -14,6 +14,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn
+from thidua.deciding import _invitations
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
 from thidua.deciding.registry_items import latest_membership, restructured, without
@@ -223,9 +224,14 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             return replace(registry, keys=keys)
         case u.KeyRevoked():
             old = registry.keys[data.kid]
-            return replace(
-                registry, keys={**registry.keys, old.kid: replace(old, status="revoked")}
-            )
+            keys = {**registry.keys, old.kid: replace(old, status="revoked")}
+            return _invitations.without_issuer(replace(registry, keys=keys), old.kid)
+        case u.InvitationIssued():
+            return _invitations.issued(registry, data, event)
+        case u.InvitationAccepted():
+            return _invitations.accepted(registry, data)
+        case u.InvitationRevoked():
+            return _invitations.revoked(registry, data.invitation)
         case u.DelegateAppointed():
             return replace(
                 registry,

@@ -290,6 +290,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Quá hạn gửi giao ước, đơn vị đã ký vẫn báo cáo được kết quả chỉ tiêu.",
             "After the deadline for sending the pledge, its signatories can report results even if it was not sent.",
         ),
+        Change(
+            "Đơn vị tạo khóa bằng giấy mời: dùng một lần, trong bảy ngày, thu hồi được.",
+            "A unit can register its key by invitation, which is single-use, lasts seven days and can be revoked.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

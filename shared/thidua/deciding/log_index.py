@@ -21,7 +21,7 @@ from thidua.contracts.envelope import (
     outline,
     read_envelope,
 )
-from thidua.contracts.units import ClockCorrected
+from thidua.contracts.units import ClockCorrected, InvitationAccepted
 from thidua.deciding.arrivals import Arrivals
 from thidua.deciding.state import Folded
 from thidua.errors import LogCorruptError
@@ -243,7 +243,9 @@ class Knowledge(Generic[S]):
         self._index_keys(event)
 
     def _index_keys(self, event: Event) -> None:
-        if "/" not in event.subject:
+        # A key that awaits confirmation has no id yet: another authority may still register that id.
+        is_pending = isinstance(event.data, InvitationAccepted) and event.data.pending
+        if "/" not in event.subject and not is_pending:
             for kid in (
                 getattr(event.data, "kid", None),
                 getattr(event.data, "new_kid", None),
@@ -262,7 +264,7 @@ class Knowledge(Generic[S]):
         subject = self.keys_in.get(kid)
         if subject is None:
             return None
-        key = (fold or self.fold).registry(subject).keys.get(kid)
+        key = (fold or self.fold).registry(subject).event_key(kid)
         return None if key is None else (subject, key)
 
     def chain(self, kid: str) -> Chain:

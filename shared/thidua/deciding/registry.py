@@ -23,6 +23,7 @@ from thidua.words.terms import Terms, by_name
 
 __all__ = [
     "Frame",
+    "Invitation",
     "Key",
     "Membership",
     "Name",
@@ -87,7 +88,10 @@ class Membership:
 Restructuring = u.UnitMerged | u.UnitSplit | u.UnitDissolved
 
 _YEAR_MEMBERS_SINCE: Final = 3
-_PREPARE_KEY_EVENT_TYPES: Final = wire_names(u.KeyRotated)
+_RESTRICTED_KEY_EVENT_TYPES: Final = {
+    "prepare": wire_names(u.KeyRotated),
+    "accept": wire_names(u.InvitationAccepted),
+}
 
 
 @dataclass(frozen=True)
@@ -99,15 +103,36 @@ class Key:
     alg: str
     spki: str
     status: Literal["active", "rotated", "revoked"] = "active"
-    use: u.KeyUse = "sign"
+    use: u.KeyUse | Literal["accept"] = "sign"
+    expires: datetime | None = None
+
+    def has_expired(self, now: datetime) -> bool:
+        """Return whether the key's time has run out; only an invitation's one-time key expires."""
+        return self.expires is not None and now >= self.expires
 
     def may_say(self, wire_type: str) -> bool:
         """
         Return whether the key may sign events of the type named *wire_type*.
 
-        A key that is only for preparing drafts (``prepare``) may sign only the event that replaces it.
+        A key that is only for preparing drafts (``prepare``) may sign only the event that replaces it, and an
+        invitation's one-time key (``accept``) only the event that accepts the invitation.
         """
-        return self.use == "sign" or wire_type in _PREPARE_KEY_EVENT_TYPES
+        return self.use == "sign" or wire_type in _RESTRICTED_KEY_EVENT_TYPES[self.use]
+
+
+@dataclass(frozen=True)
+class Invitation:
+    """
+    An invitation to register a key for the purpose ``use``; its one-time key is ``rotated`` once it is used.
+
+    ``issued_with`` is the id of the inviter's key. ``requested`` is the id of the invitee's key, if that key
+    needs the inviter's confirmation.
+    """
+
+    key: Key
+    use: u.KeyUse
+    issued_with: str
+    requested: str | None = None
 
 
 @dataclass(frozen=True)
@@ -158,6 +183,13 @@ class Registry:
     restructurings: tuple[Restructuring, ...] = ()
     letterheads: frozenset[str] = frozenset()
     former_delegates: frozenset[tuple[str, str]] = frozenset()
+    invitations: Mapping[str, Invitation] = field(default_factory=dict)
+    """Invitations by the id of their one-time key. These keys are not in ``keys``, because they represent nobody."""
+
+    def event_key(self, kid: str) -> Key | None:
+        """Return the registered or one-time key *kid*, for checking an event's signature."""
+        invitation = self.invitations.get(kid)
+        return self.keys.get(kid) if invitation is None else invitation.key
 
     def members(self, cluster: str, day: date) -> tuple[str, ...]:
         """Return the sorted codes of a cluster's member units on *day*."""

@@ -8,7 +8,7 @@ from types import MappingProxyType
 from typing import Any, Generic, TypeVar
 
 from thidua.contracts import CONTRACTS, Event, EventData, wire_names
-from thidua.contracts.units import ClockCorrected
+from thidua.contracts.units import ClockCorrected, InvitationIssued
 from thidua.deciding.evolve import BELIEVED, evolve_registry
 from thidua.deciding.judge import Judge
 from thidua.deciding.judge_versions import version_in_force
@@ -259,9 +259,16 @@ class Registries(dict[str, Registry]):
             self[subject] = evolve_registry(before, event)
             for kid in self[subject].keys.keys() - before.keys.keys():
                 self._keys_in[kid] = subject
+            if isinstance(event.data, InvitationIssued):
+                self._keys_in[event.data.kid] = subject
         return bool(registries)
 
     def key(self, kid: str) -> Key | None:
         """Return the key registered as *kid* with any authority, or ``None``."""
         registry = self.get(self._keys_in.get(kid, ""))
         return None if registry is None else registry.keys.get(kid)
+
+    def event_key(self, kid: str) -> Key | None:
+        """Return the registered or one-time key *kid* of any authority, for checking an event's signature."""
+        registry = self.get(self._keys_in.get(kid, ""))
+        return None if registry is None else registry.event_key(kid)

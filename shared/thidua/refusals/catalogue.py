@@ -50,6 +50,8 @@ class Code(StrEnum):
     KEY_UNKNOWN = "KEY_UNKNOWN"
     KEY_EXPIRED = "KEY_EXPIRED"
     KEY_PREPARES = "KEY_PREPARES"
+    INVITATION_ENDED = "INVITATION_ENDED"
+    INVITATION_ONLY = "INVITATION_ONLY"
     SIGNATURE_INVALID = "SIGNATURE_INVALID"
     AUDIENCE_WRONG = "AUDIENCE_WRONG"
     SOURCE_WRONG = "SOURCE_WRONG"
@@ -519,6 +521,38 @@ _ROWS: Final = (
             "This key can prepare drafts but cannot sign",
             "Key “{kid}” is for uploading files and for handing drafts to whoever signs.",
             "Hand the draft to a holder of a signing key of the unit, or have them register a signing key for you.",
+        ),
+    ),
+    _define_refusal(
+        Code.INVITATION_ENDED,
+        Stage.ANSWERED,
+        401,
+        "kid",
+        vi=(
+            "Giấy mời không còn hiệu lực",
+            "Giấy mời “{kid}” đã được dùng, đã hết hạn hoặc đã bị thu hồi.",
+            "Đề nghị nơi đã mời gửi giấy mời mới.",
+        ),
+        en=(
+            "The invitation is no longer valid",
+            "Invitation “{kid}” was used, has expired or was revoked.",
+            "Ask the inviter for a new invitation.",
+        ),
+    ),
+    _define_refusal(
+        Code.INVITATION_ONLY,
+        Stage.ANSWERED,
+        403,
+        "kid",
+        vi=(
+            "Giấy mời chỉ dùng để tạo khóa",
+            "“{kid}” là khóa dùng một lần của giấy mời, không ký được văn bản khác.",
+            "Mở đường dẫn trên giấy mời để tạo khóa riêng, rồi ký bằng khóa đó.",
+        ),
+        en=(
+            "An invitation can only register a key",
+            "“{kid}” is an invitation's one-time key and cannot sign anything else.",
+            "Open the invitation's link to make your own key, and sign with that key.",
         ),
     ),
     _define_refusal(

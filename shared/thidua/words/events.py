@@ -141,6 +141,21 @@ _ROWS: Final = {
         "{who} thu hồi khóa {kid}: {reason}",
         "{who} revoked the key {kid}: {reason}",
     ),
+    "units.invitation-issued": (
+        "mời tham gia",
+        "{who} lập giấy mời cho {owner}",
+        "{who} issued an invitation for {owner}",
+    ),
+    "units.invitation-accepted": (
+        "nhận lời mời",
+        "{who} dùng giấy mời và tạo khóa {kid}",
+        "{who} accepted an invitation with the key {kid}",
+    ),
+    "units.invitation-revoked": (
+        "thu hồi giấy mời",
+        "{who} thu hồi giấy mời {invitation}",
+        "{who} revoked the invitation {invitation}",
+    ),
     "units.delegate-appointed": (
         "cử người đại diện",
         "{unit} cử người đại diện: {role_vi}",

@@ -153,6 +153,17 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "A revoked key stays revoked; its owner signs with the new key.",
         ),
     ),
+    u.InvitationIssued: Remedy(
+        superseded_by=(u.InvitationRevoked,),
+        until=Bilingual("Đến khi khóa mới có hiệu lực.", "Until the new key takes effect."),
+        effect=_NO_EFFECT,
+    ),
+    u.InvitationAccepted: Remedy(
+        superseded_by=(u.KeyRevoked, u.InvitationRevoked), until=_ANY_TIME, effect=_KEY_REPLACED
+    ),
+    u.InvitationRevoked: Remedy(
+        superseded_by=(u.InvitationIssued,), until=_ANY_TIME, effect=_NO_EFFECT
+    ),
     u.DelegateAppointed: Remedy(
         key=("unit", "delegate"),
         correctable=True,

@@ -1,0 +1,131 @@
+"""The invitations read model: whom each invitation is for, and whether and when it was used."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, fields
+from datetime import timedelta
+from typing import TYPE_CHECKING, Literal
+
+from services.reporting.columns import code, document, moment, position, read_model, text
+from services.reporting.projected_entry import format_log_time
+from services.reporting.projection import Projection
+from thidua.clock import parse_instant
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
+
+invitations = read_model(
+    "invitations",
+    "Giấy mời",
+    "Invitations",
+    code("kid", key=True),
+    code("authority"),
+    code(
+        "reference",
+        "số giấy mời, tính được từ đường dẫn",
+        "the part of the id that the link determines",
+    ),
+    text("owner", "bên được mời", "invited unit or authority"),
+    code("alg", "thuật toán chữ ký", "signature algorithm"),
+    text("spki", "khóa công khai dùng một lần", "one-time public key"),
+    code("use", "khóa mới dùng để ký hay để soạn", "usage of the key to be registered"),
+    code("issued_with", "khóa của người mời", "the inviter's key"),
+    code("status"),
+    moment("issued", "lúc mời", "time of issue"),
+    moment("expires", "lúc hết hạn", "time of expiry"),
+    moment("used", "lúc dùng", "time of use"),
+    code("new_kid", "khóa của người được mời", "the invitee's key"),
+    document("request", "khóa công khai của người được mời", "the invitee's public key and proof"),
+    position(),
+)
+
+INVITATIONS = Projection("invitations", "Giấy mời", "Invitations", 1, invitations)
+
+Status = Literal["open", "pending", "used", "revoked", "expired"]
+
+
+@INVITATIONS.on(u.InvitationIssued)
+def _on_issued(entry: ProjectedEntry, data: u.InvitationIssued, rows: Rows) -> None:
+    rows.put(
+        invitations,
+        kid=data.kid,
+        authority=entry.subject,
+        reference=data.kid.rpartition("-")[2],
+        owner=data.owner,
+        alg=data.alg,
+        spki=data.spki,
+        use=data.use,
+        issued_with=entry.kid,
+        status="open",
+        issued=entry.rx,
+        expires=format_log_time(parse_instant(entry.rx) + timedelta(days=data.days)),
+        position=entry.position,
+    )
+
+
+@INVITATIONS.on(u.InvitationAccepted)
+def _on_accepted(entry: ProjectedEntry, data: u.InvitationAccepted, rows: Rows) -> None:
+    rows.upsert(
+        invitations,
+        data.invitation,
+        status="pending" if data.pending else "used",
+        used=entry.rx,
+        new_kid=data.kid,
+        request={"alg": data.alg, "spki": data.spki, "proof": data.proof},
+    )
+
+
+@INVITATIONS.on(u.InvitationRevoked)
+def _on_revoked(_entry: ProjectedEntry, data: u.InvitationRevoked, rows: Rows) -> None:
+    rows.upsert(invitations, data.invitation, status="revoked")
+
+
+@INVITATIONS.on(u.KeyRegisteredV2)
+def _on_key_registered(_entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Rows) -> None:
+    for row in rows.where(invitations, new_kid=data.kid, status="pending"):
+        # If another key took the requested id, the request can never be confirmed.
+        status = "used" if row["request"]["spki"] == data.spki else "revoked"
+        rows.upsert(invitations, row["kid"], status=status)
+
+
+@INVITATIONS.on(u.KeyRevoked)
+def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> None:
+    issued = rows.where(invitations, authority=entry.subject, issued_with=data.kid, status="open")
+    for row in issued:
+        rows.upsert(invitations, row["kid"], status="revoked")
+
+
+@dataclass(frozen=True, slots=True)
+class Invitation:
+    """An invitation; ``pending`` means that the invitee's key awaits the inviter's confirmation."""
+
+    kid: str
+    authority: str
+    owner: str
+    alg: str
+    spki: str
+    use: str
+    status: Status
+    issued: str
+    expires: str
+    used: str | None
+    new_kid: str | None
+    request: dict[str, str] | None
+
+
+def find_invitations(read: ReadSnapshot, now: datetime, **equals: str) -> list[Invitation]:
+    """Return the invitations whose columns have the given values, newest first, with their status at *now*."""
+    if not read.has_table(invitations):
+        return []
+    found = []
+    for row in sorted(read.rows(invitations, **equals), key=lambda row: -row["position"]):
+        values = {field.name: row[field.name] for field in fields(Invitation)}
+        if row["status"] == "open" and parse_instant(row["expires"]) <= now:
+            values["status"] = "expired"
+        found.append(Invitation(**values))
+    return found

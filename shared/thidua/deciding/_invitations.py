@@ -1,0 +1,50 @@
+"""The effect of invitation events on an authority's registry."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+from typing import TYPE_CHECKING
+
+from thidua.deciding.frozen import replace
+from thidua.deciding.registry import Invitation, Key
+
+if TYPE_CHECKING:
+    from thidua.contracts import Event
+    from thidua.contracts import units as u
+    from thidua.deciding.registry import Registry
+
+
+def issued(registry: Registry, data: u.InvitationIssued, event: Event) -> Registry:
+    """Add an invitation, which expires a number of days after its arrival."""
+    expires = event.rx + timedelta(days=data.days)
+    key = Key(data.kid, data.owner, data.alg, data.spki, use="accept", expires=expires)
+    return _with_invitation(registry, Invitation(key, data.use, event.kid))
+
+
+def accepted(registry: Registry, data: u.InvitationAccepted) -> Registry:
+    """Use up an invitation, and register the invitee's key unless it needs confirmation."""
+    invitation = registry.invitations[data.invitation]
+    used = replace(invitation, key=replace(invitation.key, status="rotated"))
+    if data.pending:
+        return _with_invitation(registry, replace(used, requested=data.kid))
+    key = Key(data.kid, used.key.owner, data.alg, data.spki, use=data.use)
+    return _with_invitation(replace(registry, keys={**registry.keys, key.kid: key}), used)
+
+
+def revoked(registry: Registry, kid: str) -> Registry:
+    """Revoke the invitation whose one-time key is *kid*."""
+    invitation = registry.invitations[kid]
+    key = replace(invitation.key, status="revoked")
+    return _with_invitation(registry, replace(invitation, key=key, requested=None))
+
+
+def without_issuer(registry: Registry, issuer_kid: str) -> Registry:
+    """Revoke the unused invitations that a revoked key issued, since whoever stole it may hold their links."""
+    for kid, invitation in registry.invitations.items():
+        if invitation.issued_with == issuer_kid and invitation.key.status == "active":
+            registry = revoked(registry, kid)
+    return registry
+
+
+def _with_invitation(registry: Registry, invitation: Invitation) -> Registry:
+    return replace(registry, invitations={**registry.invitations, invitation.key.kid: invitation})
