@@ -12,8 +12,8 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
     from datetime import datetime
 
+    from services.portal.desk.batch_plan import BatchPlan
     from services.portal.desk.form_parsing import FieldError, FormInput
-    from services.portal.desk.form_validation import UnsignedEvent
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
     from thidua.deciding import Refused
@@ -32,13 +32,12 @@ class Batch(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class BatchResult:
     """
-    The result of validating a batch: its events in order, or the errors.
+    The errors in a batch, if there are any.
 
     ``faults`` are errors in the shared fields. ``refused`` is the judge's refusal of ``refused_task``, given
     the tasks before it.
     """
 
-    events: tuple[UnsignedEvent, ...] = ()
     faults: tuple[FieldError, ...] = ()
     refused: Refused | None = None
     refused_task: Task | None = None
@@ -67,21 +66,19 @@ def acceptable_tasks(ledger: Ledger, group: Batch, at: datetime) -> frozenset[st
     return frozenset(accepted)
 
 
-def validate_batch(
-    ledger: Ledger, group: Batch, picked: Collection[str], typed: FormInput, at: datetime
+def add_tasks(
+    plan: BatchPlan, group: Batch, picked: Collection[str], typed: FormInput
 ) -> BatchResult:
-    """
-    Validate the selected tasks with the input that they share.
-
-    Each task's event is dry-run as if the events before it had been recorded.
-    """
-    events = []
+    """Validate the selected tasks with the input that they share, and add their events to *plan*."""
     for task in (candidate for candidate in group.tasks if candidate.name in picked):
-        filled = validate_form(ledger, task, typed, at)
-        if filled.faults:
+        filled = validate_form(plan.ledger, task, typed, plan.at)
+        if filled.event is None:
             return BatchResult(faults=filled.faults)
-        if filled.event is None or filled.tried is None or filled.refused is not None:
-            return BatchResult(refused=filled.refused, refused_task=task)
-        events.append(filled.event)
-        ledger = filled.tried.ledger
-    return BatchResult(tuple(events))
+        # The task is open, so an identical event in the log belongs to an earlier occasion.
+        occasion = str(plan.ledger.position)
+        refused = filled.refused or plan.add(
+            filled.event.subject, filled.event.parsed(), occasion=occasion
+        )
+        if refused is not None:
+            return BatchResult(refused=refused, refused_task=task)
+    return BatchResult()

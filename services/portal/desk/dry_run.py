@@ -55,10 +55,16 @@ def try_event(
 
     The argument *source* is the publisher. The event's *data* may use an older schema version.
     """
+    event = _unsigned_event(source, subject, data, at, "tried")._replace(correction=correction)
+    return run_event(ledger, event)
+
+
+def run_event(ledger: Ledger, event: Event) -> DryRunResult:
+    """Simulate the arrival of a complete event, without writing to the log."""
+    data, at = event.data, event.rx
     service = service_of(data.TYPE) or ""
     before = ledger.after(())
-    due = _apply_due_events(before, service, subject, at, "before")
-    event = _unsigned_event(source, subject, data, at, "tried")._replace(correction=correction)
+    due = _apply_due_events(before, service, event.subject, at, "before")
     fold = before.folds[service]
     judgement = fold.judge.judge(event, fold.view(), at)
     if isinstance(judgement, Refused):

@@ -221,6 +221,29 @@ def timeline_entries_at(read: ReadSnapshot, positions: Iterable[int]) -> dict[in
     return {entry.position: entry for entry in described}
 
 
+class RecordedId(NamedTuple):
+    """The id, log position and hash of a recorded event."""
+
+    id: str
+    position: int
+    hash: str
+
+
+def recorded_with_id_prefix(
+    read: ReadSnapshot, source: str, subject: str, wire_type: str, prefix: str
+) -> list[RecordedId]:
+    """Return a publisher's recorded events of one subject and type whose ids start with *prefix*, in log order."""
+    columns = read.table(timeline).c
+    query = select(columns.id, columns.position, columns.hash).where(
+        columns.subject == subject,
+        columns.type == wire_type,
+        columns.source == source,
+        columns.outcome == "recorded",
+        columns.id.startswith(prefix, autoescape=True),
+    )
+    return [RecordedId(*row) for row in read.connection.execute(query.order_by(columns.position))]
+
+
 def last_arrival_time(read: ReadSnapshot) -> datetime | None:
     """Return the arrival time of the last log entry, which the read models treat as the current time."""
     row = read.newest(timeline, "position", most=1)

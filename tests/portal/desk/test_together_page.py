@@ -27,6 +27,7 @@ def test_all_awards_are_signed_after_one_review(page: Page, tmp_path: Path) -> N
         assert "47" not in page.locator("#outcome").inner_text()
         page.locator("#sign").click()
         expect(page.locator("#outcome")).to_contain_text("tất cả")
-        assert page.locator("#review").inner_text().count("✓ đã ghi") == 7
+        expect(page.locator("#review tbody tr")).to_have_count(7)
+        expect(page.locator("#outcome")).to_contain_text("(7)")
         page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
         assert "Tặng khen thưởng: làm một lần" not in page.locator("#noi-dung").inner_text()

@@ -1,0 +1,199 @@
+"""
+Batches: ordinary events that one person signs after one confirmation.
+
+An event's id is derived from its content. Preparing the same batch again therefore finds what is already
+recorded, so a repeat changes nothing and an interrupted batch continues where it stopped.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from dataclasses import dataclass
+from hashlib import sha256
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from services.portal.desk.dry_run import run_event
+from services.reporting.projections.corrections import replacements_at
+from services.reporting.projections.timeline import recorded_with_id_prefix
+from thidua.clock import format_instant
+from thidua.contracts import service_of
+from thidua.contracts.envelope import FormError, as_event, read_envelope
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding import Refused
+from thidua.deciding.log_index import own_source
+from thidua.refusals import Code
+from thidua.refusals.fact_phrases import Shape
+from thidua.signing import MAX_TOKEN_BYTES
+from thidua.signing.base64url import encode_base64url
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+    from datetime import datetime
+
+    from services.portal.desk.request_context import DeskRequest
+    from thidua.contracts import Event, EventData
+
+_ID_PREFIX: Final = "b."
+_ID_DIGEST_LENGTH: Final = 22
+_HASH: Final = re.compile(r'(?<=")[A-Za-z0-9_-]{43}(?=")')
+_MAX_PAYLOAD_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 1000
+"""The size of a payload that still fits in a token after encoding and signing."""
+
+
+class BatchFile(NamedTuple):
+    """A file of *unit* that the browser uploads to the evidence store before it sends the event that cites it."""
+
+    name: str
+    content: bytes
+    unit: str
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedEvent:
+    """
+    An event that passed its dry run and is waiting to be signed.
+
+    ``envelope`` holds the attributes that the browser signs. ``placeholder`` stands for the event's hash
+    wherever a later event cites it. ``has_remote_effects`` is true if another service or subject reacts to
+    the event, which may happen after its receipt arrives.
+    """
+
+    envelope: Mapping[str, Any]
+    placeholder: str
+    files: tuple[BatchFile, ...]
+    has_remote_effects: bool
+
+
+class _Earlier(NamedTuple):
+    """The latest recorded event with some content; ``number`` counts the events with that content."""
+
+    number: int
+    position: int
+    hash: str
+    is_in_force: bool
+
+
+class BatchPlan:
+    """
+    A batch under construction, in which each event is dry-run against the state that the earlier ones leave.
+
+    ``ledger`` is that state, and ``derived`` lists the events that the services would add. ``unchanged``
+    counts the events that were left out because they are already recorded. ``last_hash`` can be used in later
+    events to cite the event that was added last.
+    """
+
+    def __init__(self, request: DeskRequest, at: datetime | None = None) -> None:
+        self.at = at or request.now
+        self.ledger = request.ledger
+        self.events: list[PlannedEvent] = []
+        self.derived: list[Event] = []
+        self.unchanged = 0
+        self.last_hash = ""
+        self.cited: set[str] = set()
+        self._request = request
+        self._earlier: dict[tuple[str, str], dict[str, _Earlier]] = {}
+        self._digest_by_hash: dict[str, str] = {}
+
+    def add(
+        self,
+        subject: str,
+        data: EventData,
+        *,
+        attributes: Mapping[str, Any] | None = None,
+        files: Sequence[BatchFile] = (),
+        occasion: str = "",
+    ) -> Refused | None:
+        """
+        Dry-run an event and append it to the batch, or return the refusal and leave the batch unchanged.
+
+        *attributes* are further envelope attributes as JSON values. An event that is recorded and still in
+        force is left out; to repeat one deliberately, pass an *occasion* that differs from the earlier one.
+        """
+        content = {
+            "type": data.TYPE,
+            "subject": subject,
+            **{name: value for name, value in (attributes or {}).items() if value is not None},
+            "data": data.model_dump(mode="json", exclude_unset=True, exclude_none=True),
+        }
+        text = json.dumps([self._request.source, occasion, content], sort_keys=True)
+        # A cited event has a placeholder before it is recorded and a hash afterwards.
+        text = _HASH.sub(lambda match: self._digest_by_hash.get(match[0], match[0]), text)
+        digest = encode_base64url(sha256(text.encode()).digest())
+        if digest in self._digest_by_hash:
+            self.last_hash = digest
+            return None
+        stem = f"{_ID_PREFIX}{digest[:_ID_DIGEST_LENGTH]}"
+        earlier = self._recorded_events(subject, data.TYPE).get(stem)
+        envelope = {"id": f"{stem}.{earlier.number + 1 if earlier else 1}", **content}
+        is_recorded = earlier is not None and earlier.is_in_force
+        if earlier and is_recorded and earlier.position > self._request.ledger.position:
+            # The read models are ahead of the ledger, and later events may depend on this one.
+            self._dry_run(envelope, earlier.hash)
+        elif not is_recorded or isinstance(data, Withdrawal):
+            # Nothing replaces a withdrawal, so only the judge knows whether its item is back.
+            result = self._dry_run(envelope, digest)
+            if not isinstance(result, Refused):
+                self._append(PlannedEvent(envelope, digest, tuple(files), result))
+                return None
+            if not is_recorded:
+                return result
+        if earlier is not None:
+            self.unchanged += 1
+            self.last_hash, self._digest_by_hash[earlier.hash] = earlier.hash, digest
+        return None
+
+    def _append(self, event: PlannedEvent) -> None:
+        hashes = _HASH.findall(json.dumps(event.envelope))
+        self.cited.update(text for text in hashes if self._digest_by_hash.get(text) == text)
+        self.events.append(event)
+        self.last_hash = self._digest_by_hash[event.placeholder] = event.placeholder
+
+    def _dry_run(self, envelope: Mapping[str, Any], event_hash: str) -> Refused | bool:
+        """Apply an event to the ledger; return its refusal, or whether another service or subject reacts to it."""
+        complete = {
+            "specversion": "1.0",
+            "source": self._request.source,
+            "time": format_instant(self.at),
+            "datacontenttype": "application/json",
+            "aud": self.ledger.origin,
+            "seq": 1,
+            "prev": event_hash,
+            **envelope,
+        }
+        payload = json.dumps(complete, ensure_ascii=False, separators=(",", ":")).encode()
+        if len(payload) > _MAX_PAYLOAD_BYTES:
+            sizes = {
+                "given": Shape.MORE_BYTES_THAN(_MAX_PAYLOAD_BYTES),
+                "expected": Shape.BYTES_OR_FEWER(_MAX_PAYLOAD_BYTES),
+            }
+            return Refused(Code.TOO_LARGE, sizes)
+        try:
+            event = as_event(read_envelope(payload), event_hash=event_hash, kid="", rx=self.at)
+        except FormError as error:
+            return Refused(Code(error.code), error.facts)
+        service = service_of(event.type) or ""
+        if event.since > self.ledger.folds[service].version():
+            return Refused(Code.TYPE_UNKNOWN, {"path": "/type", "given": event.type})
+        result = run_event(self.ledger, event)
+        if result.refused is not None:
+            return result.refused
+        self.ledger = result.ledger
+        self.derived += result.follows
+        local = (own_source(service), event.subject)
+        return any((derived.source, derived.subject) != local for derived in result.follows)
+
+    def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _Earlier]:
+        """Return this signer's events of one type from earlier batches, by id without its number."""
+        if (subject, wire_type) not in self._earlier:
+            read, source = self._request.read, self._request.source
+            rows = recorded_with_id_prefix(read, source, subject, wire_type, _ID_PREFIX)
+            changes = replacements_at(read, [row.position for row in rows]) if rows else []
+            replaced = {change.original for change in changes}
+            self._earlier[subject, wire_type] = {
+                stem: _Earlier(int(number), row.position, row.hash, row.position not in replaced)
+                for row in rows
+                for stem, _, number in [row.id.rpartition(".")]
+                if number.isdecimal()
+            }
+        return self._earlier[subject, wire_type]

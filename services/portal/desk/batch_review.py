@@ -1,0 +1,182 @@
+"""The review page of a batch, on which one confirmation signs and sends all of its events."""
+
+from __future__ import annotations
+
+import json
+import re
+from base64 import b64encode
+from collections import Counter
+from typing import TYPE_CHECKING, Any, Final
+
+from services.portal.desk.display_names import Names
+from services.portal.desk.field_specs import field_specs
+from services.portal.desk.personal_data import PERSONAL_DATA_PATTERN, PersonalDataMatch
+from services.portal.desk.request_context import ROOT
+from thidua.clock import format_instant
+from thidua.contracts import CONTRACTS
+from thidua.words.events import event_name
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+
+    from fastapi import Response
+
+    from services.portal.desk.batch_plan import BatchPlan, PlannedEvent
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.request_context import DeskPages, DeskRequest
+
+_PERSONAL_DATA: Final = re.compile(PERSONAL_DATA_PATTERN)
+_MAX_PERSONAL_DATA_SHOWN: Final = 20
+_UNIT_ATTRIBUTE: Final = "onbehalfof"
+
+
+def render_batch_review(
+    pages: DeskPages,
+    request: DeskRequest,
+    plan: BatchPlan,
+    *,
+    title: str,
+    back: str,
+    typed: FormInput,
+    next_page: tuple[str, str] | None = None,
+    template: str = "batch_review.html",
+    **context: Any,
+) -> Response:
+    """
+    Render the review of a batch. The browser shows the details from the exact events that it signs.
+
+    *back* is the form's path under the signer's desk, to which "Change it" posts *typed*. *next_page* is the
+    address and label of the link shown afterwards. A *template* that extends the default can fill the block
+    ``summary`` from *context*.
+    """
+    counts = Counter(event.envelope["type"] for event in plan.events)
+    lookup = _NameLookup(request, plan)
+    persons: dict[PersonalDataMatch, None] = {}
+    for event in plan.events:
+        envelope = event.envelope
+        lookup.note(envelope["subject"], "unit", envelope.get(_UNIT_ATTRIBUTE, ""))
+        for spec, text in _texts(field_specs(CONTRACTS[envelope["type"]].data), envelope["data"]):
+            lookup.note(envelope["subject"], _vocabulary(spec), text)
+            if spec.kind in {"line", "text"}:
+                label = request.formatter.t(spec.words.vi, spec.words.en)
+                for match in _PERSONAL_DATA.finditer(text):
+                    persons[PersonalDataMatch(label, match[0].strip(" ,.:;(\n"))] = None
+    fields = {name: _describe(request, field_specs(CONTRACTS[name].data)) for name in counts}
+    return pages.page(
+        template,
+        f"{ROOT}/{request.code}/{back}",
+        request.read,
+        request.ledger,
+        code=request.code,
+        signer=request.source,
+        title=title,
+        back=back,
+        typed=typed,
+        next_page=next_page,
+        total=len(plan.events),
+        unchanged=plan.unchanged,
+        groups=[(name, event_title(name, pages.language), count) for name, count in counts.items()],
+        events=_to_json([_for_browser(plan, event) for event in plan.events]),
+        fields=_to_json(fields),
+        names=_to_json(lookup.names),
+        persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
+        **context,
+    )
+
+
+def event_title(wire_type: str, language: str) -> str:
+    """Return the name of an event type with an initial capital."""
+    name = event_name(wire_type, language)
+    return f"{name[:1].upper()}{name[1:]}"
+
+
+def _to_json(value: object) -> str:
+    return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
+
+
+def _for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any]:
+    """Return an event's envelope, with instructions for the sender under ``sending``."""
+    instructions = {
+        "placeholder": event.placeholder if event.placeholder in plan.cited else None,
+        "remoteEffects": event.has_remote_effects,
+        "files": [
+            {"name": file.name, "unit": file.unit, "content": b64encode(file.content).decode()}
+            for file in event.files
+        ],
+    }
+    sending = {name: value for name, value in instructions.items() if value}
+    return {
+        **event.envelope,
+        **({"time": format_instant(plan.at)} if plan.ledger.is_sandbox else {}),
+        **({"sending": sending} if sending else {}),
+    }
+
+
+def _vocabulary(spec: FieldSpec) -> str:
+    """Return the kind of name that a field's codes or keys have, or an empty string for plain values."""
+    if spec.kind == "keyed":
+        return spec.words.codes if spec.options else spec.words.known or "unit"
+    if spec.name == "ballot":
+        return "ballot"
+    return (spec.words.known or spec.words.codes) if spec.kind in {"choice", "picks"} else ""
+
+
+def _describe(request: DeskRequest, specs: Iterable[FieldSpec]) -> dict[str, Any]:
+    """Return the label, kind and vocabulary of each field, nested like the event's data."""
+    return {
+        spec.name: {
+            "label": request.formatter.t(spec.words.vi, spec.words.en),
+            "kind": spec.kind,
+            "vocabulary": _vocabulary(spec),
+            "internal": spec.is_internal or bool(spec.words.made),
+            "parts": _describe(request, spec.parts or (spec.item.parts if spec.item else ())),
+            "itemVocabulary": _vocabulary(spec.item) if spec.item else "",
+        }
+        for spec in specs
+    }
+
+
+def _texts(specs: Iterable[FieldSpec], data: Mapping[str, Any]) -> Iterator[tuple[FieldSpec, str]]:
+    """Yield every text and key in an event's data with the specification of its field."""
+    for spec in specs:
+        value = data.get(spec.name)
+        if spec.kind == "keyed" and value:
+            yield from ((spec, key) for key in value)
+            value = list(value.values())
+        item = spec.item or spec
+        for element in value if isinstance(value, list) else [value]:
+            if isinstance(element, dict):
+                yield from _texts(item.parts, element)
+            elif isinstance(element, str):
+                yield item, element
+
+
+class _NameLookup:
+    """The display names of the codes that a batch uses: ``names[subject][vocabulary][code]``."""
+
+    def __init__(self, request: DeskRequest, plan: BatchPlan) -> None:
+        self.names: dict[str, dict[str, dict[str, str]]] = {}
+        self._request, self._plan = request, plan
+        self._choices: dict[tuple[str, str], Mapping[str, str]] = {}
+
+    def note(self, subject: str, vocabulary: str, code: str) -> None:
+        """Look up the name of a subject and of one code used under it."""
+        authority, _, cycle = subject.partition("/")
+        registry, formatter = self._plan.ledger.registry(authority), self._request.formatter
+        if subject not in self.names:
+            cluster, _, year = cycle.partition("/")
+            title = f"{registry.clusters.get(cluster, cluster)}, {year}" if cycle else ""
+            self.names[subject] = {"subject": {subject: title or formatter.name(authority)}}
+        if not vocabulary or not code:
+            return
+        if vocabulary in {"unit", "tied"} and code in registry.units:
+            # The read models do not know the units that the batch itself registers.
+            name = registry.units[code].names[-1].short_vi
+        else:
+            names = Names(self._plan.ledger, self._request.read, formatter, subject, self._plan.at)
+            if (subject, vocabulary) not in self._choices:
+                self._choices[subject, vocabulary] = names.of(vocabulary)
+            name = self._choices[subject, vocabulary].get(code) or names.word(vocabulary, code)
+        if name != code:
+            self.names[subject].setdefault(vocabulary, {})[code] = name

@@ -1,0 +1,89 @@
+/** The review page of a batch: folded details, one confirmation and a progress bar. */
+
+import { eventDetails } from "./batch_details.js";
+import { BatchSender } from "./batch_sending.js";
+import { dropDraft } from "./drafts.js";
+import { tellKey } from "./key_state.js";
+import { openStoredKey } from "./keys.js";
+import { questionLeft, sentences } from "./problems.js";
+
+const english = document.documentElement.lang === "en";
+const t = (vietnamese, inEnglish) => (english ? inEnglish : vietnamese);
+const review = document.getElementById("review");
+const { origin, root, source, draft } = review.dataset;
+const [events, fields, names] = ["events", "fields", "names"].map((name) => JSON.parse(review.dataset[name]));
+const [button, outcome, progress] = ["sign", "outcome", "progress"].map((id) => document.getElementById(id));
+const sender = new BatchSender(origin, events);
+const recorded = () => events.length - sender.remaining.length;
+let isSending = false;
+
+function report(text, className = "") {
+  Object.assign(outcome, { textContent: text, className });
+  if (className) outcome.focus();
+}
+
+function showProgress() {
+  progress.hidden = false;
+  progress.value = recorded();
+  report(`${t("Đang ký và nộp; xin đừng đóng trang", "Signing and sending; keep this page open")}: ${recorded()}/${events.length}`);
+}
+
+/** Return the reason why the unlocked key cannot sign this batch, or null. */
+function obstacle(key) {
+  if (key === null) return t("Hãy mở khóa ký trước.", "Unlock your key first.");
+  if (key.source !== source) return t("Khóa đang mở là của cơ quan khác.", "The unlocked key belongs to another unit.");
+  if (key.use === "prepare") return t("Khóa đang mở chỉ để soạn, không ký được.", "The unlocked key can prepare drafts but not sign.");
+  return questionLeft();
+}
+
+function showFailure(error) {
+  const { event } = error;
+  const unit = event?.onbehalfof ?? event?.data.unit;
+  const item = event && (names[event.subject].unit?.[unit] ?? event.data.name_vi ?? names[event.subject].subject[event.subject]);
+  button.textContent = `${t("Ký tiếp", "Sign the rest")} (${sender.remaining.length})`;
+  progress.value = recorded();
+  report(`${t("Đã ghi", "Recorded")} ${recorded()}/${events.length}. ${item ? `${item}: ` : ""}${sentences(error)}`, "wrong");
+}
+
+async function signAll() {
+  const key = await openStoredKey(root);
+  if (isSending) return;
+  if (obstacle(key) !== null) {
+    report(obstacle(key), "wrong");
+    return;
+  }
+  isSending = button.disabled = true;
+  showProgress();
+  try {
+    await sender.send(key, showProgress);
+  } catch (error) {
+    button.disabled = false;
+    showFailure(error);
+    return;
+  } finally {
+    isSending = false;
+  }
+  dropDraft(draft);
+  document.querySelector("h1").textContent = t("Đã ghi vào sổ", "Recorded");
+  for (const node of document.querySelectorAll("#buttons, #tried, #progress, .key")) node.hidden = true;
+  document.getElementById("after").hidden = false;
+  report(`✓ ${t("Đã ghi tất cả", "All are recorded")} (${events.length})`, "result");
+}
+
+for (const details of review.querySelectorAll("details[data-type]")) {
+  // Thousands of rows are built only for somebody who asks to see them.
+  const fill = () => {
+    const { type } = details.dataset;
+    if (!details.open || details.children.length > 1) return;
+    details.append(...eventDetails(details.firstElementChild.textContent, events.filter((event) => event.type === type), fields[type], names));
+  };
+  details.addEventListener("toggle", fill);
+  fill();
+}
+tellKey((key) => {
+  button.disabled = isSending || key === null || sender.remaining.length === 0;
+});
+button.addEventListener("click", signAll);
+addEventListener("beforeunload", (event) => {
+  if (isSending) event.preventDefault();
+});

@@ -1,0 +1,185 @@
+/**
+ * The sender of a batch: it signs events in chain order and sends consecutive events of one type in one request.
+ *
+ * Nothing is stored in the browser. Event ids are derived from content, so the server knows what is left to send.
+ */
+
+import { Refused, Unanswered } from "./faults.js";
+import { settlePending } from "./sending.js";
+import { signEvent } from "./signing.js";
+import { storeFile } from "./uploading.js";
+
+const EMPTY_CHAIN = { seq: 0, hash: "47DEQpj8HBSa-_TImW-5JCeuQeRkm5NMpJWZG3hSuFU" };
+/** The door's default limit on events per request; the sender halves it if the door's is lower. */
+const MAX_EVENTS = 100;
+const MAX_REQUEST_BYTES = 500_000;
+const REQUEST_TIMEOUT_MS = 45_000;
+const RETRY_FOR_MS = 60_000;
+/** The time that other services get to react to the events sent so far. */
+const REACTION_MS = 15_000;
+const MAX_CLOCK_SKEW_MS = 60_000;
+const MAX_CONFLICTS = 5;
+const CHAIN_CONFLICTS = ["CHAIN_FORK", "CHAIN_EXPECTED"];
+
+const INTERRUPTED = {
+  code: "DOOR_AWAY",
+  title_vi: "Máy chủ chưa trả lời",
+  fix_vi: "Kiểm tra đường mạng rồi bấm “Ký tiếp”. Phần đã ghi không bị ghi lại lần nữa.",
+  title_en: "The server is not responding",
+  fix_en: "Check your connection and press “Sign the rest”. Nothing is recorded twice.",
+};
+const RELOAD = {
+  code: "DUPLICATE_ID",
+  title_vi: "Một phần vừa được ghi từ trang khác",
+  fix_vi: "Hãy tải lại trang này để ký phần còn lại.",
+  title_en: "Part of this was just recorded from another page",
+  fix_en: "Reload this page to sign the rest.",
+};
+
+const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+const serviceOf = ({ type }) => type.split(".")[1];
+const isRecorded = (result) => result.outcome === "recorded";
+const isUndecided = (result) => result.status === "pending" || result.retryable === true;
+
+/** Send a request until `isFinal` accepts its JSON body; return the body and the offset of the door's clock. */
+async function request(path, options = {}, isFinal = (body) => !isUndecided(body)) {
+  const until = Date.now() + RETRY_FOR_MS;
+  while (Date.now() < until) {
+    let seconds = 1;
+    const controller = new AbortController();
+    const timer = setTimeout(() => controller.abort(), REQUEST_TIMEOUT_MS);
+    try {
+      const response = await fetch(path, { ...options, signal: controller.signal, credentials: "omit", cache: "no-store" });
+      const body = await response.json();
+      if (isFinal(body)) return { body, skew: Date.parse(response.headers.get("date")) - Date.now() || 0 };
+      seconds = Number(response.headers.get("retry-after")) || 1;
+    } catch {
+      // The connection dropped. Sending the same tokens again is safe.
+    } finally {
+      clearTimeout(timer);
+    }
+    await pause(seconds * 1000);
+  }
+  throw new Unanswered(INTERRUPTED);
+}
+
+/** Post signed events and return their final results, or null if the request has too many for this door. */
+async function post(signed, query = "") {
+  const options = {
+    method: "POST",
+    headers: { "content-type": "application/json", prefer: "wait=20" },
+    body: JSON.stringify(signed.map(({ token }) => token)),
+  };
+  const isFinal = (body) => !(body.results ?? [body]).some((result) => isUndecided(result) && !CHAIN_CONFLICTS.includes(result.code));
+  const { body } = await request(`/v1/events${query}`, options, isFinal);
+  if (body.results !== undefined) return body.results;
+  if (body.code === "TOO_LARGE" && signed.length > 1) return null;
+  throw typeof body.code === "string" ? new Refused(body) : new Unanswered(INTERRUPTED);
+}
+
+/** A batch and its progress. After an error, `send` continues with the events that are not recorded yet. */
+export class BatchSender {
+  /** `events` are envelopes in order, each with the server's optional instructions under `sending`. */
+  constructor(origin, events) {
+    this.origin = origin;
+    this.remaining = [...events];
+    this.hashes = new Map();
+    this.limit = MAX_EVENTS;
+    this.awaitsReactions = false;
+  }
+
+  /**
+   * Sign and send the remaining events, and call `progress` after each request.
+   *
+   * Throws Unanswered, or Refused with the refused envelope as `event`.
+   */
+  async send(signer, progress) {
+    await settlePending({ door: "", origin: this.origin }, signer);
+    // Single events use the same lock, so that two tabs do not fork the key's chain.
+    await navigator.locks.request(`thidua/${signer.kid}`, async () => {
+      let conflicts = 0;
+      while (this.remaining.length > 0) {
+        const before = this.remaining.length;
+        await this.sendRun(signer);
+        conflicts = this.remaining.length < before ? 0 : conflicts + 1;
+        if (conflicts > MAX_CONFLICTS + Math.log2(MAX_EVENTS)) throw new Unanswered(INTERRUPTED);
+        progress();
+      }
+    });
+  }
+
+  /** Return the next events that can share a request. A refusal stops the batch before the next type. */
+  nextRun() {
+    const run = [];
+    let bytes = 0;
+    for (const event of this.remaining) {
+      if (run.length === this.limit || bytes > MAX_REQUEST_BYTES || event.type !== this.remaining[0].type) break;
+      run.push(event);
+      bytes += JSON.stringify(event.data).length * 2;
+      if (event.sending?.remoteEffects) break;
+    }
+    return run;
+  }
+
+  async sendRun(signer) {
+    const run = this.nextRun();
+    for (const event of run) await this.upload(event, signer);
+    const signed = await this.sign(run, signer);
+    const [trial] = await this.dryRun(signed[0]);
+    const results = isRecorded(trial) ? await post(signed) : [trial];
+    if (results === null) {
+      this.limit = Math.ceil(run.length / 2);
+      return;
+    }
+    let failure = null;
+    results.forEach((result, index) => {
+      const event = run[index];
+      const isDuplicate = result.code === "DUPLICATE_ID";
+      if (isRecorded(result) || (isDuplicate && !event.sending?.placeholder)) {
+        this.remaining.splice(this.remaining.indexOf(event), 1);
+        this.awaitsReactions ||= event.sending?.remoteEffects === true;
+      } else if (!CHAIN_CONFLICTS.includes(result.code)) {
+        failure ??= Object.assign(new Refused(isDuplicate ? RELOAD : result), { event });
+      }
+    });
+    if (failure !== null) throw failure;
+  }
+
+  /** Check an event without recording it, so that a refusal stays out of the public log. */
+  async dryRun(signed) {
+    const until = Date.now() + (this.awaitsReactions ? REACTION_MS : 0);
+    for (;;) {
+      const results = await post([signed], "?dry_run=true");
+      const [{ outcome, code }] = results;
+      if (outcome !== "refused" || code === "DUPLICATE_ID" || Date.now() >= until) return results;
+      await pause(250);
+    }
+  }
+
+  async upload({ subject, sending }, signer) {
+    while (sending?.files?.length > 0) {
+      const [{ name, unit, content }] = sending.files;
+      const file = new File([Uint8Array.from(atob(content), (letter) => letter.charCodeAt(0))], name);
+      await storeFile({ door: "", origin: this.origin, unit, subject }, file, signer);
+      sending.files.shift();
+    }
+  }
+
+  /** Sign events as the next ones in the key's chain, with real hashes in place of the placeholders. */
+  async sign(run, signer) {
+    const service = serviceOf(run[0]);
+    const kid = signer.kid.split("/").map(encodeURIComponent).join("/");
+    const { body, skew } = await request(`/v1/keys/${kid}/head?service=${service}`, {}, ({ heads }) => heads !== undefined);
+    let head = body.heads[service].seq ? body.heads[service] : EMPTY_CHAIN;
+    const time = new Date(Date.now() + (Math.abs(skew) > MAX_CLOCK_SKEW_MS ? skew : 0)).toISOString();
+    const signed = [];
+    for (const { sending, ...envelope } of run) {
+      const event = JSON.parse(JSON.stringify(envelope), (_, value) => this.hashes.get(value) ?? value);
+      const { token, hash } = await signEvent(signer, head, { origin: this.origin, time, ...event });
+      if (sending?.placeholder) this.hashes.set(sending.placeholder, hash);
+      head = { seq: head.seq + 1, hash };
+      signed.push({ token });
+    }
+    return signed;
+  }
+}
