@@ -31,6 +31,7 @@ from sqlalchemy import (
 from sqlalchemy.pool import StaticPool
 from sqlalchemy.schema import CreateIndex, conv
 
+from services.reporting import full_text
 from services.reporting.columns import METADATA, JsonText, number
 from services.reporting.database_errors import install_error_classifier
 from thidua.errors import RetryError
@@ -214,7 +215,10 @@ def create_generation(connection: Connection, state: State, version: str) -> Gen
     number = max((g.number for g in all_generations(connection)), default=0) + 1
     columns = {name: [c.name for c in table.columns] for name, table in METADATA.tables.items()}
     for table in METADATA.sorted_tables:
-        table_in_generation(number, table).create(connection)
+        copy = table_in_generation(number, table)
+        copy.create(connection)
+        if table.info.get(full_text.FULL_TEXT):
+            full_text.create_index(connection, copy)
     connection.execute(
         generations.insert().values(
             generation=number, state=state, version=version, position=0, columns=columns
@@ -246,6 +250,7 @@ def drop_generation(connection: Connection, generation: Generation) -> None:
     for name in generation.columns:
         if (table_name := f"g{generation.number}_{name}") in existing_tables:
             connection.exec_driver_sql(f"DROP TABLE {quote(table_name)}")
+            full_text.drop_index(connection, table_name)
     connection.execute(generations.delete().where(generations.c.generation == generation.number))
     _METADATA_BY_GENERATION.pop(generation.number, None)
 

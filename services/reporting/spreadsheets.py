@@ -37,11 +37,15 @@ class Sheet(NamedTuple):
 
 def csv_file(head: Sequence[str], rows: Iterable[Sequence[Cell]]) -> bytes:
     """Return a CSV file for spreadsheet programs: UTF-8 with a BOM, decimal points, and ISO 8601 dates."""
+    return _BOM.encode() + csv_rows([head]) + csv_rows(rows)
+
+
+def csv_rows(rows: Iterable[Sequence[Cell]]) -> bytes:
+    """Return further lines for a file that :func:`csv_file` began."""
     out = io.StringIO(newline="")
     writer = csv.writer(out, lineterminator="\r\n")
-    writer.writerow([csv_cell(name) for name in head])
     writer.writerows([csv_cell(value) for value in row] for row in rows)
-    return (_BOM + out.getvalue()).encode()
+    return out.getvalue().encode()
 
 
 def csv_cell(value: Cell) -> str:
@@ -70,6 +74,7 @@ def workbook(title: str, sheets: Iterable[Sheet], created: datetime | None = Non
         "moment": book.add_format({"num_format": "dd/mm/yyyy hh:mm:ss"}),
         "day": book.add_format({"num_format": "dd/mm/yyyy"}),
         "points": book.add_format({"num_format": "0.0##"}),
+        "lines": book.add_format({"text_wrap": True}),
     }
     for source in sheets:
         sheet = book.add_worksheet(source.name)
@@ -97,4 +102,6 @@ def _write_cell(
         cell_format = formats["moment" if isinstance(value, datetime) else "day"]
         sheet.write_datetime(row_index, column_index, value, cell_format)
     elif value is not None:
-        sheet.write_string(row_index, column_index, value[:_MAX_CELL_LENGTH])
+        # Excel shows a cell's line breaks only if the cell wraps its text.
+        cell_format = formats["lines"] if "\n" in value else None
+        sheet.write_string(row_index, column_index, value[:_MAX_CELL_LENGTH], cell_format)

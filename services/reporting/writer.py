@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import APPEND_ONLY, JsonText, canonical_json
 from services.reporting.database_errors import wrap_driver_error
+from services.reporting.full_text import FULL_TEXT, index_new_rows
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -23,6 +24,7 @@ class TableWriter:
     """
 
     def __init__(self, table: Table, dialect: Dialect) -> None:
+        self._table = table
         columns = list(table.columns)
         self._get_values = itemgetter(*(column.name for column in columns))
         self._json_column_indexes = [
@@ -65,6 +67,8 @@ class TableWriter:
             # Sending one JSON string takes a third of the time that the driver needs for one array per
             # column.
             connection.exec_driver_sql(self._insert_sql, (canonical_json(rows),))
+        if self._table.info.get(FULL_TEXT):
+            index_new_rows(connection, self._table, min(row["position"] for row in rows))
 
     def delete(self, connection: Connection, keys: list[tuple[Any, ...]]) -> None:
         """Delete the rows with these primary keys."""

@@ -9,7 +9,7 @@ from services.reporting.name_order import name_key, sorted_by_name
 
 def test_names_follow_the_vietnamese_alphabet_and_numbers_their_value() -> None:
     ordered = ["An Giang", "Ân Thi", "Dương", "Đà Nẵng", "Phường 1", "phường 2", "Phường 2A", "Phường 10", "Phường An", "Xã Ea"]  # fmt: skip
-    assert sorted(ordered[::-1], key=name_key) == ordered
+    assert sorted(set(ordered), key=name_key) == ordered
 
 
 def test_decomposed_letters_sort_like_composed_ones() -> None:

@@ -4,13 +4,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Annotated, Final
 
-from fastapi import APIRouter, Path
-from fastapi.responses import HTMLResponse, Response
+from fastapi import APIRouter, Path, Request
+from fastapi.responses import HTMLResponse, RedirectResponse, Response
 
 from services.portal.api.sealed import checkpoint_qr_code
 from services.portal.documents.dossier import build_dossier, missing_documents
 from services.portal.documents.files import MEDIA, file_extensions, render_file
-from services.portal.documents.papers import DOCUMENT_KINDS, available_documents, build_document
+from services.portal.documents.papers import (
+    DOCUMENT_KINDS,
+    available_documents,
+    build_document,
+    subjects_of,
+)
 from services.portal.documents.provenance import provenance_at
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
@@ -83,6 +88,18 @@ def document_pages(
                 signatures=signatures_of(read, cycle),
                 dossiers={unit: missing_documents(read, cycle, unit) for unit in proposed},
             )
+
+    @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}")
+    def paper_of_kind(request: Request, cycle: given.Cycle, kind: Paper) -> RedirectResponse:
+        """Redirect to the year's only document of a kind, or to the list if it has several or none."""
+        with moments.reading() as read:
+            require_found(cycle_of(read, cycle), cycle)
+            subjects = subjects_of(read, boxes, DOCUMENT_KINDS[kind], cycle)
+        base = f"{'/en' if language == 'en' else ''}/nam/{cycle}/van-ban"
+        query = f"?{request.url.query}" if request.url.query else ""
+        if len(subjects) == 1:
+            return RedirectResponse(f"{base}/{kind}/{subjects[0]}{query}")
+        return RedirectResponse(f"{base}{query}#{kind}")
 
     @routes.get(_PAPER)
     def paper(cycle: given.Cycle, kind: Paper, about: About) -> HTMLResponse:

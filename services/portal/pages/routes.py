@@ -99,7 +99,7 @@ def add_pages(
         add(cycle_pages(moments, renderer, language), prefix)
         add(document_pages(moments, archive, boxes, renderer, language), prefix)
         add(excel_pages(moments, renderer, language), prefix)
-        add(search_pages(moments, boxes, renderer, language), prefix)
+        add(search_pages(moments, renderer, language), prefix)
         add(open_data_pages(moments, renderer, language), prefix)
 
 

@@ -1,105 +1,158 @@
-"""The search page, which finds units, documents and events by name, with or without diacritics."""
+"""The search page, which finds units, clusters, kinds of document and events in all years."""
 
 from __future__ import annotations
 
+import re
+from dataclasses import dataclass
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.portal.documents.papers import available_documents
-from services.portal.rendering.formatting import Formatter
+from services.portal.documents.papers import DOCUMENT_KINDS
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.cycles import all_cycles
-from services.reporting.projections.timeline import TimelineEntry, timeline_entries
-from services.reporting.projections.unit_queries import Unit, all_units
-from thidua.text import search_form
+from services.reporting.projections.search_queries import (
+    find_clusters,
+    find_entries,
+    find_units,
+    has_search_index,
+)
+from services.reporting.projections.units import clusters
+from services.reporting.search_tokens import contains, parse_query, tokenise
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+from thidua.contracts import wire_names
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from services.portal.documents.ballot_archives import BallotArchiveCache
+    from services.portal.documents.papers import Kind
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
+    from services.reporting.projections.search_queries import FoundEntries
+    from services.reporting.rows import Row
+    from services.reporting.search_tokens import SearchQuery
     from services.reporting.snapshot import ReadSnapshot
 
 PATH: Final = "/tim"
-_MAX_QUERY_LENGTH: Final = 100
-_ENTRIES_SEARCHED: Final = 2_000
-"""The number of recent entries searched; each has to be formatted as text first."""
-_MAX_RESULTS: Final = 50
-_CYCLES_SEARCHED: Final = 4
+MAX_QUERY_LENGTH: Final = 200
+PAGE_SIZE: Final = 25
+_EXCERPT_WORDS: Final = 40
+_WORDS_BEFORE_MATCH: Final = 8
+_CATEGORIES: Final = {
+    "dien-hinh": wire_names(p.ExampleReported, p.ExampleFollowed, p.ExampleAdopted),
+    "bao-cao": wire_names(u.ReportSubmitted, u.PeriodReported),
+}
+"""The event types of each value of the ``loai`` filter."""
 
 
-class FoundPaper(NamedTuple):
-    """A document in the search results: its cycle, kind and subject."""
+class FoundDocument(NamedTuple):
+    """A kind of document whose name matches, and the cycles that match the rest of the query."""
 
-    cycle: str
-    code: str
-    vi: str
-    en: str
-    about: str
-    called: str
+    kind: Kind
+    cycles: list[str]
 
 
-def search_pages(
-    moments: ReadModelProvider, boxes: BallotArchiveCache, renderer: Renderer, language: str
-) -> APIRouter:
+@dataclass(frozen=True, slots=True)
+class SearchResults:
+    """Everything that matches a query. Only the entries are limited to one page."""
+
+    query: SearchQuery
+    units: list[str]
+    clusters: list[Row]
+    documents: list[FoundDocument]
+    entries: FoundEntries
+
+    def excerpt(self, text: str) -> list[tuple[str, bool]]:
+        """Return the words of *text* around its best match, each with whether it is in the query."""
+        words = re.sub(r"\s*\n\s*", " · ", text).split()
+        tokens, wanted = [tokenise(word) for word in words], set(self.query.whole)
+        hits = [index for index, word in enumerate(tokens) if wanted.intersection(word)]
+        span = len(self.query.whole)
+        phrases = (i for i in hits if contains(sum(tokens[i : i + span], ()), self.query.whole))
+        start = max(0, next(phrases, hits[0] if hits else 0) - _WORDS_BEFORE_MATCH)
+        end = min(start + _EXCERPT_WORDS, len(words))
+        shown = [(words[index], index in hits) for index in range(start, end)]
+        return [("…", False)] * (start > 0) + shown + [("…", False)] * (end < len(words))
+
+
+def search_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     """Return the route of the search page for one language."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get(PATH)
-    def search(q: Annotated[str, Query(max_length=_MAX_QUERY_LENGTH)] = "") -> HTMLResponse:
-        matches = matcher(q)
-        with moments.reading() as read:
-            papers = _recent_documents(read, boxes, language) if q else ()
-            return renderer.page(
+    def search(
+        q: str = "",
+        category: Annotated[str, Query(alias="loai", pattern=f"^({'|'.join(_CATEGORIES)})?$")] = "",
+        page: Annotated[int, Query(alias="trang", ge=1, le=1_000_000)] = 1,
+    ) -> HTMLResponse:
+        is_too_long = len(q) > MAX_QUERY_LENGTH
+        query = None if is_too_long else parse_query(q)
+        with read_models.reading() as read:
+            is_ready = has_search_index(read)
+            response = renderer.page(
                 "search.html",
                 language,
                 PATH,
                 read,
                 typed=q,
-                looked=_ENTRIES_SEARCHED,
-                units=[item for item in all_units(read) if matches(*_unit_names(item))]
-                if q
-                else [],
-                papers=[
-                    item for item in papers if matches(item.vi, item.en, item.called, item.cycle)
-                ],
-                entries=_matching_entries(read, matches) if q else [],
+                category=category,
+                page=page,
+                page_size=PAGE_SIZE,
+                max_length=MAX_QUERY_LENGTH,
+                is_ready=is_ready,
+                results=_search(read, query, category, page) if query and is_ready else None,
             )
+        if is_too_long:
+            response.status_code = HTTPStatus.BAD_REQUEST
+        return response
 
     return routes
 
 
-def matcher(query: str) -> Callable[..., bool]:
-    """Return a predicate that checks whether texts contain every word of *query*, ignoring case and diacritics."""
-    words = search_form(query).split()
-
-    def matches(*texts: str) -> bool:
-        haystack = search_form(" ".join(texts))
-        return bool(words) and all(word in haystack for word in words)
-
-    return matches
-
-
-def _unit_names(unit: Unit) -> Iterator[str]:
-    yield unit.unit
-    for name in unit.names:
-        yield from (name.name_vi, name.short_vi, name.name_en or "")
-
-
-def _recent_documents(
-    read: ReadSnapshot, boxes: BallotArchiveCache, language: str
-) -> Iterator[FoundPaper]:
-    for summary in all_cycles(read)[:_CYCLES_SEARCHED]:
-        formatter = Formatter(language, read, summary.cycle)
-        for kind, abouts in available_documents(read, boxes, summary.cycle):
-            for about in abouts:
-                called = formatter.display_name(about) or ""
-                yield FoundPaper(summary.cycle, kind.code, kind.vi, kind.en, about, called)
+def _search(read: ReadSnapshot, query: SearchQuery, category: str, page: int) -> SearchResults:
+    entries = find_entries(
+        read,
+        query,
+        types=_CATEGORIES.get(category, ()),
+        offset=(page - 1) * PAGE_SIZE,
+        limit=PAGE_SIZE,
+    )
+    if category:
+        return SearchResults(query, [], [], [], entries)
+    return SearchResults(
+        query,
+        find_units(read, query),
+        find_clusters(read, query),
+        _find_documents(read, query),
+        entries,
+    )
 
 
-def _matching_entries(read: ReadSnapshot, matches: Callable[..., bool]) -> list[TimelineEntry]:
-    recent = timeline_entries(read, most=_ENTRIES_SEARCHED)
-    return [entry for entry in recent if matches(entry.vi, entry.en)][:_MAX_RESULTS]
+def _find_documents(read: ReadSnapshot, query: SearchQuery) -> list[FoundDocument]:
+    """Match the query against the catalogue: documents are generated on request, so the index has none."""
+    cluster_names = {
+        (row["authority"], row["cluster"]): row["name_vi"] for row in read.rows(clusters)
+    }
+    cycles = {
+        cycle.cycle: tokenise(
+            f"{cluster_names.get((cycle.authority, cycle.cluster), '')} năm {cycle.year}"
+        )
+        for cycle in all_cycles(read)
+        if cycle.opened
+    }
+    found = []
+    for kind in DOCUMENT_KINDS.values():
+        name = tokenise(f"{kind.vi} {kind.en}")
+        rest = [phrase for phrase in query.phrases if not contains(name, phrase)]
+        # One shared syllable, such as "biên" in a cluster's name, does not name a document.
+        if rest and len(query.whole) - sum(map(len, rest)) <= 1:
+            continue
+        matching = [
+            cycle
+            for cycle, words in cycles.items()
+            if all(contains(words, phrase) for phrase in rest)
+        ]
+        if matching:
+            found.append(FoundDocument(kind, matching))
+    return found

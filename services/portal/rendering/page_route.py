@@ -8,19 +8,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import quote, urlencode
 
-from fastapi.responses import HTMLResponse, Response
 from fastapi.routing import APIRoute
-
-from services.portal.rendering.errors import require_found
-from services.portal.rendering.page_tables import extract_tables
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine
 
-    from fastapi import Request
+    from fastapi import Request, Response
 
 TABLE_PARAMETER: Final = "bang"
-_FILE: Final = re.compile(r"([1-9][0-9]?)\.(csv|xlsx)", re.ASCII)
 _HOST: Final = re.compile(
     r"[A-Za-z0-9.-]{1,253}(:[0-9]{1,5})?|\[[0-9a-fA-F:.]{2,45}\](:[0-9]{1,5})?"
 )
@@ -61,15 +56,16 @@ class PageRoute(APIRoute):
         """Return a handler that responds with the page, or with the requested table as a file."""
         page = super().get_route_handler()
 
-        async def handle(request: Request) -> Response:
+        async def render(request: Request) -> Response:
             _CURRENT_ADDRESS.set(_request_address(request))
-            response = await page(request)
-            wanted = request.query_params.get(TABLE_PARAMETER)
-            return (
-                response
-                if wanted is None
-                else _table_download(response, wanted, request.scope["path"])
-            )
+            return await page(request)
+
+        async def handle(request: Request) -> Response:
+            if TABLE_PARAMETER not in request.query_params:
+                return await render(request)
+            from services.portal.rendering.table_export import export_table  # noqa: PLC0415 - keeps Excel libraries out of startup
+
+            return await export_table(render, request, TABLE_PARAMETER)
 
         return handle
 
@@ -83,21 +79,3 @@ def _request_address(request: Request) -> Address:
     )
     site = f"{scheme}://{host}" if _HOST.fullmatch(host) else ""
     return Address(site, quote(request.scope["path"]), query)
-
-
-def _table_download(page: Response, wanted: str, path: str) -> Response:
-    from services.reporting import spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
-
-    file = require_found(_FILE.fullmatch(wanted), wanted)
-    tables = extract_tables(bytes(page.body).decode()) if isinstance(page, HTMLResponse) else []
-    number, kind = int(file[1]), file[2]
-    table = require_found(tables[number - 1] if number <= len(tables) else None, wanted)
-    if kind == "csv":
-        content, media = spreadsheets.csv_file(table.head, table.rows), spreadsheets.CSV
-    else:
-        sheet = spreadsheets.Sheet(f"{number}", table.head, table.rows)
-        content = spreadsheets.workbook(table.caption, [sheet])
-        media = spreadsheets.XLSX
-    stem = "-".join(re.findall(r"[A-Za-z0-9]+", path)) or "trang-dau"
-    headers = {"content-disposition": f'attachment; filename="{stem}-{number}.{kind}"'}
-    return Response(content, media_type=media, headers=headers)

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import date, datetime, time
 from decimal import Decimal
 from html.parser import HTMLParser
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.rendering.formatting import NOTHING
 
@@ -39,12 +39,19 @@ class PageTable:
     rows: list[list[Cell]] = field(default_factory=list)
 
 
-def extract_tables(html: str) -> list[PageTable]:
-    """Return the tables of an HTML page, in document order."""
+class PageContent(NamedTuple):
+    """A page's tables in document order, and the address of its link with ``rel="next"``, if it has one."""
+
+    tables: list[PageTable]
+    next_page: str | None
+
+
+def extract_tables(html: str) -> PageContent:
+    """Return the tables of an HTML page and the link to their continuation."""
     reader = _TableParser()
     reader.feed(html)
     reader.close()
-    return reader.tables
+    return PageContent(reader.tables, reader.next_page)
 
 
 def parse_cell(shown: str, kind: str, language: str) -> Cell:
@@ -81,6 +88,8 @@ class _TableParser(HTMLParser):
     def __init__(self) -> None:
         super().__init__(convert_charrefs=True)
         self.tables: list[PageTable] = []
+        self.next_page: str | None = None
+        self._keeps_line_breaks = False
         self._language = "vi"
         self._open: list[str] = []
         self._kind = ""
@@ -90,6 +99,8 @@ class _TableParser(HTMLParser):
         attributes = dict(attrs)
         if tag == "html":
             self._language = attributes.get("lang") or "vi"
+        elif tag == "a" and "next" in (attributes.get("rel") or "").split():
+            self.next_page = attributes.get("href")
         elif tag == "table":
             self.tables.append(PageTable())
         elif tag == "tr" and "tbody" in self._open:
@@ -103,10 +114,14 @@ class _TableParser(HTMLParser):
             self._text.append("\n")
         if tag in ("tbody", _SKIPPED_TAG):
             self._open.append("" if attributes.get("class") == _USER_TEXT_CLASS else tag)
+        if attributes.get("class") == _USER_TEXT_CLASS:
+            self._keeps_line_breaks = True
 
     def handle_endtag(self, tag: str) -> None:
         if tag in ("tbody", _SKIPPED_TAG):
             self._open.pop()
+        if tag in (*_CELLS, _SKIPPED_TAG):
+            self._keeps_line_breaks = False
         if self._text is None or tag not in (*_CELLS, "caption"):
             return
         lines = (re.sub(r"[ \t]+", " ", line).strip() for line in "".join(self._text).split("\n"))
@@ -122,5 +137,5 @@ class _TableParser(HTMLParser):
 
     def handle_data(self, data: str) -> None:
         if self._text is not None and _SKIPPED_TAG not in self._open:
-            # Newlines in the HTML source are spaces; only tags such as <br> break a line.
-            self._text.append(data.replace("\n", " "))
+            # Outside user text, newlines in the HTML source are spaces.
+            self._text.append(data if self._keeps_line_breaks else data.replace("\n", " "))

@@ -32,6 +32,7 @@ from services.reporting.projections.refused import REFUSED
 from services.reporting.projections.requirements import REQUIREMENTS
 from services.reporting.projections.rules import RULES, WORKED_DAYS
 from services.reporting.projections.scores import SCORES
+from services.reporting.projections.search_index import SEARCH
 from services.reporting.projections.secret_ballots import SECRET_BALLOTS
 from services.reporting.projections.sent_reports import SENT_REPORTS
 from services.reporting.projections.signed_papers import SIGNED_PAPERS
@@ -79,6 +80,7 @@ ALL: tuple[Projection, ...] = (
     PLEDGE_TERMS,
     UNIT_KINDS,
     CORRECTIONS,
+    SEARCH,
     PARKED,
 )
 """All projections, in the order in which they are applied to each log entry."""

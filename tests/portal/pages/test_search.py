@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
+import csv
+import io
+import re
 from typing import TYPE_CHECKING
 
+import openpyxl
 import pytest
 
-from services.portal.pages.search_pages import matcher
+from services.portal.pages.search_pages import PAGE_SIZE
 from services.reporting.projector import Projector
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE, MINISTRY, Entries
-from tests.reporting.year import founding
+from tests.reporting.year import founding, year_2020
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
@@ -33,7 +37,7 @@ async def test_a_unit_is_found_with_and_without_tone_marks(
 
 
 async def test_papers_and_events_are_found_too(client: httpx.AsyncClient) -> None:
-    papers = Page.read((await client.get("/tim", params={"q": "bien ban kiem phieu"})).text)
+    papers = Page.read((await client.get("/tim", params={"q": "bien ban kiem phieu 2020"})).text)
     assert any("/van-ban/" in link for link in papers.links)
     events = Page.read((await client.get("/tim", params={"q": "nộp báo cáo năm dien bien"})).text)
     assert "/su-kien/64" in events.links
@@ -47,8 +51,49 @@ async def test_what_is_not_there_is_not_found(typed: str, client: httpx.AsyncCli
     assert "<b>" not in answer.text
 
 
-def test_nothing_typed_matches_nothing() -> None:
-    assert not matcher(" ")("Lào Cai")
+async def test_a_query_of_a_thousand_letters_is_told_the_limit(client: httpx.AsyncClient) -> None:
+    response = await client.get("/tim", params={"q": "ư" * 1000})
+    assert response.status_code == 400
+    assert "không quá 200 ký tự" in response.text
+
+
+async def test_the_count_is_that_of_all_pages_and_the_export_has_them_all(
+    client: httpx.AsyncClient,
+) -> None:
+    second = await client.get("/tim", params={"q": "2020", "trang": 2})
+    total = int(re.findall(r"(\d+) sự kiện", Page.read(second.text).text)[0])
+    assert total > 2 * PAGE_SIZE
+    assert second.text.count('<th scope="row"') == PAGE_SIZE
+    file = await client.get("/tim", params={"q": "2020", "trang": 2, "bang": "1.csv"})
+    assert len(list(csv.reader(io.StringIO(file.text)))) == 1 + total
+
+
+async def test_a_search_of_an_earlier_state_finds_only_what_was_there(
+    client: httpx.AsyncClient,
+) -> None:
+    page = Page.read((await client.get("/tim", params={"q": "so vhttdl", "as_of": 4})).text)
+    assert "1 đơn vị" in page.text
+
+
+@pytest.mark.parametrize("kind", ["csv", "xlsx"])
+async def test_an_export_of_the_timeline_has_the_entries_of_all_pages(
+    kind: str, client: httpx.AsyncClient
+) -> None:
+    file = await client.get(f"/su-kien?before=50&bang=1.{kind}")
+    if kind == "csv":
+        rows = list(csv.reader(io.StringIO(file.text)))
+    else:
+        rows = list(openpyxl.load_workbook(io.BytesIO(file.content)).active.values)
+    assert len(rows) == 1 + len(year_2020().raw) > 101
+
+
+async def test_a_table_too_long_for_a_workbook_is_sent_whole_as_csv(
+    client: httpx.AsyncClient, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("services.portal.rendering.table_export.MAX_WORKBOOK_ROWS", 3)
+    file = await client.get("/don-vi?bang=1.xlsx")
+    assert file.headers["content-type"].startswith("text/csv")
+    assert "Sơn La" in file.text
 
 
 async def test_a_filter_that_was_left_open_asks_for_everything(client: httpx.AsyncClient) -> None:

@@ -87,6 +87,13 @@ def build_document(
     return kind.write(facts) if about in kind.subjects(facts) else None
 
 
+def subjects_of(read: ReadSnapshot, boxes: BallotArchiveCache, kind: Kind, cycle: str) -> list[str]:
+    """Return the units, ballots or other subjects for which a cycle has a document of this kind."""
+    return kind.subjects(
+        DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
+    )
+
+
 def available_documents(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str
 ) -> Iterator[tuple[Kind, list[str]]]:
