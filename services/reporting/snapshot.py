@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any
+from operator import itemgetter
+from typing import TYPE_CHECKING, Any, TypeVar, cast
 
 from sqlalchemy import Table, func, select
 
@@ -16,11 +17,13 @@ from services.reporting.database import (
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterable, Iterator
 
     from sqlalchemy import ColumnElement, Connection, Engine, Select
 
     from services.reporting.rows import Row
+
+T = TypeVar("T")
 
 
 class NoReadModelsError(RetryError):
@@ -47,6 +50,7 @@ class ReadSnapshot:
         self.is_earlier = False
         self._columns = generation.columns
         self._cache: dict[tuple[object, ...], list[Row]] = {}
+        self._shared: dict[object, object] = {}
 
     def table(self, table: Table) -> Table:
         """Return the copy of *table* that this snapshot reads from, for use in custom SQL statements."""
@@ -67,11 +71,39 @@ class ReadSnapshot:
             return []
         cache_key = (table.name, *equals.items())
         if cache_key not in self._cache:
-            result = self.connection.execute(self._select(table, equals)).mappings()
-            key = [column.name for column in table.primary_key]
-            rows: list[Row] = [self._fill_missing_columns(table, dict(row)) for row in result]
-            self._cache[cache_key] = sorted(rows, key=lambda row: [row[name] for name in key])
+            self._cache[cache_key] = self._fetch(table, equals)
         return [*self._cache[cache_key]]
+
+    def preload(self, table: Table, column: str, values: Iterable[str]) -> list[Row]:
+        """
+        Return the rows whose *column* has one of the *values*, with one query at most.
+
+        The rows are cached, so a later call of :meth:`rows` for one of the values needs no query.
+        """
+        if not self.has_table(table):
+            return []
+        keys = {value: (table.name, (column, value)) for value in values}
+        if missing := {value for value, key in keys.items() if key not in self._cache}:
+            rows = self._fetch(table, {column: missing})
+            self._cache.update((keys[value], []) for value in missing)
+            for row in rows:
+                self._cache[keys[row[column]]].append(row)
+        return [row for key in keys.values() for row in self._cache[key]]
+
+    def values(self, table: Table, *columns: str, **equals: object) -> list[tuple[Any, ...]]:
+        """Return some columns of the matching rows, in no particular order. A set matches any of its values."""
+        if not self.has_table(table):
+            return []
+        stored = self.table(table)
+        statement = select(*(stored.c[name] for name in columns))
+        result = self.connection.execute(statement.where(*_equality_conditions(stored, equals)))
+        return list(map(tuple, result.all()))
+
+    def shared(self, build: Callable[[ReadSnapshot], T]) -> T:
+        """Return ``build(self)``, calling each function only once for this snapshot."""
+        if build not in self._shared:
+            self._shared[build] = build(self)
+        return cast("T", self._shared[build])
 
     def newest(
         self, table: Table, by: str, *, most: int, before: int | None = None, **equals: object
@@ -107,6 +139,15 @@ class ReadSnapshot:
         """Return whether the live read models include *table*. Those built by an older release lack newer tables."""
         return table.name in self._columns
 
+    def _fetch(self, table: Table, equals: dict[str, object]) -> list[Row]:
+        result = self.connection.execute(self._select(table, equals))
+        names = tuple(result.keys())
+        rows = [dict(zip(names, row, strict=True)) for row in result.all()]
+        rows.sort(key=itemgetter(*(column.name for column in table.primary_key)))
+        if len(names) == len(table.columns):
+            return [*rows]
+        return [self._fill_missing_columns(table, row) for row in rows]
+
     def _select(self, table: Table, equals: dict[str, object]) -> Select[Any]:
         generation_table = self.table(table)
         # A generation from an older release may lack newer columns.
@@ -125,7 +166,11 @@ class ReadSnapshot:
 def _equality_conditions(
     generation_table: Table, equals: dict[str, object]
 ) -> list[ColumnElement[bool]]:
-    return [generation_table.c[name] == value for name, value in equals.items()]
+    columns = generation_table.c
+    return [
+        columns[name].in_(value) if isinstance(value, set) else columns[name] == value
+        for name, value in equals.items()
+    ]
 
 
 @contextmanager

@@ -163,7 +163,7 @@ def test_the_rules_come_back_as_they_were_said(read: ReadSnapshot) -> None:
 def test_the_board_tells_done_late_open_and_missed(read: ReadSnapshot) -> None:
     found = board(read, CYCLE)
     cells = {row.unit: {cell.step: cell for cell in row.cells} for row in found.rows}
-    assert list(cells) == list(UNITS)
+    assert sorted(cells) == list(UNITS)
     assert cells["DBN"]["registration"].state == "done"
     assert cells["DBN"]["report"].state == "late"
     assert cells["LCA"]["report"].state == "done"

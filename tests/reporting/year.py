@@ -267,7 +267,7 @@ def autumn(log: Entries) -> None:
 
 
 def _add_report(log: Entries, code: str) -> None:
-    log.says(unit(code), u.ReportSubmitted(unit=code, kind="yearly"))
+    log.says(unit(code), u.ReportSubmitted(unit=code, kind="yearly", summary="Hoàn thành"))
     marks = (
         u.Mark(criterion="I.1", points=Decimal(58), note="Đủ"),
         u.Mark(criterion="II.1", points=Decimal("39.5")),

@@ -9,6 +9,7 @@ from fastapi import APIRouter, Query
 from services.portal.api.responses import Answer
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
+from services.reporting.progress import Board
 from services.reporting.projections.awards import Awards, awards_of
 from services.reporting.projections.ballot_queries import (
     Ballot,
@@ -17,7 +18,7 @@ from services.reporting.projections.ballot_queries import (
     ballots_of,
     nominations_of,
 )
-from services.reporting.projections.board import Board, board
+from services.reporting.projections.board import board
 from services.reporting.projections.classes import Classes, classes_of
 from services.reporting.projections.commendations import Commendation, commendations_of
 from services.reporting.projections.conferences import Conference, conferences_of

@@ -10,7 +10,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterator
 
     from services.portal.desk.tasks import Task
-    from services.reporting.projections.board import Cell
+    from services.reporting.progress import Cell
     from services.reporting.snapshot import ReadSnapshot
 
 _EVENT_BY_STEP: Final = {

@@ -74,7 +74,7 @@ class _Page(DeskPages):
                 if registry.units[unit].exists(today)
             )
             view = conference_view(read, cycle, members)
-            tasks_by_step = group_by_step(visit.tasks(visit.now), cycle, view)
+            tasks_by_step = group_by_step(visit.tasks(visit.now, cycle), cycle, view)
             first = next_required_task(tasks_by_step, view)
 
             def with_title(task: Task) -> tuple[Task, str]:
@@ -102,7 +102,7 @@ class _Page(DeskPages):
                 clock=next(
                     (
                         step_task
-                        for step_task in visit.tasks(visit.now)
+                        for step_task in visit.tasks(visit.now, cycle.partition("/")[0])
                         if step_task.event == "clock-advanced"
                     ),
                     None,

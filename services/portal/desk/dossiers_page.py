@@ -44,7 +44,7 @@ class _Pages(DeskPages):
             visit = self.visit(code, read)
             of_year = require_found(cycle_of(read, cycle), cycle)
             authority, _, year = cycle.split("/")
-            open_tasks = visit.tasks(visit.now)
+            open_tasks = (*visit.tasks(visit.now, cycle), *visit.tasks(visit.now, authority))
             steps = {
                 step: [(item, task_title(item, visit.names(item))) for item in step_tasks]
                 for step, step_tasks in group_by_section(open_tasks, cycle).items()

@@ -21,7 +21,7 @@ from services.portal.desk.form_validation import (
 )
 from services.portal.desk.forms import FormBuilder, labels
 from services.portal.desk.initial_rules import initial_rules, templates_for
-from services.portal.desk.initial_values import initial_input, with_unticked_rows
+from services.portal.desk.initial_values import initial_input, preselected_input, with_unticked_rows
 from services.portal.desk.remedies import find_remedy_task, obstacle
 from services.portal.desk.request_context import (
     EDIT_FIELD,
@@ -60,6 +60,7 @@ _MIN_PROSE_WORDS: Final = 4
 """The minimum number of words for input to be shown back to the user when its task has closed."""
 
 TemplateName = Annotated[str | None, Query(max_length=40)]
+Preselected = Annotated[str | None, Query(pattern=given.CODE)]
 TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
 
 
@@ -76,8 +77,20 @@ def form_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLed
 class _FormPages(DeskPages):
     """The handlers for one language."""
 
-    def form(self, code: given.Code, task: TaskName, mau: TemplateName = None) -> Response:
-        """Render a task's form; *mau* selects the cluster template that supplies the initial values."""
+    def form(
+        self,
+        code: given.Code,
+        task: TaskName,
+        mau: TemplateName = None,
+        *,
+        unit: Preselected = None,
+        cluster: Preselected = None,
+    ) -> Response:
+        """
+        Render a task's form; *mau* selects the cluster template that supplies the initial values.
+
+        *unit* and *cluster* preselect what the form is about, for a link in the row of a unit or cluster.
+        """
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             selected = self._find_task(visit, task)
@@ -93,7 +106,7 @@ class _FormPages(DeskPages):
             if start is not None:
                 return self._render_form(visit, selected, start.typed)
             if selected.event == ELECTION_DRAFTED:
-                open_tasks = visit.tasks(visit.now)
+                open_tasks = visit.tasks(visit.now, selected.scope)
                 return self._render_form(
                     visit,
                     selected,
@@ -103,6 +116,7 @@ class _FormPages(DeskPages):
                 **initial_input(visit.ledger, selected),
                 **default_closing_time(selected, visit.now),
                 **previous_voters(read, selected),
+                **preselected_input(selected, unit, cluster),
             }
             return self._render_form(visit, selected, typed)
 
@@ -253,6 +267,4 @@ class _FormPages(DeskPages):
 
     def _find_task(self, visit: DeskRequest, name: str) -> Task | None:
         remedy_task = find_remedy_task(visit, self.live, name)
-        return remedy_task or next(
-            (task for task in visit.tasks(visit.now) if task.name == name), None
-        )
+        return remedy_task or visit.task(name)

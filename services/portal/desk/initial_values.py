@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.desk.form_parsing import to_form_input
 from services.portal.desk.form_validation import input_shapes
-from thidua.contracts.units import CrossCheckPlanned
+from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
 
@@ -63,6 +63,21 @@ def initial_input(ledger: Ledger, task: Task) -> FormInput:
         if item.name not in _START_FIELDS:
             typed |= _prefilled_parts(item, data.get(item.name), item.name, computed)
     return typed
+
+
+def preselected_input(task: Task, unit: str | None, cluster: str | None) -> FormInput:
+    """
+    Return the input that selects the unit and the cluster that the user chose before opening the form.
+
+    Without a choice, a membership form starts blank, because its example is an arbitrary unit and cluster.
+    """
+    is_membership = isinstance(task.offer.data, MembershipStarted | MembershipEnded)
+    chosen = {"unit": unit, "units": unit, "cluster": cluster}
+    return {
+        name: (code or "",)
+        for name, code in chosen.items()
+        if name in task.offer.asked and (code or is_membership)
+    }
 
 
 def _revises_cross_check_plan(ledger: Ledger, task: Task) -> bool:

@@ -140,7 +140,7 @@ def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
     words, key = {kind.word() for kind in remedy.superseded_by}, item_of(event.data)
     return [
         task
-        for task in visit.tasks(visit.now)
+        for task in visit.tasks(visit.now, event.subject)
         if task.event in words
         and task.offer.subject == event.subject
         and all(

@@ -12,7 +12,7 @@ from urllib.parse import parse_qsl
 from services.portal.desk.display_names import Names
 from services.portal.desk.form_parsing import FieldError, parse_local_datetime
 from services.portal.desk.personal_data import PERSONAL_DATA_PATTERN
-from services.portal.desk.tasks import source_of, tasks
+from services.portal.desk.tasks import known_scope, source_of, tasks
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
 from thidua.clock import WallClock, format_instant
@@ -58,15 +58,20 @@ class DeskRequest:
     read: ReadSnapshot
     formatter: Formatter
     _names_by_subject: dict[str, Names] = field(default_factory=dict, repr=False, compare=False)
-    _tasks: dict[datetime, tuple[Task, ...]] = field(
+    _tasks: dict[tuple[datetime, str | None], tuple[Task, ...]] = field(
         default_factory=dict, repr=False, compare=False
     )
 
-    def tasks(self, at: datetime) -> tuple[Task, ...]:
-        """Return the tasks available at the given time, cached for this request."""
-        if at not in self._tasks:
-            self._tasks[at] = tasks(self.ledger, self.source, at)
-        return self._tasks[at]
+    def tasks(self, at: datetime, scope: str | None = None) -> tuple[Task, ...]:
+        """Return the tasks available at the given time, in one cycle or registry if *scope* is given."""
+        if (at, scope) not in self._tasks:
+            self._tasks[at, scope] = tasks(self.ledger, self.source, at, scope)
+        return self._tasks[at, scope]
+
+    def task(self, name: str) -> Task | None:
+        """Return the available task with this name, or ``None`` if there is none."""
+        candidates = self.tasks(self.now, known_scope(name))
+        return next((task for task in candidates if task.name == name), None)
 
     def names(self, task: Task) -> Names:
         """Return the name lookup for the task's cycle, cached for this request."""

@@ -83,9 +83,9 @@ def render_review(
         for field in ("unit", "province"):
             display_names.pop(event.data.get(field, ""), None)
     context = names.context(task)
-    later_tasks = tasks(tried.ledger, visit.source, at)
+    later_tasks = tasks(tried.ledger, visit.source, at, task.scope)
     required = [item for item in later_tasks if item.offer.owed]
-    new_tasks = newly_available(visit.tasks(at), required)
+    new_tasks = newly_available(visit.tasks(at, task.scope), required)
     envelope = event.envelope()
     if visit.ledger.is_sandbox:
         envelope["time"] = format_instant(at)

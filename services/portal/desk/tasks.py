@@ -3,20 +3,26 @@
 from __future__ import annotations
 
 import hashlib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final, NamedTuple
+from functools import cache
+from math import inf
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.replanning import with_replanning_offers
 from services.portal.desk.secret_drafts import split_by_question
+from services.units import queries as units
+from thidua.contracts.units import ClusterOrganised
 from thidua.deciding import duties
+from thidua.deciding.offers import offers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Iterator, Sequence
     from datetime import date, datetime
 
     from services.portal.desk.ledger import Ledger
     from thidua.contracts import EventData
+    from thidua.deciding import Judge, View
     from thidua.deciding.offers import Offer
 
 URGENT_WITHIN: Final = timedelta(days=7)
@@ -30,6 +36,10 @@ NON_TASK_EVENTS: Final = frozenset(
     }
 )  # fmt: skip
 """Event types that are not listed as tasks: keys and secret votes have their own pages, the rest are operator commands."""
+
+_SCOPE_BY_NAME: Final[dict[str, str]] = {}
+"""The scopes of the tasks listed so far. A task's name is a hash of its subject, so an entry never becomes stale."""
+_MAX_REMEMBERED_SCOPES: Final = 100_000
 
 
 class Original(NamedTuple):
@@ -66,6 +76,14 @@ class Task:
         return self.offer.data.word()
 
     @property
+    def scope(self) -> str:
+        """The cycle or registry under which the task is listed."""
+        data, subject = self.offer.data, self.offer.subject
+        if isinstance(data, ClusterOrganised):
+            return f"{subject}/{data.cluster}/{data.year}"
+        return subject
+
+    @property
     def last_day(self) -> date | None:
         """The last full day for submission; ``None`` if the deadline is a time of day or there is none."""
         return duties.last_day(self.offer.due)
@@ -84,15 +102,61 @@ def source_of(ledger: Ledger, code: str) -> str | None:
     return duties.source_of(next(iter(ledger.folds.values())), code)
 
 
-def tasks(ledger: Ledger, source: str, at: datetime) -> tuple[Task, ...]:
-    """Return the tasks available to *source* at a given time, required tasks first and ordered by deadline."""
-    offers = duties.everything(ledger.folds.values(), source, at)
-    return tuple(
+def tasks(ledger: Ledger, source: str, at: datetime, scope: str | None = None) -> tuple[Task, ...]:
+    """
+    Return the tasks available to *source* at a given time, required tasks first and ordered by deadline.
+
+    With a *scope*, the judges are asked only about that cycle or registry. A registry's tasks on one cluster
+    belong to that cluster's cycle. Always pass a scope for an authority, which may have hundreds of cycles.
+    """
+    if scope is None:
+        actions: Sequence[Offer] = duties.everything(ledger.folds.values(), source, at)
+    else:
+        actions = [
+            offer
+            for fold in ledger.folds.values()
+            for offer in offers(_scoped_judge(fold.judge), fold.view(), scope, source, at)
+        ]
+    found = by_urgency(
         Task(_task_name(variant), source, variant, duties.over_at(variant.due))
-        for offer in with_replanning_offers(ledger, source, offers, at)
+        for offer in with_replanning_offers(ledger, source, actions, at)
         if offer.data.word() not in NON_TASK_EVENTS
         for variant in split_by_question(ledger, offer)
     )
+    if len(_SCOPE_BY_NAME) > _MAX_REMEMBERED_SCOPES:
+        _SCOPE_BY_NAME.clear()
+    _SCOPE_BY_NAME.update({task.name: task.scope for task in found})
+    return found
+
+
+def by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
+    """Return the tasks with the required ones first, each group ordered by deadline."""
+    return tuple(
+        sorted(
+            unordered,
+            key=lambda task: (not task.offer.owed, task.until.timestamp() if task.until else inf),
+        )
+    )
+
+
+def known_scope(name: str) -> str | None:
+    """Return the scope of the task with this name, or ``None`` if this process has not listed the task."""
+    return _SCOPE_BY_NAME.get(name)
+
+
+@cache
+def _scoped_judge(judge: Judge[Any]) -> Judge[Any]:
+    """Return the judge with only those candidate actions that can become tasks of one scope."""
+    candidates = units.scoped_offers if judge.service == units.JUDGE.service else judge.offers
+
+    def task_candidates(view: View[Any], scope: str, source: str, at: datetime) -> Iterator[Offer]:
+        return (
+            offer
+            for offer in candidates(view, scope, source, at)
+            if offer.data.word() not in NON_TASK_EVENTS
+        )
+
+    return replace(judge, offers=task_candidates)
 
 
 def newly_available(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task, ...]:

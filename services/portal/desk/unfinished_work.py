@@ -39,7 +39,7 @@ def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | No
         word("step", item.step) for item in progress.next if not item.units
     )
     for code in (authority, *(row.unit for row in progress.rows)):
-        available = tasks(visit.ledger, source_of(visit.ledger, code) or "", visit.now)
+        available = tasks(visit.ledger, source_of(visit.ledger, code) or "", visit.now, cycle)
         of_year = [item for item in available if item.offer.subject == cycle]
         titles = [
             task_title(item, names)

@@ -9,17 +9,17 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.documents.dossier import missing_documents
 from services.portal.pages.bars import Figure, bars
-from services.portal.pages.cycle_stages import cycle_stages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
+from services.reporting.progress import STEPS
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import (
     ballot_details,
     ballots_of,
     nominations_of,
 )
-from services.reporting.projections.board import STEPS, board
+from services.reporting.projections.board import board, reached_milestones
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.commendations import commendations_of
 from services.reporting.projections.conferences import conferences_of
@@ -46,6 +46,7 @@ from services.reporting.projections.tracker_search import (
 )
 from services.reporting.projections.unit_queries import unit as unit_of
 from services.reporting.snapshot import ReadSnapshot
+from services.reporting.stages import cycle_stages
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -124,7 +125,9 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
                 "board": of_units,
                 "steps": STEPS,
                 "milestones": passed,
-                "line": cycle_stages(of_units, passed, closed=bool(year and year.closed)),
+                "line": cycle_stages(
+                    of_units, reached_milestones(read, cycle), closed=bool(year and year.closed)
+                ),
                 "ballots": ballots_of(read, cycle),
                 "awards": awards_of(read, cycle).rows,
                 "officers": officers_of(read, cycle),

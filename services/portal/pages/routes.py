@@ -17,9 +17,10 @@ from services.portal.pages.search_pages import search_pages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
+from services.reporting.progress import STEPS
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import ballots_of
-from services.reporting.projections.board import STEPS, board
+from services.reporting.projections.board import board
 from services.reporting.projections.cycles import all_cycles, milestones_of
 from services.reporting.projections.officers import officers_by_year
 from services.reporting.projections.organisations import shared_terms
@@ -42,9 +43,9 @@ if TYPE_CHECKING:
     from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
+    from services.reporting.progress import Board
     from services.reporting.projections.awards import Award
     from services.reporting.projections.ballot_queries import Ballot
-    from services.reporting.projections.board import Board
     from services.reporting.projections.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
 

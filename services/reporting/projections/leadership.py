@@ -118,6 +118,13 @@ def acting_officers(read: ReadSnapshot, cycle: str) -> ActingOfficers:
     moment = last_arrival_time(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)
     organised = organisation(read, cluster, int(year), authority)
+    # Only the members and the units that they merged into can hold an office.
+    codes = {row["unit"] for row in read.rows(memberships, cluster=cluster)}
+    while (
+        heirs := {heir for row in read.preload(units, "unit", codes) for heir in row["into"] or ()}
+        - codes
+    ):
+        codes |= heirs
     registry = Registry(
         authority,
         units={
@@ -130,7 +137,7 @@ def acting_officers(read: ReadSnapshot, cycle: str) -> ActingOfficers:
                 ended=_parse_date(row["ended"]),
                 into=tuple(row["into"] or ()),
             )
-            for row in read.rows(units)
+            for row in read.preload(units, "unit", codes)
         },
         memberships=tuple(
             Membership(

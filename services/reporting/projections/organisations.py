@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import code, number, position, read_model, text
@@ -54,24 +55,32 @@ def organisation(
     read: ReadSnapshot, cluster: str, year: int | None = None, authority: str | None = None
 ) -> Organisation | None:
     """Return the organisation of *cluster* in *year* (default: the latest), or ``None`` if no authority has set one."""
-    filters = (
-        {"cluster": cluster} if authority is None else {"cluster": cluster, "authority": authority}
-    )
     in_effect = [
-        row for row in read.rows(organisations, **filters) if year is None or row["year"] <= year
+        row
+        for row in read.rows(organisations, cluster=cluster)
+        if authority in {None, row["authority"]} and (year is None or row["year"] <= year)
     ]
     newest = max(in_effect, key=lambda row: row["year"], default=None)
-    return None if newest is None else Organisation.model_validate_json(newest["body"])
+    return None if newest is None else _parse_organisation(newest["body"])
+
+
+@lru_cache(maxsize=256)
+def _parse_organisation(body: str) -> Organisation:
+    return Organisation.model_validate_json(body)
 
 
 def shared_terms(read: ReadSnapshot) -> Terms:
     """Return the terminology that all clusters in the log share, or the default (*cụm*) terminology if they differ."""
-    latest_rows = {(row["authority"], row["cluster"]): row for row in read.rows(organisations)}
-    distinct_terms = {
-        Organisation.model_validate_json(newest["body"]).terms
-        if (newest := latest_rows.get((row["authority"], row["cluster"]))) is not None
-        else by_name(row["name_vi"])
-        for row in read.rows(clusters)
+    return read.shared(_common_terms)
+
+
+def _common_terms(read: ReadSnapshot) -> Terms:
+    by_year = sorted(read.values(organisations, "year", "authority", "cluster", "body"))
+    latest = {(authority, cluster): body for _, authority, cluster, body in by_year}
+    distinct_terms = {_parse_organisation(body).terms for body in set(latest.values())} | {
+        by_name(name)
+        for authority, cluster, name in read.values(clusters, "authority", "cluster", "name_vi")
+        if (authority, cluster) not in latest
     }
     return distinct_terms.pop() if len(distinct_terms) == 1 else CLUSTER
 
@@ -86,8 +95,7 @@ def terms_of(read: ReadSnapshot, subject: str) -> Terms:
     organised = organisation(read, cluster, int(year) if year else None, authority)
     if organised is not None:
         return organised.terms
-    filters = (
-        {"cluster": cluster} if authority is None else {"cluster": cluster, "authority": authority}
-    )
-    cluster_rows = read.rows(clusters, **filters)
+    cluster_rows = [
+        row for row in read.rows(clusters, cluster=cluster) if authority in {None, row["authority"]}
+    ]
     return by_name(cluster_rows[0]["name_vi"]) if cluster_rows else CLUSTER

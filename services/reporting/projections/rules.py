@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date
+from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
@@ -283,10 +284,15 @@ class Rulebook:
     position: int
 
 
+@lru_cache(maxsize=32)
+def _parse_regulation(body: str) -> u.RegulationIssuedV3:
+    return u.RegulationIssuedV3.model_validate_json(body)
+
+
 def regulation(read: ReadSnapshot, authority: str, year: int) -> u.RegulationIssuedV3 | None:
     """Return the authority's general regulation for a year, or ``None`` if it has issued none."""
     row = read.first(regulations, authority=authority, year=year)
-    return None if row is None else u.RegulationIssuedV3.model_validate_json(row["body"])
+    return None if row is None else _parse_regulation(row["body"])
 
 
 def cycle_regulation(read: ReadSnapshot, cycle: str) -> u.RegulationIssuedV3 | None:
@@ -302,7 +308,7 @@ def cycle_regulation(read: ReadSnapshot, cycle: str) -> u.RegulationIssuedV3 | N
     frame = Frame(cycle, extensions=extended)
     general = regulation(read, frame.authority, frame.year)
     groups = {
-        (frame.year, row["cluster_group"]): u.RegulationIssuedV3.model_validate_json(row["body"])
+        (frame.year, row["cluster_group"]): _parse_regulation(row["body"])
         for row in read.rows(group_regulations, authority=frame.authority, year=frame.year)
     }
     by_year = {} if general is None else {frame.year: general}

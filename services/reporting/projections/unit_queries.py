@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import dataclass
 from datetime import date
-from typing import TYPE_CHECKING, Any
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.name_order import name_key
 from services.reporting.projections.unit_kinds import kinds_of_units
@@ -26,6 +27,8 @@ if TYPE_CHECKING:
 
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
+
+_MAX_PARTIAL_LOADS: Final = 3
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,15 +91,50 @@ class Unit:
 
 
 class Names:
-    """A lookup of the display names of units, clusters and authorities. An unregistered code is returned unchanged."""
+    """
+    A lookup of the display names of units, clusters and authorities. An unregistered code is returned unchanged.
 
-    def __init__(
-        self, unit_rows: dict[str, list[Row]], other_names: dict[str, tuple[str, str | None]]
-    ) -> None:
-        self._units = unit_rows
-        self._others = other_names
+    Names are loaded when first asked for, a cluster's units at a time. A page that names units of many
+    clusters gets all names with one query.
+    """
+
+    def __init__(self, read: ReadSnapshot) -> None:
+        self._read = read
+        self._units: dict[str, list[Row]] = {}
+        self._loads = 0
+
+    @cached_property
+    def _others(self) -> dict[str, tuple[str, str | None]]:
+        rows = (
+            *self._read.values(clusters, "cluster", "name_vi", "name_en"),
+            *self._read.values(authorities, "authority", "name_vi", "name_en"),
+        )
+        return {code: (vietnamese, english) for code, vietnamese, english in rows}
+
+    def load(self, codes: Iterable[str]) -> None:
+        """Load the names of several units with one query."""
+        missing = [code for code in codes if code not in self._units]
+        self._units |= {code: [] for code in missing}
+        for row in self._read.preload(unit_names, "unit", missing):
+            self._units[row["unit"]].append(row)
+
+    def _load_around(self, code: str) -> None:
+        self._loads += 1
+        if self._loads > _MAX_PARTIAL_LOADS:
+            self.load(unit for (unit,) in self._read.values(units, "unit"))
+            self._units.setdefault(code, [])
+            return
+        joined = {row["cluster"] for row in self._read.rows(memberships, unit=code)}
+        peers = self._read.preload(memberships, "cluster", joined)
+        self.load({code, *(row["unit"] for row in peers)})
 
     def _name_row_on(self, code: str, day: date | None) -> Row | None:
+        if code not in self._units and self._loads <= _MAX_PARTIAL_LOADS:
+            # A cluster can have the same code as a unit, in which case the unit's name is meant.
+            if code in self._others:
+                self.load(self._others)
+            else:
+                self._load_around(code)
         names = self._units.get(code)
         if not names:
             return None
@@ -119,6 +157,8 @@ class Names:
 
     def in_order(self, codes: Iterable[str]) -> list[str]:
         """Return the codes of units or clusters, sorted by their latest short names."""
+        codes = list(codes)
+        self.load(codes)
         return sorted(codes, key=lambda code: (name_key(self.short(code)), code))
 
     def other(self, code: str, *, english: bool = False) -> str:
@@ -128,13 +168,8 @@ class Names:
 
 
 def names(read: ReadSnapshot) -> Names:
-    """Load the names of all units, clusters and authorities, so that a page reads them only once."""
-    unit_rows: dict[str, list[Row]] = {}
-    for row in read.rows(unit_names):
-        unit_rows.setdefault(row["unit"], []).append(row)
-    others = {r["cluster"]: (r["name_vi"], r["name_en"]) for r in read.rows(clusters)}
-    others |= {r["authority"]: (r["name_vi"], r["name_en"]) for r in read.rows(authorities)}
-    return Names(unit_rows, others)
+    """Return the snapshot's lookup of display names."""
+    return read.shared(Names)
 
 
 def unit(read: ReadSnapshot, code: str) -> Unit | None:
@@ -188,12 +223,14 @@ def _read_units(read: ReadSnapshot, **equals: str) -> list[Unit]:
 
 def members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list[str]:
     """Return the sorted codes of the units that exist and belong to the cluster on *day*."""
-    ended = {row["unit"]: row["ended"] for row in read.rows(units)}
+    joined = [
+        row for row in read.rows(memberships, cluster=cluster) if row["authority"] == authority
+    ]
+    of_members = read.preload(units, "unit", (row["unit"] for row in joined))
+    ended = {row["unit"]: row["ended"] for row in of_members}
     return sorted(
         m.unit
-        for m in map(
-            _build_membership, read.rows(memberships, authority=authority, cluster=cluster)
-        )
+        for m in map(_build_membership, joined)
         if m.holds(day) and (ended.get(m.unit) is None or day.isoformat() < ended[m.unit])
     )
 

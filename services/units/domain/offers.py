@@ -12,7 +12,13 @@ from services.units.domain.authority_offers import authority_offers
 from services.units.domain.event_context import cycle_context, registry_context
 from services.units.domain.member_offers import member_offers
 from services.units.domain.officer_offers import officer_offers
-from services.units.domain.registry_offers import erasure_offer, registry_offers
+from services.units.domain.registry_offers import (
+    erasure_offer,
+    general_registry_offers,
+    offers_for_cluster,
+    registry_offers,
+)
+from thidua.clock import local_day
 from thidua.deciding.offers import NOTHING, said
 from thidua.deciding.registry import acting_chair
 
@@ -46,3 +52,22 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterat
             context.registry, context.frame, context.before, context.day, context.version
         )
         yield from officer_offers(context, chair)
+
+
+def scoped_offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterator[Offer]:
+    """
+    Yield actions like :func:`offers`, at a cost that does not grow with the number of clusters.
+
+    The registry's actions on one cluster are listed with that cluster's cycle, and units' first keys are left out.
+    """
+    authority, _, rest = subject.partition("/")
+    if not rest:
+        context = registry_context(said(source, subject, rx, NOTHING), view, rx)
+        yield from general_registry_offers(context)
+        return
+    yield from offers(view, subject, source, rx)
+    if source == f"/authorities/{authority}":
+        cluster = rest.partition("/")[0]
+        for offer in offers_for_cluster(view.registry(subject), cluster, local_day(rx)):
+            if offer.subject in {subject, authority}:
+                yield offer

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from datetime import date
 from decimal import Decimal
-from itertools import pairwise
+from itertools import islice, pairwise
 from typing import TYPE_CHECKING, Final
 
 from thidua.contracts import units as u
@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 _MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
 _MAX_KID_PREFIX: Final = 58
 """Maximum length of a key id's prefix, which leaves room for a numeric suffix."""
+_MEMBERSHIP_CANDIDATES: Final = 3
 _PLACEHOLDER_KEY: Final = {"alg": "EdDSA", "spki": "A" * 60, "proof": "A" * 60}
 _MINIMAL_REGULATION: Final = {
     "basis": TEXT,
@@ -45,6 +46,15 @@ _MINIMAL_REGULATION: Final = {
 
 def registry_offers(context: RegistryContext) -> Iterator[Offer]:
     """Yield the candidate registry actions of a key owner or of the authority."""
+    yield from general_registry_offers(context)
+    if context.event.unit is None:
+        for cluster in context.registry.clusters:
+            yield from offers_for_cluster(context.registry, cluster, context.day)
+        yield from _first_key_offers(context)
+
+
+def general_registry_offers(context: RegistryContext) -> Iterator[Offer]:
+    """Yield the candidate registry actions, except those that exist once for every cluster or unit."""
     yield from _own_key_offers(context)
     delegates = [(unit, commitment) for (unit, _), commitment in context.registry.delegates.items()]
     for unit, commitment in (*delegates, *sorted(context.registry.former_delegates)):
@@ -61,7 +71,6 @@ def registry_offers(context: RegistryContext) -> Iterator[Offer]:
     yield from _yearly_rule_offers(context)
     yield from _unit_offers(context)
     yield from _cluster_offers(context)
-    yield from _cycle_offers(context)
     yield from _key_offers(context)
     if context.root.sandbox:
         yield _build_offer_with_editable_fields(
@@ -230,18 +239,16 @@ def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
         basis=TEXT,
     )
     yield _build_offer_with_editable_fields(formed, context)
-    for cluster in registry.clusters:
-        organisation = registry.organised(cluster, context.day.year)
-        organised = u.ClusterOrganised(
-            cluster=cluster, year=context.day.year, basis=TEXT, organisation=organisation
-        )
-        yield _build_offer_with_editable_fields(organised, context, "cluster")
     open_ended = [membership for membership in registry.memberships if membership.last_day is None]
-    placed = {membership.unit for membership in open_ended}
-    unassigned = [
-        unit for unit in registry.units.values() if unit.ended is None and unit.code not in placed
-    ]
-    for cluster, unit in zip(registry.clusters, unassigned[:1], strict=False):
+    # A unit can belong to several clusters, so any pair that is not a membership yet will do.
+    placed = {(membership.cluster, membership.unit) for membership in open_ended}
+    free_pairs = (
+        (cluster, unit)
+        for cluster in reversed(list(registry.clusters))
+        for unit in registry.units.values()
+        if unit.ended is None and (cluster, unit.code) not in placed
+    )
+    for cluster, unit in islice(free_pairs, _MEMBERSHIP_CANDIDATES):
         started = u.MembershipStarted(
             cluster=cluster,
             unit=unit.code,
@@ -259,33 +266,38 @@ def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
         yield _build_offer_with_editable_fields(ended, context)
 
 
-def _cycle_offers(context: RegistryContext) -> Iterator[Offer]:
+def offers_for_cluster(registry: Registry, cluster: str, day: date) -> Iterator[Offer]:
     """
-    Yield the actions that open this year's and next year's cycles.
+    Yield the authority's actions that organise one cluster and open its cycles of this year and the next.
 
-    They are listed with the registry because an unopened cycle has no events under its own subject.
+    Opening is listed with the registry because an unopened cycle has no events under its own subject.
     """
-    for cluster in context.registry.clusters:
-        for year in (context.day.year, context.day.year + 1):
-            subject = f"{context.registry.authority}/{cluster}/{year}"
-            current = year == context.day.year
-            yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), owed=current)
+    organisation = registry.organised(cluster, day.year)
+    organised = u.ClusterOrganised(
+        cluster=cluster, year=day.year, basis=TEXT, organisation=organisation
+    )
+    input_fields = frozenset(u.ClusterOrganised.model_fields) - {"cluster"}
+    yield Offer(organised, registry.authority, input_fields)
+    for year in (day.year, day.year + 1):
+        subject = f"{registry.authority}/{cluster}/{year}"
+        yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), owed=year == day.year)
+
+
+def _first_key_offers(context: RegistryContext) -> Iterator[Offer]:
+    """Yield a task to register the first key of each unit, which cannot publish without one."""
+    registry = context.registry
+    active = {key.owner for key in registry.keys.values() if key.status == "active"}
+    for unit in registry.units.values():
+        if unit.ended is None and f"/units/{unit.code}" not in active:
+            yield _build_offer_with_editable_fields(
+                _key_registration(unit.code, registry.keys), context, "owner", owed=True
+            )
 
 
 def _key_offers(context: RegistryContext) -> Iterator[Offer]:
-    """
-    Yield the actions that register keys, manage Redis access or add an authority.
-
-    A unit cannot publish without a key, so its first key is a task. Redis access is optional.
-    """
+    """Yield the actions that register a further key, manage Redis access or add an authority."""
     registry = context.registry
-    active = {key.owner for key in registry.keys.values() if key.status == "active"}
     units = [unit.code for unit in registry.units.values() if unit.ended is None]
-    without_key = [unit for unit in units if f"/units/{unit}" not in active]
-    for unit in without_key:
-        yield _build_offer_with_editable_fields(
-            _key_registration(unit, registry.keys), context, "owner", owed=True
-        )
     for unit in units[:1]:
         yield _build_offer_with_editable_fields(_key_registration(unit, registry.keys), context)
     without_access = [code for code in registry.units if code not in registry.direct]

@@ -37,6 +37,16 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "dossier": ("Hồ sơ", "Dossier"),
         "pledge-sent": ("Gửi giao ước về cơ quan chủ trì", "Pledge sent to the authority"),
         "cluster-report": ("Gửi báo cáo của cụm", "The cluster's report"),
+        "period-report": ("Báo cáo định kỳ", "Periodic report"),
+        "shortcoming": ("Khắc phục sau kiểm tra", "Correction after an inspection"),
+    },
+    "stage": {
+        "pledge": ("Giao ước", "Pledge"),
+        "mid-year": ("Sơ kết", "Mid-year review"),
+        "reports": ("Báo cáo, tự chấm", "Reports and self-scores"),
+        "cross-check": ("Chấm chéo", "Cross-check"),
+        "conference": ("Hội nghị", "Conference"),
+        "awards": ("Hồ sơ, khen thưởng", "Dossiers and awards"),
     },
     "who": {
         "unit": ("Tập thể đơn vị", "The unit"),

@@ -504,6 +504,8 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Chỉ ghi khi quy định áp dụng riêng cho một số cụm, ví dụ truong-hoc.",
         "Only for a regulation that applies to some clusters, for example truong-hoc.",
     ),
+    "membership-started/cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster"),
+    "membership-ended/cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster"),
     "regulation-issued/clusters": FieldWords(
         "Chỉ áp dụng cho các cụm",
         "Only for these clusters",

@@ -7,9 +7,6 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.portal.pages.bars import Figure, bars
-from services.portal.pages.cycle_stages import cycle_stages
-from services.reporting.projections.board import STEPS, Board, BoardRow, Cell, State
-from services.reporting.projections.cycles import Milestone
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE
 
@@ -64,26 +61,3 @@ def test_bars_begin_at_zero_and_share_one_scale() -> None:
 @pytest.mark.parametrize("values", [[], ["0", "0"], ["5", "-1"]])
 def test_figures_that_no_length_can_show_have_no_bars(values: list[str]) -> None:
     assert bars(Figure("A", value, None, False) for value in values) == []
-
-
-@pytest.mark.parametrize(
-    ("half_year", "line"),
-    [
-        ("missed", ["done", "done", "gap", "done", "now", "ahead"]),
-        ("open", ["done", "done", "now", "done", "ahead", "ahead"]),
-    ],
-)
-def test_the_line_of_a_year_shows_where_it_stands_and_what_was_left_out(
-    half_year: State, line: list[str]
-) -> None:
-    def cell(step: str) -> Cell:
-        done = step in {"registration", "report"}
-        rx = "2020-10-30T01:00:00.000Z" if done else None
-        state: State = "done" if done else half_year if step == "half-year-report" else "open"
-        return Cell(step, state, rx, None, None, None, None)
-
-    board = Board(
-        "A/B/2020", "2020-11-01", [BoardRow("X", False, [cell(one) for one in STEPS])], []
-    )
-    concluded = Milestone("pledge-concluded", "2020-03-25", "2020-03-25T01:00:00.000Z", 1, 1, 1)
-    assert [one.state for one in cycle_stages(board, [concluded])[:6]] == line

@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 
 from services.archive.check_results import INDICATOR_CHECKS
 from services.portal.rendering.formatting import Formatter
-from services.reporting.projections.board import STEPS
+from services.reporting.progress import STEPS
 from services.reporting.projections.cycles import MILESTONES
 from services.reporting.projector import Projector
 from tests.portal.pages.conftest import site_on

@@ -1,0 +1,341 @@
+"""
+The definition of done, due and overdue for a cycle, as pure functions of read-model rows and a date.
+
+The home screens, the public board and the API all use it, so they cannot disagree.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from datetime import date, timedelta
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, Final, Literal
+
+from thidua.clock import local_day, parse_instant
+from thidua.contracts.base import Deadline
+from thidua.contracts.organisation import UNSAID
+from thidua.contracts.rulebook import Deadlines
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+
+    from services.reporting.rows import Row
+    from thidua.contracts.organisation import Organisation
+
+State = Literal["done", "late", "open", "missed", "declined", "not-needed"]
+
+STEPS: Final = (
+    "registration",
+    "pledge",
+    "half-year-report",
+    "report",
+    "self-score",
+    "cross-check",
+    "dossier",
+)
+"""The steps that each unit completes during a year, in order."""
+PERIOD_REPORT: Final = "period-report"
+OUTSTANDING: Final = frozenset({"open", "missed"})
+REMINDER_PERIOD: Final = timedelta(days=14)
+"""A step is due from this long before its deadline; earlier reminders would be ignored."""
+
+
+@dataclass(frozen=True, slots=True)
+class Cell:
+    """
+    The status of one step for one unit on the progress board.
+
+    ``late`` means done after the deadline, and ``missed`` means not done although the deadline has passed.
+    ``not-needed`` applies to a step that the year has moved past without requiring it, such as the dossier of
+    a unit that was not proposed for an award. ``due`` is true if an outstanding step should be done now.
+    ``empty`` marks a report without text, figures or files, which leaves the step outstanding. ``period`` is
+    the code of a cluster's own reporting period.
+    """
+
+    step: str
+    state: State
+    rx: str | None
+    sent_on: str | None
+    until: str | None
+    position: int | None
+    said: dict[str, Any] | None
+    due: bool = False
+    empty: bool = False
+    period: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class BoardRow:
+    """One unit's row on the progress board: a cell for each step, and one for each of the cluster's own periods."""
+
+    unit: str
+    suspended: bool
+    cells: list[Cell]
+    periods: list[Cell] = field(default_factory=list)
+
+    def cell(self, step: str) -> Cell:
+        """Return the cell of one of the steps that every cluster has."""
+        return self.cells[STEPS.index(step)]
+
+
+@dataclass(frozen=True, slots=True)
+class PendingStep:
+    """
+    An outstanding step, with its deadline (if any) and the units that have not completed it.
+
+    An empty ``units`` list means that the cluster's chair must act. An overdue step is also ``due``.
+    """
+
+    step: str
+    until: str | None
+    units: list[str]
+    overdue: bool
+    due: bool = False
+    period: str | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Extension:
+    """A deadline that the authority extended for one cycle, with its new last day."""
+
+    deadline: str
+    last_day: str
+    reason: str
+    position: int
+
+
+@dataclass(frozen=True, slots=True)
+class Board:
+    """
+    A cycle's progress board on a given day: each unit's steps, and the outstanding steps by urgency.
+
+    ``days_late`` lists the milestones that the cluster reached after their deadline. ``extensions`` lists the
+    deadlines that the authority has extended for this cycle.
+    """
+
+    cycle: str
+    today: str
+    rows: list[BoardRow]
+    next: list[PendingStep]
+    days_late: dict[str, int] = field(default_factory=dict)
+    extensions: list[Extension] = field(default_factory=list)
+
+    def completed(self, step: str) -> int:
+        """Return the number of units that have completed *step*."""
+        return sum(row.cell(step).state in {"done", "late"} for row in self.rows)
+
+
+@dataclass(frozen=True, slots=True)
+class CycleRecords:
+    """
+    What the read models hold about one cycle.
+
+    ``steps`` and ``period_reports`` are keyed by unit and step or period. ``milestones`` maps each milestone
+    that was reached to the time of its first occurrence. ``empty_reports`` holds the log positions of reports
+    without content. ``shortcomings`` holds the unit and deadline of each uncorrected inspection finding.
+    """
+
+    cycle: str
+    members: Sequence[str]
+    deadlines: Deadlines = field(default_factory=Deadlines)
+    organisation: Organisation = UNSAID
+    steps: Mapping[tuple[str, str], Row] = field(default_factory=dict)
+    period_reports: Mapping[tuple[str, str], Row] = field(default_factory=dict)
+    milestones: Mapping[str, str] = field(default_factory=dict)
+    teams: Sequence[Row] = ()
+    empty_reports: Collection[int] = ()
+    proposed: Collection[str] = ()
+    suspended: Collection[str] = ()
+    shortcomings: Sequence[tuple[str, str | None]] = ()
+    extensions: Sequence[Extension] = ()
+
+    def month_start(self, months: int) -> date:
+        """Return the day that lies a number of months after the start of the cluster's year."""
+        years, month = divmod(self.organisation.first_month - 1 + months, 12)
+        return date(int(self.cycle.rpartition("/")[2]) + years, month + 1, 1)
+
+
+@dataclass(frozen=True, slots=True)
+class _Schedule:
+    """The deadline of a step, and whether the step is expected now even if no deadline is near."""
+
+    deadline: Deadline | None
+    until: str | None
+    is_overdue: bool
+    is_due: bool
+
+
+def cycle_progress(records: CycleRecords, today: date) -> Board:
+    """Return a cycle's progress board on the given day."""
+    schedules = _schedules(records, today)
+    checks = {
+        unit: _schedule(_at_latest(team["ends"]), today, team["starts"][:10] <= today.isoformat())
+        for team in records.teams
+        for unit in team["checks"]
+    }
+    year = records.month_start(0).year
+    periods = {
+        period.code: _schedule(records.organisation.due(period, year), today)
+        for period in records.organisation.periods
+    }
+    rows = []
+    for unit in records.members:
+        of_unit = {**schedules, "cross-check": checks.get(unit, schedules["cross-check"])}
+        cells = [_unit_cell(records, unit, step, of_unit[step]) for step in STEPS]
+        reports = [
+            replace(
+                _cell(PERIOD_REPORT, records.period_reports.get((unit, code)), schedule),
+                period=code,
+            )
+            for code, schedule in periods.items()
+        ]
+        rows.append(BoardRow(unit, unit in records.suspended, cells, reports))
+    pending = [
+        *_pending_unit_steps(rows),
+        *_pending_shortcomings(records, today),
+        *_pending_cluster_steps(records, schedules),
+    ]
+    return Board(
+        records.cycle,
+        today.isoformat(),
+        rows,
+        sorted(pending, key=lambda step: (step.until is None, step.until or "")),
+        dict(_late_milestones(records, schedules)),
+        list(records.extensions),
+    )
+
+
+def _at_latest(day: str | None) -> Deadline | None:
+    return None if day is None else Deadline(date=date.fromisoformat(day), kind="at-latest")
+
+
+def _schedule(deadline: Deadline | None, today: date, is_expected: bool = False) -> _Schedule:
+    if deadline is None:
+        return _Schedule(None, None, is_overdue=False, is_due=is_expected)
+    last = deadline.last_day
+    return _Schedule(
+        deadline, last.isoformat(), today > last, is_expected or today >= last - REMINDER_PERIOD
+    )
+
+
+def _schedules(records: CycleRecords, today: date) -> dict[str, _Schedule]:
+    """Return the schedule of each unit step and cluster step; one without a deadline is due but never overdue."""
+    deadlines, reached = records.deadlines, records.milestones
+    yearly = _schedule(deadlines.yearly_report, today, today >= records.month_start(11))
+    half_year = _schedule(deadlines.half_year_report, today, today >= records.month_start(6))
+    # Signing has no deadline of its own, but must precede the sending of the pledge.
+    pledge = _schedule(deadlines.pledge_sent, today, "pledge-opened" in reached)
+    return {
+        "registration": _schedule(deadlines.registration, today, today >= records.month_start(0)),
+        "pledge": replace(pledge, deadline=None),
+        "half-year-report": half_year,
+        "report": yearly,
+        "self-score": yearly,
+        "cross-check": _schedule(None, today),
+        "dossier": _schedule(deadlines.dossier, today, bool(records.proposed)),
+        "pledge-sent": _schedule(deadlines.pledge_sent, today, "pledge-concluded" in reached),
+        "cluster-report": _schedule(
+            deadlines.cluster_report, today, "conference-closed" in reached
+        ),
+    }
+
+
+@lru_cache(maxsize=8192)
+def _arrival_day(rx: str) -> date:
+    return local_day(parse_instant(rx))
+
+
+def _cell(step: str, row: Row | None, schedule: _Schedule) -> Cell:
+    if row is None:
+        state: State = "missed" if schedule.is_overdue else "open"
+        return Cell(step, state, None, None, schedule.until, None, None, schedule.is_due)
+    deadline, sent_on, details = schedule.deadline, row.get("sent_on"), row.get("said")
+    state = "done"
+    if deadline is not None:
+        is_by_post = deadline.counts == "sent" and sent_on
+        done_on = date.fromisoformat(str(sent_on)) if is_by_post else _arrival_day(row["rx"])
+        state = "late" if done_on > deadline.last_day else "done"
+    if step == "pledge" and details and not details["signed"]:
+        state = "declined"
+    return Cell(step, state, row["rx"], sent_on, schedule.until, row["position"], details)
+
+
+def _unit_cell(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> Cell:
+    row = records.steps.get((unit, step))
+    if row is not None and row["position"] not in records.empty_reports:
+        return _cell(step, row, schedule)
+    cell = _cell(step, None, schedule)
+    if row is not None:
+        return replace(cell, position=row["position"], empty=True, due=True)
+    if step == "dossier" and not records.proposed:
+        # No dossier is late before the cluster has made its first proposal.
+        return replace(cell, state="open", due=False)
+    if _is_waived(records, unit, step, schedule):
+        return replace(cell, state="not-needed", due=False)
+    return cell
+
+
+def _is_waived(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> bool:
+    match step:
+        case "dossier":
+            return unit not in records.proposed
+        case "cross-check":
+            return "ranking" in records.milestones
+        case "half-year-report":
+            return schedule.deadline is None and (unit, "report") in records.steps
+        case _:
+            return False
+
+
+def _group_units(cells: Iterable[tuple[str, PendingStep]]) -> Iterator[PendingStep]:
+    """Merge the outstanding steps of single units that are equal in everything else."""
+    merged: dict[tuple[object, ...], PendingStep] = {}
+    for unit, step in cells:
+        key = (step.step, step.period, step.until, step.overdue, step.due)
+        units = merged.setdefault(key, step).units
+        if unit not in units:
+            units.append(unit)
+    return iter(merged.values())
+
+
+def _pending_unit_steps(rows: Sequence[BoardRow]) -> Iterator[PendingStep]:
+    columns = zip(
+        *([(row.unit, cell) for cell in (*row.cells, *row.periods)] for row in rows), strict=True
+    )
+    return _group_units(
+        (
+            unit,
+            PendingStep(cell.step, cell.until, [], cell.state == "missed", cell.due, cell.period),
+        )
+        for column in columns
+        for unit, cell in column
+        if cell.state in OUTSTANDING
+    )
+
+
+def _pending_shortcomings(records: CycleRecords, today: date) -> Iterator[PendingStep]:
+    schedules = ((unit, _schedule(_at_latest(day), today)) for unit, day in records.shortcomings)
+    return _group_units(
+        (unit, PendingStep("shortcoming", due.until, [], due.is_overdue, due.is_due))
+        for unit, due in schedules
+    )
+
+
+def _pending_cluster_steps(
+    records: CycleRecords, schedules: Mapping[str, _Schedule]
+) -> Iterator[PendingStep]:
+    for step in ("pledge-sent", "cluster-report"):
+        # A multi-year pledge was already sent to the authority in its first year.
+        is_continued = step == "pledge-sent" and "pledge-continued" in records.milestones
+        if step not in records.milestones and not is_continued:
+            schedule = schedules[step]
+            yield PendingStep(step, schedule.until, [], schedule.is_overdue, schedule.is_due)
+
+
+def _late_milestones(
+    records: CycleRecords, schedules: Mapping[str, _Schedule]
+) -> Iterator[tuple[str, int]]:
+    for step in ("pledge-sent", "cluster-report"):
+        deadline, reached = schedules[step].deadline, records.milestones.get(step)
+        if deadline and reached and (days := deadline.days_late(_arrival_day(reached))):
+            yield step, days

@@ -1,0 +1,63 @@
+"""The six stages of a cluster's year, and which of them the cluster is in."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, Literal, NamedTuple
+
+from services.reporting.progress import OUTSTANDING
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from services.reporting.progress import Board
+
+
+class _Definition(NamedTuple):
+    """A stage's unit steps, the milestones that begin it, and those that end it whatever the units have done."""
+
+    steps: tuple[str, ...]
+    begun_by: tuple[str, ...] = ()
+    ended_by: tuple[str, ...] = ()
+
+
+_STAGES: Final = {
+    "pledge": _Definition(
+        ("registration", "pledge"), (), ("pledge-concluded", "pledge-sent", "pledge-continued")
+    ),
+    "mid-year": _Definition(("half-year-report",), (), ("mid-year-review",)),
+    "reports": _Definition(("report", "self-score")),
+    "cross-check": _Definition(("cross-check",), (), ("ranking",)),
+    "conference": _Definition((), ("conference-opened",), ("conference-closed",)),
+    "awards": _Definition(("dossier",), ("council", "award"), ("notified",)),
+}
+_ENDED_BY_UNITS: Final = frozenset({"mid-year", "reports"})
+"""The stages that also end when no unit has anything outstanding in them."""
+
+
+class Stage(NamedTuple):
+    """A stage of a cycle; ``gap`` marks a past stage that was left incomplete."""
+
+    code: str
+    state: Literal["done", "gap", "now", "ahead"]
+
+
+def cycle_stages(board: Board, milestones: Collection[str], *, closed: bool = False) -> list[Stage]:
+    """Return the stages of a cycle in order, given the milestones that it has reached. A closed year has no current stage."""
+    current, complete = 0, []
+    for index, (code, stage) in enumerate(_STAGES.items()):
+        cells = [row.cell(step) for row in board.rows for step in stage.steps]
+        is_settled = bool(cells) and not any(cell.state in OUTSTANDING for cell in cells)
+        has_ended = any(name in milestones for name in stage.ended_by) or (
+            is_settled and code in _ENDED_BY_UNITS
+        )
+        if has_ended:
+            current = index + 1
+        elif any(cell.position for cell in cells) or any(n in milestones for n in stage.begun_by):
+            current = index
+        complete.append(has_ended and not any(cell.state == "missed" for cell in cells))
+    return [
+        Stage(code, "done" if complete[index] else "gap")
+        if closed or index < current
+        else Stage(code, "now" if index == current else "ahead")
+        for index, code in enumerate(_STAGES)
+    ]

@@ -1,0 +1,117 @@
+"""The definition of done, due and overdue, and the stages that follow from it."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from services.reporting.progress import CycleRecords, cycle_progress
+from services.reporting.stages import cycle_stages
+from thidua.contracts.base import Deadline
+from thidua.contracts.organisation import Organisation, Period
+from thidua.contracts.rulebook import Deadlines
+
+CYCLE = "BO/CUM/2020"
+RX = "2020-03-01T01:00:00.000Z"
+
+
+def by(month, day):
+    return Deadline(date=date(2020, month, day), kind="at-latest")
+
+
+def done(*steps):
+    return {("AA", step): {"rx": RX, "position": at} for at, step in enumerate(steps, 1)}
+
+
+def progress(today, **records):
+    return cycle_progress(CycleRecords(CYCLE, ["AA"], **records), date.fromisoformat(today))
+
+
+def pending(board, step):
+    return [(item.due, item.overdue) for item in board.next if item.step == step]
+
+
+@pytest.mark.parametrize(
+    ("today", "expected"),
+    [
+        ("2020-10-16", (False, False)),
+        ("2020-10-17", (True, False)),
+        ("2020-10-31", (True, False)),
+        ("2020-11-01", (True, True)),
+    ],
+)
+def test_a_step_is_due_two_weeks_before_its_last_day_and_overdue_after_it(today, expected):
+    board = progress(today, deadlines=Deadlines(yearly_report=by(10, 31)))
+    assert pending(board, "report") == [expected]
+
+
+def test_an_empty_report_is_not_done_but_can_be_opened():
+    deadlines = Deadlines(yearly_report=by(10, 31))
+    board = progress("2020-11-01", deadlines=deadlines, steps=done("report"), empty_reports={1})
+    cell = board.rows[0].cell("report")
+    assert (cell.state, cell.empty, cell.position) == ("missed", True, 1)
+    assert board.completed("report") == 0
+
+
+@pytest.mark.parametrize(
+    ("first_month", "today", "due"),
+    [
+        (1, "2020-06-30", False),
+        (1, "2020-07-01", True),
+        (9, "2021-02-28", False),
+        (9, "2021-03-01", True),
+    ],
+)
+def test_a_half_year_report_without_a_deadline_is_due_after_six_months(first_month, today, due):
+    board = progress(today, organisation=Organisation(first_month=first_month))
+    assert pending(board, "half-year-report") == [(due, False)]
+
+
+@pytest.mark.parametrize(("deadline", "state"), [(None, "not-needed"), (by(7, 10), "missed")])
+def test_the_yearly_report_replaces_a_half_year_report_only_if_that_has_no_deadline(
+    deadline, state
+):
+    board = progress(
+        "2020-11-01", deadlines=Deadlines(half_year_report=deadline), steps=done("report")
+    )
+    assert board.rows[0].cell("half-year-report").state == state
+
+
+def test_an_unsigned_pledge_is_overdue_when_the_pledge_had_to_be_sent():
+    board = progress("2020-04-01", deadlines=Deadlines(pledge_sent=by(3, 29)))
+    assert board.rows[0].cell("pledge").state == "missed"
+    assert pending(board, "pledge") == pending(board, "pledge-sent") == [(True, True)]
+
+
+@pytest.mark.parametrize(("milestones", "state"), [({}, "missed"), ({"ranking": RX}, "not-needed")])
+def test_a_cross_check_is_overdue_after_its_plan_ends_until_the_ranking(milestones, state):
+    teams = [{"checks": ["AA"], "starts": "2020-11-02", "ends": "2020-11-10"}]
+    board = progress("2020-11-11", teams=teams, milestones=milestones)
+    assert board.rows[0].cell("cross-check").state == state
+
+
+def test_own_periods_and_inspection_findings_can_be_overdue():
+    quarter = Period(code="quy-1", name_vi="Quý I", last_month=3, days=5)
+    board = progress(
+        "2020-04-06",
+        organisation=Organisation(periods=(quarter,)),
+        shortcomings=[("AA", "2020-04-05")],
+    )
+    assert pending(board, "period-report") == pending(board, "shortcoming") == [(True, True)]
+
+
+@pytest.mark.parametrize(
+    ("steps", "closed", "states"),
+    [
+        ((), False, "done now ahead ahead ahead ahead"),
+        (("report",), False, "done gap now ahead ahead ahead"),
+        (("half-year-report", "report", "self-score"), False, "done done done now ahead ahead"),
+        (("half-year-report",), True, "done done gap gap gap gap"),
+    ],
+)
+def test_the_stages_show_where_a_year_is_and_what_was_left_out(steps, closed, states):
+    deadlines = Deadlines(half_year_report=by(7, 10))
+    board = progress("2020-10-01", deadlines=deadlines, steps=done(*steps))
+    stages = cycle_stages(board, {"pledge-sent"}, closed=closed)
+    assert [stage.state for stage in stages] == states.split()
