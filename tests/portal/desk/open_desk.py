@@ -12,6 +12,8 @@ from fastapi import FastAPI
 
 from services.archive.store import Archive, SealedLog
 from services.door.responses import logged_event_response
+from services.portal.desk.dry_run import run_event
+from services.portal.desk.ledger import LiveLedger
 from services.portal.site import add_site
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
@@ -28,7 +30,7 @@ from thidua.client.door_client import Publisher
 from thidua.client.receipts import hash_in
 from thidua.clock import to_ms
 from thidua.contracts import SERVICES
-from thidua.contracts.envelope import read_envelope
+from thidua.contracts.envelope import as_event, read_envelope
 from thidua.contracts.units import ClockAdvanced
 from thidua.log.entry import read_entry
 from thidua.refusals import Code, problem
@@ -122,6 +124,7 @@ class OpenDesk(Served):
         self._tell()
         self._site = FastAPI(docs_url=None, redoc_url=None)
         archive, page = SealedLog(folder / "archive"), self.voting_page
+        self._ledger = LiveLedger(archive)
         add_site(self._site, engine, archive, sandbox=self.is_sandbox, voting_page=page)
 
     def url(self, path: str) -> str:
@@ -148,7 +151,10 @@ class OpenDesk(Served):
             busy = problem(Code.BUSY, {"seconds": 2})
             await respond(send, HTTPStatus.SERVICE_UNAVAILABLE, PROBLEM, json.dumps(busy).encode())
             return
-        status, document = self._answer(path, body)
+        if body.startswith(b"["):
+            status, document = self._answer_batch(body, b"dry_run" in scope["query_string"])
+        else:
+            status, document = self._answer(path, body)
         if self.is_cut and path == "/v1/events":
             await respond(send, HTTPStatus.BAD_GATEWAY, "text/html", b"<html>")
             return
@@ -189,6 +195,20 @@ class OpenDesk(Served):
         event_hash = path.rpartition("/")[2]
         unknown = problem(Code.RECEIPT_UNKNOWN, {"given": event_hash})
         return self._receipts.get(event_hash, (404, unknown))
+
+    def _answer_batch(self, body: bytes, is_dry_run: bool) -> Answer:
+        answers = map(self._dry_run if is_dry_run else self._judged, json.loads(body))
+        return 200, {"results": [{"http_status": code, **answer} for code, answer in answers]}
+
+    def _dry_run(self, jws: str) -> Answer:
+        parsed = parse_jws(jws)
+        envelope = read_envelope(parsed.payload)
+        arrival = envelope.time if self.is_sandbox else datetime.now(UTC)
+        event = as_event(envelope, event_hash=parsed.hash, kid=parsed.kid, rx=arrival)
+        refused = run_event(self._ledger.newest(), event).refused
+        if refused is None:
+            return 200, {"outcome": "recorded"}
+        return 422, {**problem(refused.code, dict(refused.facts)), "outcome": "refused"}
 
     def _judged(self, jws: str) -> Answer:
         parsed = parse_jws(jws)

@@ -39,7 +39,7 @@ const RELOAD = {
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const serviceOf = ({ type }) => type.split(".")[1];
 const isRecorded = (result) => result.outcome === "recorded";
-const isUndecided = (result) => result.status === "pending" || result.retryable === true;
+const isUndecided = (result) => result.status === "pending" || (result.retryable === true && result.outcome !== "refused");
 
 /** Send a request until `isFinal` accepts its JSON body; return the body and the offset of the door's clock. */
 async function request(path, options = {}, isFinal = (body) => !isUndecided(body)) {
