@@ -272,7 +272,7 @@ def _file_routes(
         uses = await uses_for(sha256, authorization)
         headers = {
             "content-length": str(uses[0].size),
-            "content-disposition": f'attachment; filename="{sha256[:16]}.{uses[0].kind}"',
+            "content-disposition": f'attachment; filename="{sha256[:16]}.{uses[0].extension}"',
             "content-security-policy": "sandbox",
             "x-content-type-options": "nosniff",
             "cache-control": "private, no-store",

@@ -16,6 +16,7 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol
 
+from services.door.evidence.file_types import EXTENSIONS
 from thidua.client.evidence import pieces, sha256_of
 from thidua.errors import RetryError, StopError
 
@@ -69,6 +70,12 @@ class FileUsage:
     size: int
     kind: str
     name: str
+
+    @property
+    def extension(self) -> str:
+        """The file name extension; legacy Office formats share one kind, so the owner's extension tells them apart."""
+        given = self.name.rpartition(".")[2].lower()
+        return given if self.kind == "doc" and given in EXTENSIONS["doc"] else self.kind
 
     @property
     def key(self) -> tuple[str, str, str]:

@@ -21,6 +21,7 @@ from services.portal.desk.request_context import (
     ROOT,
 )
 from services.portal.desk.scripts import script_routes
+from services.portal.desk.submission_pages import submission_pages
 from services.portal.desk.workbook_page import workbook_pages
 
 if TYPE_CHECKING:
@@ -37,6 +38,7 @@ def add_desk(
     routers = (
         script_routes(ROOT),
         key_pages(ROOT, POLICY, read_models, renderer, live),
+        submission_pages(read_models, renderer, live),
         guide_pages(read_models, renderer, live),
         conference_pages(read_models, renderer, live),
         chair_dashboard_pages(read_models, renderer, live),

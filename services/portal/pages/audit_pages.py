@@ -10,7 +10,7 @@ from fastapi.responses import HTMLResponse
 from services.archive.check_results import read_checks, status_indicators
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.api.sealed import checkpoint_qr_code, sealed_entry
-from services.portal.pages.event_fields import describe_event
+from services.portal.pages.event_fields import describe_payload
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
@@ -53,10 +53,10 @@ def audit_pages(
             payload = proven.payload if proven and record.outcome == "recorded" else None
             context: dict[str, Any] = {
                 "entry": record,
-                "desks": [] if read.is_earlier else _desks_that_can_correct(record),
+                "desks": [] if read.is_earlier else desks_that_can_correct(record),
                 "refusal": refused_at(read, position),
                 "proven": proven,
-                "said": describe_event(payload, Formatter(language, read, record.subject)),
+                "said": describe_payload(payload, read, Formatter(language, read, record.subject)),
             }
             source = f"/v1/timeline/{position}"
             path = f"/su-kien/{position}"
@@ -120,7 +120,7 @@ def audit_pages(
     return routes
 
 
-def _desks_that_can_correct(entry: TimelineEntry) -> list[str]:
+def desks_that_can_correct(entry: TimelineEntry) -> list[str]:
     """
     Return the codes of those who can correct or withdraw a log entry: its publisher and the authority.
 

@@ -4,75 +4,214 @@ from __future__ import annotations
 
 import json
 import re
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.field_specs import COMMITMENTS
 from services.portal.desk.thresholds import format_share
+from services.reporting.projections.pledge_queries import target_names
+from services.reporting.projections.rules import rulebook
 from thidua.words.codes import WORDS
+from thidua.words.events import event_name
 from thidua.words.fields import field_words
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable, Iterator, Mapping
 
     from services.portal.rendering.formatting import Formatter
+    from services.reporting.snapshot import ReadSnapshot
 
 _NUMBER: Final = re.compile(r"-?(0|[1-9]\d*)(\.\d+)?")
 _HASH: Final = re.compile(r"[0-9a-f]{64}")
 _MIN_GROUPED_DIGITS: Final = 5
 """The number of digits from which thousands separators are used; shorter numbers may be years."""
+_FILE_FIELDS: Final = frozenset({"evidence", "document", "documents"})
+_IDENTIFIERS: Final = frozenset(
+    {
+        "protest", "adjustment", "deduction", "team", "example", "inspection", "shortcoming", "commendation", "conference",
+    }
+)  # fmt: skip
+"""The fields that hold generated identifiers, which mean nothing to a reader."""
+_DOCUMENT_KINDS: Final = {
+    "participation-registered": ("Bản đăng ký thi đua", "Registration"),
+    "score-sheet-submitted": ("Bảng tự chấm điểm", "Self-score sheet"),
+    "cross-check-recorded": ("Kết quả chấm chéo", "Cross-check findings"),
+    "score-protested": ("Kiến nghị về điểm", "Protest"),
+    "adjustment-protested": ("Kiến nghị về điểm thưởng, điểm trừ", "Protest"),
+    "dossier-submitted": ("Hồ sơ đề nghị khen thưởng", "Award dossier"),
+    "dossier-completed": ("Hồ sơ bổ sung", "Addition to the dossier"),
+    "minutes-issued": ("Biên bản hội nghị", "Conference minutes"),
+    "cluster-report-submitted": ("Báo cáo tổng kết", "Cluster report"),
+    "paper-attached": ("Bản đã ký", "Signed paper"),
+}
+"""The names of the documents that events stand for; other events are named after their action."""
+
+
+class CitedFile(NamedTuple):
+    """A stored file that an event cites, with a label that describes it."""
+
+    sha256: str
+    label: str
 
 
 class EventField(NamedTuple):
-    """A labelled event field, with either its text or its nested fields."""
+    """A labelled event field with one kind of content: text, nested fields, files or table rows."""
 
     label: str
     text: str = ""
     parts: tuple[EventField, ...] = ()
+    files: tuple[CitedFile, ...] = ()
+    rows: tuple[tuple[EventField, ...], ...] = ()
+
+    @property
+    def columns(self) -> tuple[str, ...]:
+        """The column headings of a table."""
+        return tuple(cell.label for cell in self.rows[0])
 
 
-def describe_event(payload: str | None, formatter: Formatter) -> tuple[EventField, ...]:
-    """Return the labelled fields of the event in a signed *payload*, omitting technical fields."""
+def document_kind(event_type: str, data: Mapping[str, Any], formatter: Formatter) -> str:
+    """Return what an office calls the document that an event stands for, such as "Báo cáo năm"."""
+    event = event_type.split(".")[2]
+    if event == "report-submitted":
+        kind = formatter.label("report kind", data["kind"])
+    elif event == "period-reported":
+        kind = f"{formatter.t('Báo cáo', 'Report')} {formatter.terms.period(data['period'])}"
+    else:
+        action = (event_name(event_type, "vi"), event_name(event_type, "en"))
+        kind = formatter.t(*_DOCUMENT_KINDS.get(event, action))
+    return kind[:1].upper() + kind[1:]
+
+
+def describe_payload(
+    payload: str | None, read: ReadSnapshot, formatter: Formatter
+) -> tuple[EventField, ...]:
+    """Return the labelled fields of the event in a signed *payload*."""
     if payload is None:
         return ()
     event = json.loads(payload)
-    return tuple(_describe_fields(event["data"], event["type"].split(".")[2], (), formatter))
+    return describe_event(event["type"], event["subject"], event["data"], read, formatter)
 
 
-def _describe_fields(
-    data: dict[str, Any], event: str, path: tuple[str, ...], formatter: Formatter
-) -> Iterator[EventField]:
-    for name, value in data.items():
-        field_path = (*path, name)
-        words = field_words(event, field_path)
-        has_words = words.vi != name.replace("_", " ")
+def describe_event(
+    event_type: str, subject: str, data: Mapping[str, Any], read: ReadSnapshot, formatter: Formatter
+) -> tuple[EventField, ...]:
+    """Return the labelled fields of an event's data, given as JSON values, omitting technical fields."""
+    return tuple(_EventDescriber(event_type, subject, data, read, formatter).fields(data, ()))
+
+
+def cited_files(fields: Iterable[EventField]) -> Iterator[CitedFile]:
+    """Yield the files of *fields* and of their nested fields."""
+    for field in fields:
+        yield from field.files
+        yield from cited_files((*field.parts, *(cell for row in field.rows for cell in row)))
+
+
+class _EventDescriber:
+    def __init__(
+        self,
+        event_type: str,
+        subject: str,
+        data: Mapping[str, Any],
+        read: ReadSnapshot,
+        formatter: Formatter,
+    ) -> None:
+        self._event = event_type.split(".")[2]
+        self._kind = document_kind(event_type, data, formatter)
+        self._subject, self._data, self._read, self._formatter = subject, data, read, formatter
+
+    def fields(self, record: Mapping[str, Any], path: tuple[str, ...]) -> Iterator[EventField]:
+        for name, value in record.items():
+            if self._is_shown(name, value, path):
+                yield self._field(self._label((*path, name)), value, (*path, name), record)
+
+    def _is_shown(self, name: str, value: Any, path: tuple[str, ...]) -> bool:
+        is_technical = name in COMMITMENTS or name in _IDENTIFIERS
+        is_labelled = bool(path) or self._has_label((name,))
+        return is_labelled and not is_technical and value not in (None, "", [], {})
+
+    def _has_label(self, path: tuple[str, ...]) -> bool:
+        return field_words(self._event, path).vi != path[-1].replace("_", " ")
+
+    def _label(self, path: tuple[str, ...]) -> str:
+        if self._has_label(path):
+            words = field_words(self._event, path)
+            return self._formatter.t(words.vi, words.en)
         # Per-unit and per-criterion values are keyed by code and have no label of their own.
-        label = words.en if formatter.english else formatter.terms.say(words.vi)
-        is_shown = has_words or path
-        if is_shown and name not in COMMITMENTS and value not in (None, "", [], {}):
-            heading = label if has_words else formatter.display_name(name) or name
-            yield _describe_field(heading, value, event, field_path, formatter)
+        key = path[-1]
+        return self._formatter.display_name(key) or self._targets.get(key, key)
 
+    def _field(
+        self, label: str, value: Any, path: tuple[str, ...], record: Mapping[str, Any]
+    ) -> EventField:
+        items = value if isinstance(value, list) else [value]
+        if path[-1] in _FILE_FIELDS and all(map(_file_hash, items)):
+            return EventField(label, files=self._files(items, record))
+        if isinstance(value, dict) and "num" in value:
+            return EventField(label, format_share(value, english=self._formatter.english))
+        if isinstance(value, dict):
+            return EventField(label, parts=tuple(self.fields(value, path)))
+        if any(isinstance(item, dict) for item in items):
+            return self._table(label, items, path)
+        if self._event == "unit-registered" and path in {("unit",), ("province",)}:
+            # These fields introduce the codes, so they are not replaced with names.
+            return EventField(label, value)
+        return EventField(label, ", ".join(self._text(item, path) for item in items))
 
-def _describe_field(
-    label: str, value: Any, event: str, path: tuple[str, ...], formatter: Formatter
-) -> EventField:
-    if isinstance(value, dict) and "num" in value:
-        return EventField(label, format_share(value, english=formatter.english))
-    if isinstance(value, dict):
-        return EventField(label, parts=tuple(_describe_fields(value, event, path, formatter)))
-    if isinstance(value, list) and any(isinstance(item, dict) for item in value):
-        lines = (
-            _describe_field(str(number), item, event, path, formatter)
-            for number, item in enumerate(value, 1)
+    def _table(self, label: str, rows: list[dict[str, Any]], path: tuple[str, ...]) -> EventField:
+        shown = [[name for name in row if self._is_shown(name, row[name], path)] for row in rows]
+        columns = {name: self._label((*path, name)) for names in shown for name in names}
+        cells = (
+            tuple(
+                self._field(heading, row[name], (*path, name), row)
+                if name in names
+                else EventField(heading)
+                for name, heading in columns.items()
+            )
+            for row, names in zip(rows, shown, strict=True)
         )
-        return EventField(label, parts=tuple(lines))
-    if event == "unit-registered" and path in {("unit",), ("province",)}:
-        # These fields introduce the codes, so they are not replaced with names.
-        return EventField(label, value)
-    texts = value if isinstance(value, list) else [value]
-    # Per-unit values use the code list of their parent field.
-    codes = field_words(event, path).codes or field_words(event, path[:-1] or path).codes
-    return EventField(label, ", ".join(_format_value(item, codes, formatter) for item in texts))
+        return EventField(label, rows=tuple(cells) if columns else ())
+
+    def _files(self, items: list[Any], record: Mapping[str, Any]) -> tuple[CitedFile, ...]:
+        kind = self._kind
+        if "criterion" in record:
+            kind = (
+                f"{self._formatter.t('Minh chứng tiêu chí', 'Evidence for')} {record['criterion']}"
+            )
+        files = []
+        for number, item in enumerate(items, 1):
+            sha256 = _file_hash(item)
+            name = item.get("name", "") if isinstance(item, dict) else ""
+            # The desk and the store name a file after its hash, because its own name may identify a person.
+            if not name or name[:8] == sha256[:8]:
+                name = f"{kind} ({number})" if len(items) > 1 else kind
+            files.append(CitedFile(sha256, name))
+        return tuple(files)
+
+    def _text(self, value: Any, path: tuple[str, ...]) -> str:
+        words = field_words(self._event, path)
+        if words.known == "criterion":
+            return self._criteria.get(value, str(value))
+        if words.known == "target":
+            return self._targets.get(value, str(value))
+        # Per-unit values use the code list of their parent field.
+        codes = words.codes or field_words(self._event, path[:-1] or path).codes
+        return _format_value(value, codes, self._formatter)
+
+    @cached_property
+    def _criteria(self) -> dict[str, str]:
+        adopted = rulebook(self._read, self._subject, self._data.get("rulebook"))
+        criteria = adopted.rules.scoring.criteria if adopted else ()
+        return {line.code: f"{line.code} {line.name_vi}" for line in criteria}
+
+    @cached_property
+    def _targets(self) -> Mapping[str, str]:
+        return target_names(self._read, self._subject)
+
+
+def _file_hash(value: Any) -> str:
+    """Return the hash of a file reference, or an empty string if *value* is something else."""
+    text = value.get("sha256") if isinstance(value, dict) else value
+    return text if isinstance(text, str) and _HASH.fullmatch(text) else ""
 
 
 def _format_value(value: Any, codes: str, formatter: Formatter) -> str:

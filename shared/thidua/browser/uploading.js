@@ -100,11 +100,16 @@ export async function fetchSignatures(log, sha256, signer) {
   return (await fetchEvidence(log, sha256, "/signatures", signer, (answer) => answer.json())).signatures;
 }
 
-/** Download a stored file that the signer may access, and verify its hash. Throws Refused or Unanswered. */
+/**
+ * Download a stored file that the signer may access, and verify its hash. Throws Refused or Unanswered.
+ *
+ * Returns a File whose neutral name has the extension of its type.
+ */
 export async function fetchFile(log, sha256, signer) {
-  const content = await fetchEvidence(log, sha256, "", signer, (answer) => answer.arrayBuffer());
+  const read = async (response) => [await response.arrayBuffer(), response.headers.get("content-disposition")];
+  const [content, disposition] = await fetchEvidence(log, sha256, "", signer, read);
   if ((await hashOf(content)) !== sha256) throw new Unanswered(NOT_FETCHED);
-  return new Blob([content]);
+  return new File([content], disposition?.split('"')[1] ?? `${sha256.slice(0, 16)}.bin`);
 }
 
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));

@@ -219,7 +219,7 @@ def test_files_chosen_before_the_key_is_open_are_sent_once_it_is(
     click_on(page, "Kiểm tra và xem lại")
     expect(page.locator("#review [data-sha256]").first).to_be_attached()
     page.locator("#review [data-sha256]").first.click()
-    expect(page.locator("#told")).to_contain_text("bao-cao.pdf")
+    expect(page.locator("#file-status")).to_contain_text("bao-cao.pdf")
     click_on(page, "Sửa lại")
     sign(page, tmp_path / "review.png")
 
@@ -309,8 +309,8 @@ def test_a_signed_paper_comes_back_and_the_desk_alone_says_who_signed_it(
 
     page.goto(f"{desks.box.site}/ban-lam-viec/HGI")
     page.locator("[data-signatures]").first.click()
-    expect(page.locator("#told")).to_contain_text(SIGNER)
-    assert "nơi cấp chưa được kiểm chứng" in page.locator("#told").inner_text()
+    expect(page.locator("#file-status")).to_contain_text(SIGNER)
+    assert "nơi cấp chưa được kiểm chứng" in page.locator("#file-status").inner_text()
     screenshot(page, tmp_path / "11-who-signed.png")
     page.goto(f"{desks.box.site}/nam/{desks.box.scenario.cycle}/van-ban")
     assert (

@@ -4,6 +4,7 @@ import { draftOf, idOf, keepDraft } from "./drafts.js";
 import { arrived, attendFiles, hasUnsent, showFiles } from "./files.js";
 import { attendHanding } from "./handing.js";
 import { now, tellKey } from "./key_state.js";
+import "./stored_files.js";
 
 const form = document.getElementById("form");
 const told = document.getElementById("told");

@@ -37,7 +37,7 @@ export function tellKey(changed = () => {}) {
     shown.textContent = insecure;
     return;
   }
-  const ofHere = ({ source }) => source.endsWith(`/${code}`);
+  const ofHere = ({ source }) => code === "" || source.endsWith(`/${code}`);
   const button = (textContent, work) => {
     const made = element("button", { type: "button", textContent });
     made.addEventListener("click", work);

@@ -99,8 +99,7 @@ function recorded(receipt) {
   outcome.className = "result";
   for (const one of document.querySelectorAll("#buttons, #tried, #handing, .key")) one.hidden = true;
   const link = document.getElementById("receipt");
-  link.href = `/v1/receipts/${receipt.hash}`;
-  link.download = `bien-nhan-${receipt.position}.json`;
+  link.href = new URL(receipt.position, link.href);
   document.getElementById("after").hidden = false;
 }
 
@@ -120,4 +119,3 @@ tellKey((key) => {
 tellPending(toldHere);
 attendHanding(() => [...new FormData(document.getElementById("back"))]);
 button.addEventListener("click", sign);
-document.getElementById("print").addEventListener("click", () => print());

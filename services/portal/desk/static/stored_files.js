@@ -1,90 +1,113 @@
-/**
- * Stored documents: download with the unlocked key, hash verification, descriptive file names,
- * and the signers named in their digital signatures.
- */
+/** Stored files on desk pages: download with the unlocked key, alone or in a ZIP, and the signers of their digital signatures. */
 
 import { withFiles } from "./archive.js";
+import { askKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
 import { momentOf, sentences } from "./problems.js";
 import { fetchFile, fetchSignatures } from "./uploading.js";
 
-const told = document.getElementById("told");
-const { origin, root, opening, saved, closed, states, unsigned, by, at } = told.dataset;
+const { origin, root } = document.querySelector("meta[name=thidua-log]").dataset;
+const log = { door: "", origin };
+const t = (vietnamese, english) => (document.documentElement.lang === "en" ? english : vietnamese);
+const OBJECT_URL_LIFETIME_MS = 60_000;
 
-const NOT_MADE = {
-  title_vi: "Chưa lập được hồ sơ", fix_vi: "Hãy thử lại sau ít phút",
-  title_en: "The dossier could not be made", fix_en: "Try again in a few minutes",
+const ARCHIVE_UNAVAILABLE = {
+  title_vi: "Chưa lập được tệp ZIP", fix_vi: "Hãy thử lại sau ít phút",
+  title_en: "The ZIP file could not be made", fix_en: "Try again in a few minutes",
 };
-const TOO_LARGE = {
-  title_vi: "Các tệp của hồ sơ quá lớn để gộp thành một", fix_vi: "Hãy tải từng tệp",
+const ARCHIVE_TOO_LARGE = {
+  title_vi: "Các tệp quá lớn để gộp thành một", fix_vi: "Hãy tải từng tệp",
   title_en: "The files are too large for one archive", fix_en: "Download them one by one",
 };
-const fault = (problem) => Object.assign(new Error(problem.title_en), { problem });
+const problemError = (problem) => Object.assign(new Error(problem.title_en), { problem });
 
-/** Detect a file's extension from its content, because the store keeps no names. */
-async function endingOf(blob) {
-  const text = new TextDecoder("latin1").decode(await blob.arrayBuffer());
-  const begins = { "%PDF": "pdf", "\x89PNG": "png", "ÿØÿ": "jpg" };
-  const known = Object.entries(begins).find(([start]) => text.startsWith(start));
-  if (known !== undefined) return known[1];
-  if (text.startsWith("PK")) return text.includes("word/document") ? "docx" : text.includes("xl/workbook") ? "xlsx" : "zip";
-  return "bin";
-}
-
-function download(blob, name) {
+function save(blob, name) {
   const link = Object.assign(document.createElement("a"), { href: URL.createObjectURL(blob), download: name });
   link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
-  return `${saved} ${name}`;
+  setTimeout(() => URL.revokeObjectURL(link.href), OBJECT_URL_LIFETIME_MS);
+  return `${t("✓ Đã tải về:", "✓ Downloaded:")} ${name}`;
 }
 
-async function one({ sha256, file }, signer) {
-  const blob = await fetchFile({ door: "", origin }, sha256, signer);
-  return download(blob, `${file}.${await endingOf(blob)}`);
+const extensionOf = (file) => file.name.split(".").pop();
+
+async function downloadFile({ sha256, file: name }, signer) {
+  const file = await fetchFile(log, sha256, signer);
+  return save(file, `${name.replace(/[\\/:*?"<>|]/g, "-")}.${extensionOf(file)}`);
 }
 
-/** Build the full dossier: the server's public archive plus the unit's access-restricted uploads. */
-async function whole({ archive, parts, most }, signer) {
-  const answer = await fetch(archive, { cache: "no-store" }).catch(() => null);
-  const made = answer?.ok ? await answer.arrayBuffer().catch(() => null) : null;
-  if (made === null) throw fault(NOT_MADE);
+/** Download the server's public ZIP and add the restricted files; a part has a full `name`, or a `stem` without extension. */
+async function downloadArchive({ archive, parts, most }, signer, report) {
+  const response = await fetch(archive, { cache: "no-store" }).catch(() => null);
+  const publicPart = response?.ok ? await response.arrayBuffer().catch(() => null) : null;
+  if (publicPart === null) throw problemError(ARCHIVE_UNAVAILABLE);
+  const wanted = JSON.parse(parts);
   const files = [];
   let size = 0;
-  for (const { name, sha256 } of JSON.parse(parts)) {
-    const blob = await fetchFile({ door: "", origin }, sha256, signer);
-    size += blob.size;
-    if (size > Number(most)) throw fault(TOO_LARGE);
-    files.push({ name, bytes: new Uint8Array(await blob.arrayBuffer()) });
+  for (const { name, stem, sha256 } of wanted) {
+    report(`${t("Đang lấy tệp", "Fetching file")} ${files.length + 1}/${wanted.length}…`);
+    const file = await fetchFile(log, sha256, signer);
+    size += file.size;
+    if (size > Number(most)) throw problemError(ARCHIVE_TOO_LARGE);
+    files.push({ name: name ?? `${stem}.${extensionOf(file)}`, bytes: new Uint8Array(await file.arrayBuffer()) });
   }
-  const name = answer.headers.get("content-disposition").split('"')[1];
-  return download(await withFiles(new Uint8Array(made), files), name);
+  return save(withFiles(new Uint8Array(publicPart), files), response.headers.get("content-disposition").split('"')[1]);
 }
 
 /** Describe each signature; a certificate's owner name is untrusted text from the file. */
-async function signers({ signatures }, signer) {
-  const found = await fetchSignatures({ door: "", origin }, signatures, signer);
-  const words = JSON.parse(states);
-  const each = found.map(({ state, signer: name, issuer, signed }) => {
-    const when = signed && `${at} ${momentOf(signed)}`;
-    return [name, issuer && `${by} ${issuer}`, when, words[state]].filter(Boolean).join("; ");
+async function describeSigners({ signatures: sha256, states }, signer) {
+  const labels = JSON.parse(states);
+  const lines = (await fetchSignatures(log, sha256, signer)).map(({ state, signer: name, issuer, signed }) => {
+    const certificate = issuer && `${t("chứng thư do", "certificate issued by")} ${issuer}`;
+    const time = signed && `${t("ký lúc", "signed at")} ${momentOf(signed)}`;
+    return [name, certificate, time, labels[state]].filter(Boolean).join("; ");
   });
-  return each.join("\n") || unsigned;
+  return lines.join("\n") || t("Tệp không có chữ ký số.", "The file has no digital signature.");
 }
 
-async function save(button) {
-  const signer = await openStoredKey(root);
-  if (signer === null) return closed;
-  told.textContent = opening;
-  const work = "archive" in button.dataset ? whole : "signatures" in button.dataset ? signers : one;
-  return work(button.dataset, signer);
+/** The page's one status message, which moves to the control that was used last. */
+const status = Object.assign(document.createElement("span"), { id: "file-status", className: "written" });
+status.setAttribute("role", "status");
+const report = (text) => {
+  status.textContent = text;
+};
+const busy = new WeakSet();
+
+/** Do what a file link or button offers, and report the result beside it. */
+export async function openStored(control) {
+  if (busy.has(control)) return;
+  control.after(status);
+  const { dataset } = control;
+  const action = "archive" in dataset ? downloadArchive : "signatures" in dataset ? describeSigners : downloadFile;
+  busy.add(control);
+  try {
+    const signer = await openStoredKey(root);
+    if (signer === null) {
+      askForKey(control);
+      return;
+    }
+    report(t("Đang lấy tệp…", "Fetching the file…"));
+    report(await action(dataset, signer, report));
+  } catch (error) {
+    report(sentences(error));
+  } finally {
+    busy.delete(control);
+  }
 }
 
-// Use event delegation, because the review page creates its buttons later.
-document.addEventListener("click", async ({ target }) => {
-  const button = target.closest("button:is([data-sha256], [data-archive], [data-signatures])");
-  if (button === null) return;
-  button.disabled = true;
-  told.textContent = await save(button).catch(sentences);
-  button.disabled = false;
-  told.focus();
+function askForKey(control) {
+  report(t("Hãy mở khóa rồi bấm lại: chỉ cơ quan liên quan mới xem được tệp. ", "Open your key and try again: only the offices concerned may see the file. "));
+  if (control.href && control.href !== location.href) {
+    // A new tab keeps the form that the user may be filling in.
+    const help = t("Cách xin quyền xem", "How to get access");
+    status.append(Object.assign(document.createElement("a"), { href: control.href, target: "_blank", textContent: help }));
+  }
+  askKey();
+}
+
+// Use event delegation, because the review page creates its links later.
+document.addEventListener("click", (event) => {
+  const control = event.target.closest("[data-sha256], [data-archive], [data-signatures]");
+  if (control === null) return;
+  event.preventDefault();
+  openStored(control);
 });

@@ -1,0 +1,118 @@
+"""The pages on which receivers read: one submission with its receipt, one stored file, and all reports of a cycle."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Annotated, Final
+
+from fastapi import APIRouter, Path, Query, Response
+from fastapi.responses import RedirectResponse
+
+from services.portal.desk.report_archive import attachments, file_stem, report_texts, stored_hashes
+from services.portal.desk.request_context import ROOT, DeskPages
+from services.portal.desk.submissions import current_reports, submissions_at
+from services.portal.documents.dossier import MAX_DOSSIER_BYTES
+from services.portal.documents.provenance import Provenance
+from services.portal.pages.audit_pages import desks_that_can_correct
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.formatting import Formatter
+from services.reporting.projections.cycles import cycle_of
+from services.reporting.projections.scores import evidence
+
+if TYPE_CHECKING:
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+
+_REPORTS: Final = f"{ROOT}/bao-cao/{{authority}}/{{cluster}}/{{year}}"
+FileHash = Annotated[str, Path(pattern=r"^[0-9a-f]{64}$")]
+FileName = Annotated[str, Query(alias="ten", max_length=200)]
+
+
+def submission_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the reading pages, which belong to no particular unit."""
+    routes = APIRouter()
+    routes.add_api_route(
+        f"{_REPORTS}/tat-ca.zip", _SubmissionPages(read_models, renderer, live, "vi").report_archive
+    )
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _SubmissionPages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}/ban-nop/{{position}}", pages.submission)
+        routes.add_api_route(f"{prefix}{ROOT}/mo-tep/{{sha256}}", pages.stored_file)
+        routes.add_api_route(f"{prefix}{_REPORTS}", pages.reports)
+    return routes
+
+
+class _SubmissionPages(DeskPages):
+    """The handlers for one language."""
+
+    def submission(self, position: given.Position) -> Response:
+        """Render a submission with its files and printable receipt."""
+        with self.moments.reading() as read:
+            formatter = Formatter(self.language, read)
+            found = submissions_at(self.live, read, formatter, [position])
+            if not found:
+                # The entry's page explains a refusal, and reports an entry that is not archived yet.
+                return RedirectResponse(f"{formatter.root}/su-kien/{position}")
+            [submission] = found
+            subject = submission.entry.subject
+            return self.page(
+                "submission.html",
+                f"{ROOT}/ban-nop/{position}",
+                read,
+                self.live.newest(),
+                cycle=subject if cycle_of(read, subject) else None,
+                submission=submission,
+                correctors=desks_that_can_correct(submission.entry),
+            )
+
+    def stored_file(self, sha256: FileHash, name: FileName = "") -> Response:
+        """Render the page that downloads a file under *name* once a key is unlocked, and explains who has access."""
+        with self.moments.reading() as read:
+            return self.page(
+                "stored_file.html",
+                f"{ROOT}/mo-tep/{sha256}",
+                read,
+                self.live.newest(),
+                sha256=sha256,
+                name=name or Formatter(self.language).t("Tệp đính kèm", "Attached file"),
+                uploads=read.rows(evidence, sha256=sha256),
+            )
+
+    def reports(self, cycle: given.Cycle) -> Response:
+        """Render the list of a cycle's reports, with the button that downloads them all."""
+        with self.moments.reading() as read:
+            require_found(cycle_of(read, cycle), cycle)
+            reports = current_reports(self.live, read, Formatter(self.language, read), cycle)
+            named = reports
+            if self.language != "vi":
+                # The attachments are named like the Word files, which are always Vietnamese.
+                named = current_reports(self.live, read, Formatter("vi", read), cycle)
+            return self.page(
+                "reports.html",
+                f"{ROOT}/bao-cao/{cycle}",
+                read,
+                self.live.newest(),
+                cycle=cycle,
+                reports=reports,
+                archive=f"{ROOT}/bao-cao/{cycle}/tat-ca.zip",
+                files=attachments(named, stored_hashes(read, cycle)),
+                most_bytes=MAX_DOSSIER_BYTES,
+            )
+
+    def report_archive(self, cycle: given.Cycle) -> Response:
+        """Return the texts of a cycle's reports as a ZIP archive."""
+        with self.moments.reading() as read:
+            require_found(cycle_of(read, cycle), cycle)
+            formatter = Formatter(self.language, read, cycle)
+            content = report_texts(
+                current_reports(self.live, read, formatter, cycle),
+                stored_hashes(read, cycle),
+                formatter,
+                Provenance(read.position, None, self.renderer.sandbox),
+            )
+            name = f"bao-cao-{file_stem(formatter.cycle(cycle))}.zip"
+        headers = {"content-disposition": f'attachment; filename="{name}"'}
+        return Response(content, media_type="application/zip", headers=headers)

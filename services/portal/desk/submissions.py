@@ -1,0 +1,68 @@
+"""Recorded events as their receivers read them: a title, labelled fields and the cited files."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.portal.pages.event_fields import cited_files, describe_event, document_kind
+from services.reporting.projections.period_reports import period_reports
+from services.reporting.projections.scores import reports
+from services.reporting.projections.timeline import timeline_entries_at
+from thidua.text import collation_key
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.pages.event_fields import CitedFile, EventField
+    from services.portal.rendering.formatting import Formatter
+    from services.reporting.projections.timeline import TimelineEntry
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+
+
+class Submission(NamedTuple):
+    """A recorded event; ``kind`` names its document, and ``title`` adds the unit and the year."""
+
+    entry: TimelineEntry
+    data: EventData
+    kind: str
+    title: str
+    fields: tuple[EventField, ...]
+
+    @property
+    def files(self) -> tuple[CitedFile, ...]:
+        """The files that the event cites."""
+        return tuple(cited_files(self.fields))
+
+
+def submissions_at(
+    live: LiveLedger, read: ReadSnapshot, formatter: Formatter, positions: Iterable[int]
+) -> list[Submission]:
+    """Return the submissions at the given log positions, leaving out entries that are refused or not archived yet."""
+    submissions = []
+    for position, entry in timeline_entries_at(read, positions).items():
+        event = live.recorded_event(position)
+        if event is None:
+            continue
+        local = formatter.for_cycle(entry.subject)
+        data = event.data.model_dump(mode="json", exclude_none=True)
+        kind = document_kind(entry.type, data, local)
+        unit = local.name(entry.unit) if entry.unit else ""
+        year = local.year_span(entry.subject) if "/" in entry.subject else ""
+        title = " - ".join(filter(None, (unit, kind, year)))
+        fields = describe_event(entry.type, entry.subject, data, read, local)
+        submissions.append(Submission(entry, event.data, kind, title, fields))
+    return submissions
+
+
+def current_reports(
+    live: LiveLedger, read: ReadSnapshot, formatter: Formatter, cycle: str
+) -> list[Submission]:
+    """Return a cycle's reports that are in force, sorted by the unit's name and then by arrival."""
+    rows = [
+        *read.rows(reports, cycle=cycle, state="submitted"),
+        *read.rows(period_reports, cycle=cycle),
+    ]
+    rows.sort(key=lambda row: (collation_key(formatter.name(row["unit"])), row["rx"]))
+    return submissions_at(live, read, formatter, (row["position"] for row in rows))
