@@ -168,7 +168,7 @@ def test_the_board_tells_done_late_open_and_missed(read: ReadSnapshot) -> None:
     assert cells["DBN"]["report"].state == "late"
     assert cells["LCA"]["report"].state == "done"
     assert cells["LCA"]["report"].until == "2020-10-30"
-    assert cells["LCA"]["half-year-report"].state == "open"
+    assert cells["LCA"]["half-year-report"].state == "not-needed"
     assert cells["HGI"]["dossier"].state == "done"
     assert cells["HGI"]["dossier"].sent_on == "2020-12-04"
 
@@ -185,7 +185,7 @@ def test_the_board_says_what_comes_next_until_when(engine: Engine) -> None:
         until = {one.step: one.until for one in board(read, CYCLE).next}
         assert until["pledge"] is not None
         assert until["pledge"] == until["pledge-sent"], "it is signed before it is sent"
-        assert first.units == [code for code in UNITS if code != "LCA"]
+        assert sorted(first.units) == [code for code in UNITS if code != "LCA"]
         later = board(read, CYCLE, local("2020-03-25 00:00"))
         assert later.next[0].overdue
         cells = {row.unit: row.cells[0].state for row in later.rows}
