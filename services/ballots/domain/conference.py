@@ -24,11 +24,12 @@ ConferenceEvent = (
     | b.CountingBoardElected
     | b.ScoresAccepted
     | b.MinutesIssued
+    | b.ProceedingsRecorded
     | b.ConferenceClosed
 )
 
 
-def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: Cycle) -> Judgement:  # noqa: PLR0911 - one return per rule
+def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: Cycle) -> Judgement:  # noqa: C901, PLR0911 - one return per rule
     """Validate a conference event against the conference's state and presiding unit."""
     conference = cycle.conferences.get(data.conference)
     if isinstance(data, b.ConferenceConvened):
@@ -47,6 +48,9 @@ def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: 
         )
     if isinstance(data, b.MinutesIssued):
         return _judge_minutes(data, cycle, conference)
+    if isinstance(data, b.ProceedingsRecorded):
+        has_met = conference.state in ("open", "closed")
+        return Recorded() if has_met else _wrong_state_refusal(conference, "open")
     if conference.state != "open" and context.event.correction is None:
         return _wrong_state_refusal(conference, "open")
     match data:

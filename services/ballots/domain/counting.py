@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from services.ballots.domain.event_context import EventContext, OfficeOccupancy
-from services.ballots.domain.outcome import conclude_ballot
+from services.ballots.domain.outcome import BallotCount, conclude_ballot
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
@@ -75,7 +75,7 @@ def _judge_slips_issued(data: b.SlipsIssued, ballot: Ballot, conference: Confere
         if unit not in ballot.roll or unit not in conference.attending or unit in ballot.written:
             return Refused(Code.NOT_ON_ROLL, {"unit": unit})
     if data.prepared != len(data.issued_to) + data.unused:
-        return _arithmetic_refusal(
+        return arithmetic_refusal(
             Fact.P1_PREPARED, len(data.issued_to) + data.unused, data.prepared
         )
     return Recorded()
@@ -102,36 +102,35 @@ def _judge_paper_ballot_count(
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.COUNT_OF_VOTES, "given": data.replaces}
         )
-    return _check_count_totals(data, ballot) or Recorded()
+    return check_count_totals(data, ballot, len(ballot.issued or ())) or Recorded()
 
 
-def _check_count_totals(data: b.CountRecorded, ballot: Ballot) -> Refused | None:
+def check_count_totals(data: BallotCount, ballot: Ballot, issued: int) -> Refused | None:
     """
-    Check that the totals of a paper ballot count add up.
+    Check that the totals of a count add up, given the number of slips *issued*.
 
     Return a refusal for the first wrong total, or ``None`` if all are right. For example, the returned slips
     must equal the valid plus the invalid ones (rules P1 to P3 in ``docs/rules.md``).
     """
-    issued = len(ballot.issued or ())
     invalid = sum(data.invalid.values())
     if data.issued != issued:
-        return _arithmetic_refusal(Fact.P1_ISSUED, issued, data.issued)
+        return arithmetic_refusal(Fact.P1_ISSUED, issued, data.issued)
     if data.returned > data.issued:
-        return _arithmetic_refusal(Fact.P1_RETURNED, data.issued, data.returned)
+        return arithmetic_refusal(Fact.P1_RETURNED, data.issued, data.returned)
     if data.returned != data.valid + invalid:
-        return _arithmetic_refusal(Fact.P2_RETURNED, data.valid + invalid, data.returned)
+        return arithmetic_refusal(Fact.P2_RETURNED, data.valid + invalid, data.returned)
     if data.marks.keys() != set(ballot.nominees):
         given = ", ".join(sorted(data.marks))
         return Refused(Code.NOT_A_NOMINEE, {"given": given, "expected": ", ".join(ballot.nominees)})
     for answers in data.marks.values():
         answer_count = answers.yes + answers.no + answers.none
         if ballot.question.form == "agree" and answer_count != data.valid:
-            return _arithmetic_refusal(Fact.P3_ANSWERS, data.valid, answer_count)
+            return arithmetic_refusal(Fact.P3_ANSWERS, data.valid, answer_count)
         if answer_count > data.valid:
-            return _arithmetic_refusal(Fact.P3_MARKS_OF_NOMINEE, data.valid, answer_count)
+            return arithmetic_refusal(Fact.P3_MARKS_OF_NOMINEE, data.valid, answer_count)
     chosen = sum(answers.yes for answers in data.marks.values())
     if ballot.question.form == "choose" and chosen > data.valid * ballot.places:
-        return _arithmetic_refusal(Fact.P3_MARKS, data.valid * ballot.places, chosen)
+        return arithmetic_refusal(Fact.P3_MARKS, data.valid * ballot.places, chosen)
     return None
 
 
@@ -189,5 +188,6 @@ def count_figures(count: b.CountRecorded) -> tuple[object, ...]:
     return count.issued, count.returned, count.valid, invalid, count.marks
 
 
-def _arithmetic_refusal(rule: str, expected: int, given: int) -> Refused:
+def arithmetic_refusal(rule: str, expected: int, given: int) -> Refused:
+    """Return the refusal for a count that breaks the counting *rule*."""
     return Refused(Code.COUNT_ARITHMETIC, {"rule": rule, "expected": expected, "given": given})

@@ -34,6 +34,7 @@ from services.ballots.domain.evolve import STATE_EVENT_TYPES, evolve
 from services.ballots.domain.offers import offers
 from services.ballots.domain.opening import judge_ballot_opened
 from services.ballots.domain.outcome import conclude_ballot
+from services.ballots.domain.recorded_votes import judge_vote_recorded
 from services.ballots.domain.remedies import judge_correction, judge_withdrawal
 from services.ballots.domain.secret_count import (
     close_secret_ballot,
@@ -240,6 +241,7 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
             | b.CountingBoardElected()
             | b.ScoresAccepted()
             | b.MinutesIssued()
+            | b.ProceedingsRecorded()
             | b.ConferenceClosed()
         ):
             return judge_conference_event(data, context, cycle)
@@ -268,6 +270,9 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
             return judge_vote_cast(data, context, cycle, seat)
+        case b.VoteRecorded():
+            seat = _office_occupancy(view, event.subject, data, context.day)
+            return judge_vote_recorded(data, context, cycle, seat)
         case b.HandsRecorded():
             return judge_hands_recorded(data, context, cycle)
         case b.WrittenOpinionReceived():
@@ -335,7 +340,7 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
 def _office_occupancy(
     view: View[Cycle],
     subject: str,
-    ballot: Ballot | b.BallotOpened | s.ElectionDrafted | None,
+    ballot: Ballot | b.BallotOpened | b.VoteRecorded | s.ElectionDrafted | None,
     day: date,
 ) -> OfficeOccupancy:
     """

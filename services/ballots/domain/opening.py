@@ -37,13 +37,18 @@ from thidua.refusals.fact_steps import Fact
 
 
 def judge_ballot_opened(
-    data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+    data: b.BallotOpened,
+    context: EventContext,
+    cycle: Cycle,
+    seat: OfficeOccupancy,
+    *,
+    is_counted: bool = False,
 ) -> Judgement:
     """
     Validate the opening of a ballot, and generate the event that fixes its voters, quorum and number of winners.
 
     The generated event is ``roll-frozen``. If the ballot elects an officer, the argument *seat* describes who
-    holds that office now.
+    holds that office now. A ballot that *is_counted* already needs no closing time and no counting board.
     """
     if data.ballot in cycle.ballots or (context.is_version_3 and data.ballot in cycle.consents):
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
@@ -56,6 +61,7 @@ def judge_ballot_opened(
     conference = cycle.conferences.get(data.conference or "")
     refusal = (
         _check_mode_and_publisher(data, context, conference)
+        or (None if is_counted else _check_can_be_counted(data, context, conference))
         or _check_voting_round(data, context, cycle, seat)
         or _check_nominees(data, context, cycle, seat, conference)
         or _check_award_still_available(data, context, question)
@@ -93,7 +99,7 @@ def voter_roll(context: EventContext, cycle: Cycle) -> frozenset[str]:
 def _check_mode_and_publisher(
     data: b.BallotOpened, context: EventContext, conference: Conference | None
 ) -> Refused | None:
-    """Check that the publisher may open the ballot and that its mode, conference and closing time are consistent."""
+    """Check that the publisher may open the ballot and that its mode and conference are consistent."""
     if data.conference is None:
         if data.mode == "paper":
             return Refused(Code.MODE_WRONG, {"mode": Fact.PAPER, "needed": Fact.CONFERENCE})
@@ -112,7 +118,14 @@ def _check_mode_and_publisher(
         return Refused(
             Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
         )
-    elif data.mode == "paper" and not conference.board:
+    return None
+
+
+def _check_can_be_counted(
+    data: b.BallotOpened, context: EventContext, conference: Conference | None
+) -> Refused | None:
+    """Check that a paper ballot has a counting board, that any other has a closing time, and that no nominee is repeated."""
+    if data.mode == "paper" and conference is not None and not conference.board:
         return Refused(Code.BOARD_INVALID, {"fault": b.CountingBoardElected.word()})
     if data.mode != "paper" and (data.closes is None or data.closes <= context.event.rx):
         return _invalid_date_refusal(

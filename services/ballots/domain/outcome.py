@@ -20,6 +20,9 @@ from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import Own
 
+BallotCount = b.CountRecorded | b.VoteRecorded
+"""The figures of a ballot that people counted, as opposed to one whose individual votes are in the log."""
+
 
 @dataclass(frozen=True)
 class BallotOutcome:
@@ -118,14 +121,14 @@ def conclude_ballot(
     cycle: Cycle,
     seat: OfficeOccupancy,
     reason: Literal["deadline", "all-voted", "counted"],
-    count: b.CountRecorded | None = None,
+    count: BallotCount | None = None,
     *,
     version: int,
 ) -> tuple[Own, ...]:
     """
     Return the events that end *ballot*: they close it, publish its vote counts, and apply or void its outcome.
 
-    For a paper ballot, the argument *count* is the counting board's confirmed count. For an election, the
+    If people counted the votes, the argument *count* holds their confirmed figures. For an election, the
     argument *seat* describes who holds the office now. A nominee that has meanwhile taken the other office
     drops out, and a filled office is not filled again.
     """
@@ -294,7 +297,7 @@ def winner_events(
     ]
 
 
-def _build_tally(ballot: Ballot, cycle: Cycle, count: b.CountRecorded | None) -> b.TallyPublished:
+def _build_tally(ballot: Ballot, cycle: Cycle, count: BallotCount | None) -> b.TallyPublished:
     """Build the ballot's tally; written opinions are included in the totals and also counted separately."""
     written = len(ballot.written)
     opinions = tuple(ballot.written.values())
@@ -346,7 +349,7 @@ def _count_units_able_to_vote(ballot: Ballot, cycle: Cycle) -> int:
     return len(attending | voted)
 
 
-def count_participants(ballot: Ballot, count: b.CountRecorded | None = None) -> int:
+def count_participants(ballot: Ballot, count: BallotCount | None = None) -> int:
     """Count a ballot's participants: votes cast or paper slips issued, plus written opinions."""
     if count is None:
         return len(ballot.votes.keys() | ballot.written.keys())

@@ -75,7 +75,10 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
             )
             for unit in units
         ],
-        keys={unit: _active_signing_keys(registry, unit) for unit in units},
+        keys={
+            unit: _active_signing_keys(fold.registry(registry.home_of(unit)), unit)
+            for unit in units
+        },
     )
 
 

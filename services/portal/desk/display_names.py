@@ -76,6 +76,9 @@ class Names:
                 return self.units
             case "cluster":
                 return self._ledger.registry(self._subject.partition("/")[0]).clusters
+            case "authority":
+                others = set(self._ledger.authorities()) - {self._subject.partition("/")[0]}
+                return {code: self._formatter.name(code) for code in sorted(others)}
             case "tied":
                 return {code: self._formatter.name(code) for code in sorted(self._tied_units)}
             case "title":

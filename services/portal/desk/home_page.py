@@ -56,7 +56,7 @@ class _HomePages(DeskPages):
         with self.moments.reading() as read:
             day = ledger.now(self.clock.now()).date()
             clusters = [
-                (cluster, registry.members(cluster, day))
+                (f"{registry.authority}/{cluster}", registry.members(cluster, day))
                 for registry in map(ledger.registry, ledger.authorities())
                 for cluster in registry.clusters
             ]

@@ -115,13 +115,15 @@ class Ledger:
 
     def cluster_of(self, unit: str | None) -> str | None:
         """
-        Return the cluster that a unit joined most recently, or ``None`` if it has joined none.
+        Return the cluster that a unit joined most recently, as ``<authority>/<cluster>``, or ``None``.
 
-        The unit's pages use that cluster's terminology.
+        The unit's pages use that cluster's terminology. Clusters of the unit's own authority take precedence.
         """
-        registries = map(self.registry, self.authorities())
+        registries = sorted(
+            map(self.registry, self.authorities()), key=lambda other: unit not in other.referenced
+        )
         joined = [
-            membership.cluster
+            f"{registry.authority}/{membership.cluster}"
             for registry in registries
             for membership in registry.memberships
             if membership.unit == unit

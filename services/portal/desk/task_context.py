@@ -68,4 +68,4 @@ def back_links(visit: DeskRequest, task: Task) -> dict[str, str | None]:
 def cluster_of(task: Task) -> dict[str, str]:
     """Return the template variables that make a page use the terminology of the task's cluster."""
     subject = task.offer.subject
-    return {"cluster": subject.split("/")[1]} if "/" in subject else {}
+    return {"cluster": subject.rpartition("/")[0]} if "/" in subject else {}

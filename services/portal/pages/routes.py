@@ -162,7 +162,7 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
                 language,
                 f"/cum/{authority}/{cluster}",
                 read,
-                cluster=cluster,
+                cluster=f"{authority}/{cluster}",
                 source=f"/v1/clusters/{authority}/{cluster}/officers",
                 about=require_found(record, f"{authority}/{cluster}"),
                 officers=officers_by_year(read, authority, cluster),

@@ -115,7 +115,7 @@ class Formatter:
         return names is not None and names.full(code, english=True) == names.full(code)
 
     def full_name(self, code: str) -> str:
-        """Return the full name of a unit, cluster or authority."""
+        """Return the full name of a unit, an authority, or a cluster given as ``<authority>/<cluster>``."""
         return self._names.full(code, english=self.english) if self._names else code
 
     def in_order(self, codes: Iterable[str]) -> list[str]:
@@ -283,7 +283,7 @@ class Formatter:
 
     def cycle(self, cycle: str) -> str:
         """Format a cycle as its cluster's name and year."""
-        _, cluster, year = cycle.split("/")
+        cluster, _, year = cycle.rpartition("/")
         terms = terms_of(self._read, cycle) if self._read else self.terms
         named = terms.span(int(year)) if self.english else f"năm {terms.year(int(year))}"
         return f"{self.full_name(cluster)}, {named}"

@@ -8,6 +8,7 @@ from services.reporting.projections.ballots import BALLOTS
 from services.reporting.projections.classes import CLASSES
 from services.reporting.projections.cluster_rules import CLUSTER_RULES
 from services.reporting.projections.commendations import COMMENDATIONS
+from services.reporting.projections.conference_records import CONFERENCE_RECORDS
 from services.reporting.projections.conferences import CONFERENCES
 from services.reporting.projections.corrections import CORRECTIONS
 from services.reporting.projections.cycles import CYCLES
@@ -58,6 +59,7 @@ ALL: tuple[Projection, ...] = (
     INSPECTIONS,
     ANNULMENTS,
     CONFERENCES,
+    CONFERENCE_RECORDS,
     BALLOTS,
     TIES,
     SECRET_BALLOTS,

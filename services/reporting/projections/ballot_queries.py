@@ -7,6 +7,7 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, Any, Literal
 
 from services.reporting.projections.ballots import ballots, counts, nominations, votes
+from services.reporting.projections.conference_records import VoteRecord, vote_records_of
 from services.reporting.projections.organisations import terms_of
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.secret_ballots import elections
@@ -61,6 +62,7 @@ class Ballot:
     known. ``passed`` lists the nominees chosen by the votes and the ranking. ``tie`` describes a tie that
     neither resolved, and any nominees chosen to resolve it. ``tie_round`` marks a re-vote among tied nominees,
     to which the threshold does not apply. ``annulled`` is the time at which the authority made the ballot void.
+    ``recorded`` is set if only the finished count was entered; the ballot's times are then those of that entry.
     """
 
     ballot: str
@@ -110,6 +112,7 @@ class Ballot:
     position: int
     decided_at: int | None
     tie: Tie | None
+    recorded: VoteRecord | None = None
 
     def outcome_of(
         self, nominee: str
@@ -152,9 +155,7 @@ _MAPPING_FIELDS = frozenset({"invalid", "marks", "votes"})
 
 def ballots_of(read: ReadSnapshot, cycle: str) -> list[Ballot]:
     """Return the ballots of a cycle in the order in which they were opened."""
-    open_ties = ties_of(read, cycle)
-    rows = read.rows(ballots, cycle=cycle)
-    results = [_build_ballot(row, open_ties.get(row["ballot"])) for row in rows]
+    results = [_build_ballot(read, row) for row in read.rows(ballots, cycle=cycle)]
     return sorted(results, key=lambda ballot: ballot.position)
 
 
@@ -170,7 +171,7 @@ def ballot_details(read: ReadSnapshot, cycle: str, ballot: str) -> BallotDetails
     signed = {vote["unit"] for vote in vote_rows if vote["kind"] in {"cast", "corrected"}}
     hands = (vote for vote in vote_rows if vote["kind"] == "hands" and vote["unit"] not in signed)
     return BallotDetails(
-        _build_ballot(row, ties_of(read, cycle).get(ballot)),
+        _build_ballot(read, row),
         sorted({vote["unit"] for vote in vote_rows} | {vote.unit for vote in box}),
         visible_votes,
         [dict(count) for count in read.rows(counts, cycle=cycle, ballot=ballot)],
@@ -186,8 +187,12 @@ def nominations_of(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
     return [dict(row) for row in read.rows(nominations, cycle=cycle)]
 
 
-def _build_ballot(row: Row, tie: Tie | None) -> Ballot:
-    fields: dict[str, Any] = {"tie": tie}
+def _build_ballot(read: ReadSnapshot, row: Row) -> Ballot:
+    cycle, ballot = row["cycle"], row["ballot"]
+    fields: dict[str, Any] = {
+        "tie": ties_of(read, cycle).get(ballot),
+        "recorded": vote_records_of(read, cycle).get(ballot),
+    }
     for name in Ballot.__slots__:
         if name in fields:
             continue

@@ -18,6 +18,7 @@ from services.reporting.columns import (
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
+from services.reporting.projections.conference_records import proceedings
 from services.reporting.projections.leadership import presiding_units
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -274,7 +275,12 @@ def _on_cluster_report_withdrawn(
 
 @dataclass(frozen=True, slots=True)
 class Conference:
-    """The current state of a conference. ``minutes`` is the hash of the minutes document."""
+    """
+    The current state of a conference.
+
+    ``minutes`` is the hash of the minutes document. If ``recorded_afterwards`` is true, the conference was
+    entered after it began: ``starts`` is then its only true time, and the others are those of the entries.
+    """
 
     conference: str
     state: str
@@ -297,6 +303,9 @@ class Conference:
     opened: str | None
     closed: str | None
     position: int | None
+    discussion: str | None = None
+    conclusions: str | None = None
+    recorded_afterwards: bool = False
 
 
 _LIST_FIELDS = frozenset({"agenda", "present", "remote", "absent", "board", "divergences"})
@@ -307,7 +316,10 @@ def conferences_of(read: ReadSnapshot, cycle: str) -> list[Conference]:
     results = []
     presides = presiding_units(read, cycle)
     for row in read.rows(conferences, cycle=cycle):
-        fields: dict[str, Any] = {name: row[name] for name in Conference.__slots__}
+        fields: dict[str, Any] = {name: row[name] for name in Conference.__slots__ if name in row}
+        fields["recorded_afterwards"] = (row["starts"] or "") < (row["convened"] or "")
+        if notes := read.first(proceedings, cycle=cycle, conference=row["conference"]):
+            fields["discussion"], fields["conclusions"] = notes["discussion"], notes["conclusions"]
         if row["conference"] in presides:
             fields["presiding"], fields["chair_absent"] = presides[row["conference"]]
         for name in _LIST_FIELDS:

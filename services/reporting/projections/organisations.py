@@ -52,13 +52,13 @@ def _on_organisation_withdrawn(entry: ProjectedEntry, item: u.ClusterOrganised, 
 
 
 def organisation(
-    read: ReadSnapshot, cluster: str, year: int | None = None, authority: str | None = None
+    read: ReadSnapshot, cluster: str, year: int | None, authority: str
 ) -> Organisation | None:
-    """Return the organisation of *cluster* in *year* (default: the latest), or ``None`` if no authority has set one."""
+    """Return the organisation of *cluster* in *year* (the latest if ``None``), or ``None`` if its authority has set none."""
     in_effect = [
         row
         for row in read.rows(organisations, cluster=cluster)
-        if authority in {None, row["authority"]} and (year is None or row["year"] <= year)
+        if row["authority"] == authority and (year is None or row["year"] <= year)
     ]
     newest = max(in_effect, key=lambda row: row["year"], default=None)
     return None if newest is None else _parse_organisation(newest["body"])
@@ -89,13 +89,14 @@ def terms_of(read: ReadSnapshot, subject: str) -> Terms:
     """
     Return the words that a cluster uses for itself and its offices.
 
-    The argument *subject* is the code of the cluster or of one of its years.
+    The argument *subject* is ``<authority>/<cluster>`` or one of the cluster's years.
     """
-    authority, cluster, year = subject.split("/") if "/" in subject else (None, subject, None)
+    authority, _, rest = subject.partition("/")
+    cluster, _, year = rest.partition("/")
     organised = organisation(read, cluster, int(year) if year else None, authority)
     if organised is not None:
         return organised.terms
     cluster_rows = [
-        row for row in read.rows(clusters, cluster=cluster) if authority in {None, row["authority"]}
+        row for row in read.rows(clusters, cluster=cluster) if row["authority"] == authority
     ]
     return by_name(cluster_rows[0]["name_vi"]) if cluster_rows else CLUSTER

@@ -26,6 +26,7 @@ _LABEL_GROUPS: Final = {
     "about": ("office",),
     "kind": ("report kind", "ground"),
     "outcome": ("protest outcome",),
+    "method": ("vote method",),
     "mode": ("mode",),
     "reason": ("closed by", "revote"),
     "result": ("appraisal",),
@@ -70,9 +71,12 @@ def describe_recorded_entry(
     if templates is None:
         return str(row["type"])
     day = parse_instant(row["rx"]).date()
+    facts = dict(row["facts"] or {})
+    if "cluster" in facts:
+        facts["cluster"] = f"{row['subject'].partition('/')[0]}/{facts['cluster']}"
     formatted = {
         name: _format_fact(name, value, names, titles, terms, language, day)
-        for name, value in (row["facts"] or {}).items()
+        for name, value in facts.items()
     }
     if ballot_name := ballots.get(formatted.get("ballot", "")):
         formatted["ballot"] = f"“{ballot_name}”"

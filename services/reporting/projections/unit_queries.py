@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
@@ -105,8 +105,11 @@ class Names:
 
     @cached_property
     def _others(self) -> dict[str, tuple[str, str | None]]:
+        formed = self._read.values(clusters, "authority", "cluster", "name_vi", "name_en")
+        uses = Counter(row[1] for row in formed)
         rows = (
-            *self._read.values(clusters, "cluster", "name_vi", "name_en"),
+            *((f"{authority}/{code}", vi, en) for authority, code, vi, en in formed),
+            *((code, vi, en) for _, code, vi, en in formed if uses[code] == 1),
             *self._read.values(authorities, "authority", "name_vi", "name_en"),
         )
         return {code: (vietnamese, english) for code, vietnamese, english in rows}
@@ -129,10 +132,12 @@ class Names:
         self.load({code, *(row["unit"] for row in peers)})
 
     def _name_row_on(self, code: str, day: date | None) -> Row | None:
+        if "/" in code:
+            return None
         if code not in self._units and self._loads <= _MAX_PARTIAL_LOADS:
             # A cluster can have the same code as a unit, in which case the unit's name is meant.
             if code in self._others:
-                self.load(self._others)
+                self.load(other for other in self._others if "/" not in other)
             else:
                 self._load_around(code)
         names = self._units.get(code)
@@ -162,8 +167,12 @@ class Names:
         return sorted(codes, key=lambda code: (name_key(self.short(code)), code))
 
     def other(self, code: str, *, english: bool = False) -> str:
-        """Return the name of an authority or a cluster."""
-        vietnamese, in_english = self._others.get(code, (code, None))
+        """
+        Return the name of an authority, or of a cluster given as ``<authority>/<cluster>``.
+
+        A cluster's code alone is understood only if no other authority uses it.
+        """
+        vietnamese, in_english = self._others.get(code, (code.rpartition("/")[2], None))
         return (english and in_english) or vietnamese
 
 

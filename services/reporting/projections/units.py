@@ -235,6 +235,13 @@ def _on_membership_ended(entry: ProjectedEntry, data: u.MembershipEnded, rows: R
         rows.put(memberships, **{**row, "last_day": format_log_time(data.last_day)})
 
 
+@UNITS.on(u.UnitReferenceEnded, fills=False)
+def _on_reference_ended(entry: ProjectedEntry, data: u.UnitReferenceEnded, rows: Rows) -> None:
+    last_day = data.last_day.isoformat()
+    for row in rows.where(memberships, authority=entry.subject, unit=data.unit):
+        rows.put(memberships, **{**row, "last_day": min(row["last_day"] or last_day, last_day)})
+
+
 @UNITS.on(u.DelegateAppointed)
 def _on_delegate_appointed(entry: ProjectedEntry, data: u.DelegateAppointed, rows: Rows) -> None:
     rows.put(

@@ -88,8 +88,11 @@ def _check_tally(
     tally: RecordedEvent[b.TallyPublished],
 ) -> None:
     written = _written_opinions(earlier, chain, opened)
-    if opened.mode == "paper":
-        slips: dict[str, b.Answers] | None = _find_signed_paper_count(earlier, chain, opened.ballot)
+    slips: dict[str, b.Answers] | None
+    if recorded := earlier.last(b.VoteRecorded, lambda data: data.ballot == opened.ballot):
+        slips = _explain_recorded_vote(chain, recorded)
+    elif opened.mode == "paper":
+        slips = _find_signed_paper_count(earlier, chain, opened.ballot)
     else:
         slips, written = {}, {**_effective_votes(earlier, chain, opened.ballot), **written}
     if slips is None:
@@ -110,6 +113,30 @@ def _check_tally(
         marks,
         recorded,
     )
+
+
+def _explain_recorded_vote(
+    chain: Chain, recorded: RecordedEvent[b.VoteRecorded]
+) -> dict[str, b.Answers]:
+    """Add a vote that was entered from its finished count to the explanation, and return that count."""
+    data = recorded.data
+    if data.method == "hands":
+        vi, en = "số ý kiến giơ tay", "the show of hands"
+    else:
+        cited = data.record or data.document
+        vi, en = f"số phiếu theo biên bản kiểm phiếu {cited}", f"the counting record {cited}"
+    chain.add(
+        recorded,
+        f"{vi}, theo lời người ghi; sổ không có phiếu của từng đơn vị",
+        f"{en}, as stated by whoever entered it; the log holds no individual votes",
+    )
+    chain.check_equal(
+        recorded,
+        BilingualText("thu về = hợp lệ + không hợp lệ", "returned = valid + invalid"),
+        data.valid + sum(data.invalid.values()),
+        data.returned,
+    )
+    return dict(data.marks)
 
 
 def _written_opinions(

@@ -14,7 +14,10 @@ from thidua.refusals.fact_steps import Fact
 
 def judge_unit_registered(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
     """Validate a new unit: its code identifies a signer, so it must be unique in the whole log."""
-    if any(data.unit in registry.units for registry in context.all):
+    if any(
+        data.unit in registry.units and data.unit not in registry.referenced
+        for registry in context.all
+    ):
         return Refused(Code.ALREADY_DONE, {"what": Fact.UNIT_NAMED(data.unit)})
     return Recorded()
 

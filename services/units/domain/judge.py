@@ -25,6 +25,7 @@ from services.units.domain import (
     reviews,
     rulebook,
     score_sheets,
+    shared_units,
     signed_documents,
 )
 from services.units.domain.event_context import (
@@ -71,7 +72,14 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     data = cast("u.UnitsEvent", event.data)
     if isinstance(data, u.RegistryEvent):
         context = registry_context(event, view, rx)
-        return check_registry_publisher(context) or _judge_registry_change(data, context, view)
+        decision = (
+            check_registry_publisher(context)
+            or shared_units.check_foreign_units(context)
+            or _judge_registry_change(data, context, view)
+        )
+        if isinstance(decision, Refused):
+            return decision
+        return Recorded((*decision.follows, *shared_units.reference_updates(context)))
     year_context = cycle_context(event, view, rx)
     checked = (
         year_context
@@ -169,6 +177,10 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return clusters.judge_cluster_formed(data, context)
         case u.ClusterOrganised():
             return clusters.judge_cluster_organised(data, context)
+        case u.UnitShared():
+            return shared_units.judge_unit_shared(data, context)
+        case u.UnitReferenced() | u.UnitReferenceEnded():
+            return role_required(data.ROLES, frozenset())
         case u.MembershipStarted():
             return clusters.judge_membership_started(data, context)
         case u.MembershipEnded():

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from datetime import date
 from decimal import Decimal
-from itertools import islice, pairwise
+from itertools import islice, pairwise, product
 from typing import TYPE_CHECKING, Final
 
 from thidua.contracts import units as u
@@ -17,7 +17,7 @@ from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 
 if TYPE_CHECKING:
-    from collections.abc import Container, Iterator
+    from collections.abc import Container, Iterable, Iterator
 
     from services.units.domain.event_context import RegistryContext
     from thidua.contracts import EventData
@@ -67,9 +67,11 @@ def general_registry_offers(context: RegistryContext) -> Iterator[Offer]:
         yield _delegate_offer(context, context.event.unit)
         letterhead = u.LetterheadSet(unit=context.event.unit, parent=TEXT, place=TEXT)
         yield _build_offer_with_editable_fields(letterhead, context, "unit")
+        yield from _consent_offers(context, [context.event.unit], "unit")
         return
     yield from _yearly_rule_offers(context)
     yield from _unit_offers(context)
+    yield from _consent_offers(context, context.registry.own_units)
     yield from _cluster_offers(context)
     yield from _key_offers(context)
     if context.root.sandbox:
@@ -209,7 +211,7 @@ def _unit_offers(context: RegistryContext) -> Iterator[Offer]:
     yield _build_offer_with_editable_fields(u.UnitRegisteredV2.model_validate(fields), context)
     units = [
         unit.code
-        for unit in context.registry.units.values()
+        for unit in context.registry.own_units.values()
         if unit.ended is None and unit.valid_from < today
     ]
     for unit in units[:1]:
@@ -228,6 +230,18 @@ def _unit_offers(context: RegistryContext) -> Iterator[Offer]:
         )
         split = u.UnitSplit(unit=unit, into=(other,), continues=False, on=today, basis=TEXT)
         yield _build_offer_with_editable_fields(split, context)
+
+
+def _consent_offers(
+    context: RegistryContext, units: Iterable[str], *fixed_fields: str
+) -> Iterator[Offer]:
+    """Yield the action that lets one of *units* join the clusters of a second authority, if the log has one."""
+    registry = context.registry
+    others = [code for code in context.root.authorities if code != registry.authority]
+    unshared = (pair for pair in product(units, others) if pair not in registry.shared)
+    for unit, authority in islice(unshared, 1):
+        consent = u.UnitShared(unit=unit, authority=authority, basis=TEXT)
+        yield _build_offer_with_editable_fields(consent, context, *fixed_fields)
 
 
 def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
@@ -287,7 +301,7 @@ def _first_key_offers(context: RegistryContext) -> Iterator[Offer]:
     """Yield a task to register the first key of each unit, which cannot publish without one."""
     registry = context.registry
     active = {key.owner for key in registry.keys.values() if key.status == "active"}
-    for unit in registry.units.values():
+    for unit in registry.own_units.values():
         if unit.ended is None and f"/units/{unit.code}" not in active:
             yield _build_offer_with_editable_fields(
                 _key_registration(unit.code, registry.keys), context, "owner", owed=True
@@ -297,10 +311,10 @@ def _first_key_offers(context: RegistryContext) -> Iterator[Offer]:
 def _key_offers(context: RegistryContext) -> Iterator[Offer]:
     """Yield the actions that register a further key, manage Redis access or add an authority."""
     registry = context.registry
-    units = [unit.code for unit in registry.units.values() if unit.ended is None]
+    units = [unit.code for unit in registry.own_units.values() if unit.ended is None]
     for unit in units[:1]:
         yield _build_offer_with_editable_fields(_key_registration(unit, registry.keys), context)
-    without_access = [code for code in registry.units if code not in registry.direct]
+    without_access = [code for code in registry.own_units if code not in registry.direct]
     for code in without_access[:1]:
         yield _build_offer_with_editable_fields(u.AccessGranted(unit=code, basis=TEXT), context)
     for code in sorted(registry.direct):

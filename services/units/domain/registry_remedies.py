@@ -148,6 +148,11 @@ def _describe_dependants(
     match item:
         case u.UnitRegisteredV2(unit=code):
             yield from _describe_records_depending_on_unit(code, context.registry)
+            yield from (
+                Fact.HAS_SECOND_AUTHORITY(code, other.authority)
+                for other in context.all
+                if code in other.referenced
+            )
         case u.ClusterFormed(cluster=code):
             yield from (
                 Fact.HAS_MEMBERSHIP(m.unit, code) for m in after.memberships if m.cluster == code

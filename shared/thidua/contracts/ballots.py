@@ -402,6 +402,34 @@ class CountDisputed(EventData):
     reason: Reason
 
 
+class VoteRecorded(EventData):
+    """
+    The count of a vote that a conference has already taken, by show of hands or on paper.
+
+    The service opens, closes and decides the ballot in one step, under the usual rules. The nominees are the
+    keys of *marks*, and *issued* is the number of units that took part. A show of hands is allowed only for
+    the questions in the rulebook's ``by_hands``. A paper ballot cites its signed counting record, by number
+    and date (*record*), by the hash of its scan (*document*), or both.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.vote-recorded.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
+    ballot: Slug
+    conference: Slug
+    about: Slug
+    method: Literal["hands", "paper"]
+    for_year: Year | None = None
+    previous: Slug | None = None
+    issued: Count
+    returned: Count
+    valid: Count
+    invalid: dict[InvalidReason, Count] = {}
+    marks: Annotated[dict[Code, Answers], Field(min_length=1)]
+    record: Name | None = None
+    document: Sha256 | None = None
+
+
 class BallotClosed(OwnEvent):
     """A ballot closes because its deadline passed, everyone voted or the count was signed; no later vote counts."""
 
@@ -611,6 +639,17 @@ class MinutesIssued(EventData):
     conference: Slug
     document: Sha256
     divergences: tuple[Divergence, ...] = ()
+
+
+class ProceedingsRecorded(EventData):
+    """A conference's discussion and conclusions, as its minutes print them; a later event replaces an earlier one."""
+
+    TYPE: ClassVar[str] = "thidua.ballots.proceedings-recorded.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING,)
+    conference: Slug
+    discussion: Text | None = None
+    conclusions: Text | None = None
 
 
 class ConferenceClosed(EventData):
@@ -859,6 +898,7 @@ BallotsEvent = (
     | CountRecorded
     | CountSigned
     | CountDisputed
+    | VoteRecorded
     | BallotClosed
     | TallyPublished
     | RevoteOrdered
@@ -872,6 +912,7 @@ BallotsEvent = (
     | OfficerElectionAnnulled
     | RankingApproved
     | MinutesIssued
+    | ProceedingsRecorded
     | ConferenceClosed
     | ClusterReportSubmitted
     | QuotaSet

@@ -570,6 +570,61 @@ class ClusterOrganised(RegistryEvent):
     organisation: Organisation
 
 
+class UnitShared(RegistryEvent):
+    """
+    A unit, or its own authority, consents to the unit joining the clusters of a second *authority*.
+
+    The subject is the unit's own authority, which alone keeps its keys, names and status. Withdrawing the
+    consent ends the unit's memberships under the second authority on that day.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.unit-shared.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+    unit: Code
+    authority: Code
+    basis: LegalBasis
+
+
+class DatedName(Value):
+    """A unit's full, short and English names, valid from a given date."""
+
+    name_vi: Name
+    short_vi: Name
+    name_en: Name | None = None
+    valid_from: date
+
+
+class UnitReferenced(RegistryEvent, OwnEvent):
+    """
+    A second authority's registry receives the current details of a unit of another *authority*.
+
+    The service derives it from ``unit-shared``, and again whenever the unit's own authority changes the unit.
+    *ended* is the first day on which the unit no longer exists.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.unit-referenced.v1"
+    SINCE: ClassVar[int] = 3
+    unit: Code
+    authority: Code
+    kind: Slug
+    province: Code
+    valid_from: date
+    names: Annotated[tuple[DatedName, ...], Field(min_length=1)]
+    ended: date | None = None
+    into: tuple[Code, ...] = ()
+    predecessors: tuple[Code, ...] = ()
+
+
+class UnitReferenceEnded(RegistryEvent, OwnEvent):
+    """The consent for another authority's unit was withdrawn, so none of its memberships here lasts beyond *last_day*."""
+
+    TYPE: ClassVar[str] = "thidua.units.unit-reference-ended.v1"
+    SINCE: ClassVar[int] = 3
+    unit: Code
+    last_day: date
+
+
 class MembershipStarted(RegistryEvent):
     """A unit becomes a member of a cluster from a given date."""
 
@@ -1208,6 +1263,9 @@ UnitsRegistryEvent = (
     | AccessRevoked
     | ClusterFormed
     | ClusterOrganised
+    | UnitShared
+    | UnitReferenced
+    | UnitReferenceEnded
     | MembershipStarted
     | MembershipEnded
     | RegistryEventWithdrawn

@@ -15,7 +15,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn
 from thidua.deciding import _invitations
-from thidua.deciding.frozen import replace
+from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
 from thidua.deciding.registry_items import latest_membership, restructured, without
 
@@ -248,6 +248,12 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
         case u.ClusterOrganised():
             organisation = {(data.cluster, data.year): data.organisation}
             return replace(registry, organisations={**registry.organisations, **organisation})
+        case u.UnitShared():
+            return replace(registry, shared=registry.shared | {(data.unit, data.authority)})
+        case u.UnitReferenced():
+            return _with_unit_referenced(registry, data)
+        case u.UnitReferenceEnded():
+            return _with_reference_ended(registry, data)
         case u.MembershipStarted():
             started = Membership(data.cluster, data.unit, data.valid_from)
             return replace(registry, memberships=(*registry.memberships, started))
@@ -265,7 +271,29 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             return registry
 
 
-def _unit_name_from_event(data: u.UnitRegisteredV2 | u.UnitRenamedV2) -> Name:
+def _with_unit_referenced(registry: Registry, data: u.UnitReferenced) -> Registry:
+    names = tuple(map(_unit_name_from_event, data.names))
+    unit = Unit(data.unit, data.kind, data.province, data.valid_from, names)
+    unit = replace(unit, ended=data.ended, into=data.into, predecessors=data.predecessors)
+    referenced = {**registry.referenced, data.unit: data.authority}
+    return _with_updated_units(replace(registry, referenced=referenced), unit)
+
+
+def _with_reference_ended(registry: Registry, data: u.UnitReferenceEnded) -> Registry:
+    """End the memberships of another authority's unit; a unit that never had one leaves the registry."""
+    if all(m.unit != data.unit for m in registry.memberships):
+        units, referenced = omit(registry.units, data.unit), omit(registry.referenced, data.unit)
+        return replace(registry, units=units, referenced=referenced)
+    memberships = tuple(
+        replace(m, last_day=min(m.last_day or data.last_day, data.last_day))
+        if m.unit == data.unit
+        else m
+        for m in registry.memberships
+    )
+    return replace(registry, memberships=memberships)
+
+
+def _unit_name_from_event(data: u.UnitRegisteredV2 | u.UnitRenamedV2 | u.DatedName) -> Name:
     return Name(data.name_vi, data.short_vi, data.name_en, data.valid_from)
 
 

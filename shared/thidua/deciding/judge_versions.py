@@ -294,6 +294,14 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Đơn vị tạo khóa bằng giấy mời: dùng một lần, trong bảy ngày, thu hồi được.",
             "A unit can register its key by invitation, which is single-use, lasts seven days and can be revoked.",
         ),
+        Change(
+            "Kết quả biểu quyết giơ tay hoặc bỏ phiếu giấy được ghi một lần, trong hoặc sau hội nghị, cùng ý kiến thảo luận và kết luận.",
+            "A show of hands or a paper count is recorded in one step, during or after the conference, with the discussion and conclusions.",
+        ),
+        Change(
+            "Đơn vị tham gia được cụm của cơ quan khác bằng mã và khóa sẵn có, khi đơn vị hoặc cơ quan quản lý đồng ý.",
+            "A unit can join another authority's cluster with its own code and keys, if the unit or its own authority consents.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

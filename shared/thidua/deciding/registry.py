@@ -152,6 +152,9 @@ class Registry:
     clusters, by year and group; :func:`regulation_of` returns the one that applies to a cycle.
     ``restructurings`` lists the mergers, splits and dissolutions in force, and ``letterheads`` the units that
     have one. ``former_delegates`` keeps the commitments of withdrawn delegates, so that they can be erased.
+
+    ``shared`` holds the consents (unit, second authority) for this authority's units. ``referenced`` maps
+    each unit of another authority that appears in ``units`` to that authority.
     """
 
     authority: str
@@ -185,11 +188,24 @@ class Registry:
     former_delegates: frozenset[tuple[str, str]] = frozenset()
     invitations: Mapping[str, Invitation] = field(default_factory=dict)
     """Invitations by the id of their one-time key. These keys are not in ``keys``, because they represent nobody."""
+    shared: frozenset[tuple[str, str]] = frozenset()
+    referenced: Mapping[str, str] = field(default_factory=dict)
 
     def event_key(self, kid: str) -> Key | None:
         """Return the registered or one-time key *kid*, for checking an event's signature."""
         invitation = self.invitations.get(kid)
         return self.keys.get(kid) if invitation is None else invitation.key
+
+    @property
+    def own_units(self) -> Mapping[str, Unit]:
+        """The units that this authority registered itself, and whose keys, names and status it keeps."""
+        if not self.referenced:
+            return self.units
+        return {code: unit for code, unit in self.units.items() if code not in self.referenced}
+
+    def home_of(self, unit: str) -> str:
+        """Return the authority whose registry holds the keys of *unit*, which is one of ``units``."""
+        return self.referenced.get(unit, self.authority)
 
     def members(self, cluster: str, day: date) -> tuple[str, ...]:
         """Return the sorted codes of a cluster's member units on *day*."""

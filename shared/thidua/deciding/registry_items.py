@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Membership, Registry, Restructuring
 
 
-def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C901, PLR0911 - a flat dispatch
+def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
     """
     Return a copy of *registry* with the recorded event *item* undone, or ``None`` if no such event is in force.
 
@@ -55,6 +55,8 @@ def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C9
             return replace(registry, clusters=omit(registry.clusters, code))
         case u.ClusterOrganised(cluster=code, year=year) if (code, year) in registry.organisations:
             return replace(registry, organisations=omit(registry.organisations, (code, year)))
+        case u.UnitShared(unit=code, authority=second) if (code, second) in registry.shared:
+            return replace(registry, shared=registry.shared - {(code, second)})
         case u.MembershipStarted() | u.MembershipEnded():
             return _undo_membership_event(registry, item)
         case _:
@@ -119,10 +121,11 @@ def _undo_restructuring(registry: Registry, item: Restructuring) -> Registry | N
     others = [old for old in registry.restructurings if (type(old), item_of(old)) != key]
     if len(others) == len(registry.restructurings):
         return None
-    units = {
+    reset = {
         code: replace(unit, ended=None, into=(), predecessors=())
-        for code, unit in registry.units.items()
+        for code, unit in registry.own_units.items()
     }
+    units = {**registry.units, **reset}
     return reduce(restructured, others, replace(registry, units=units, restructurings=()))
 
 

@@ -203,6 +203,10 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "hands": ("giơ tay, thư ký ghi", "by hand, recorded by the secretary"),
         "written": ("bằng văn bản", "in writing"),
     },
+    "vote method": {
+        "hands": ("biểu quyết giơ tay", "show of hands"),
+        "paper": ("bỏ phiếu kín trên giấy", "paper ballot"),
+    },
     "invalid": {
         "not-issued": ("không do ban kiểm phiếu phát", "not issued by the board"),
         "too-many": ("chọn quá số lượng", "too many choices"),

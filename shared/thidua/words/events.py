@@ -186,6 +186,21 @@ _ROWS: Final = {
         "{who} quy định cách tổ chức của {cluster} từ năm {year}: {basis}",
         "{who} defined how {cluster} is organised from {year} on: {basis}",
     ),
+    "units.unit-shared": (
+        "đồng ý tham gia cụm của cơ quan khác",
+        "{who} đồng ý để {unit} tham gia cụm do {authority} chủ trì",
+        "{who} consented to {unit} joining the clusters of {authority}",
+    ),
+    "units.unit-referenced": (
+        "ghi nhận đơn vị của cơ quan khác",
+        "Ghi nhận thông tin của {unit}, đơn vị do {authority} quản lý",
+        "The details of {unit}, a unit of {authority}, were recorded",
+    ),
+    "units.unit-reference-ended": (
+        "thôi tham gia cụm của cơ quan khác",
+        "{unit} thôi tham gia các cụm của cơ quan này sau ngày {last_day}",
+        "{unit} leaves this authority's clusters after {last_day}",
+    ),
     "units.membership-started": (
         "tham gia cụm",
         "{unit} là thành viên của {cluster} từ ngày {valid_from}",
@@ -431,6 +446,16 @@ _ROWS: Final = {
         "ghi biểu quyết giơ tay",
         "{who} ghi biểu quyết giơ tay về {ballot} của {voters}",
         "{who} recorded the show of hands of {voters} in the ballot {ballot}",
+    ),
+    "ballots.vote-recorded": (
+        "ghi kết quả biểu quyết",
+        "{who} ghi số phiếu về “{about}” ({method}) đối với {marks}",
+        "{who} recorded the count on “{about}” ({method}) for {marks}",
+    ),
+    "ballots.proceedings-recorded": (
+        "ghi thảo luận và kết luận",
+        "{who} ghi ý kiến thảo luận và kết luận của hội nghị",
+        "{who} recorded the conference's discussion and conclusions",
     ),
     "ballots.written-opinion-received": (
         "nhận ý kiến bằng văn bản",

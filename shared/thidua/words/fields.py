@@ -10,6 +10,7 @@ Known = Literal[
     "",
     "unit",
     "cluster",
+    "authority",
     "tied",
     "title",
     "award",
@@ -366,6 +367,20 @@ FIELDS: Final[dict[str, FieldWords]] = {
     ),
     "hands-recorded/yes": FieldWords("Giơ tay tán thành", "Hands for", known="unit"),
     "hands-recorded/no": FieldWords("Giơ tay không tán thành", "Hands against", known="unit"),
+    "method": FieldWords("Hình thức", "Method", codes="vote method"),
+    "vote-recorded/marks": FieldWords("Số phiếu của từng đơn vị", "Votes of each nominee"),
+    "record": FieldWords(
+        "Số, ngày của biên bản kiểm phiếu", "Number and date of the counting record"
+    ),
+    "discussion": FieldWords("Ý kiến thảo luận", "Discussion"),
+    "conclusions": FieldWords("Kết luận của hội nghị", "Conclusions"),
+    "unit-shared/authority": FieldWords(
+        "Cơ quan chủ trì cụm, khối mà đơn vị tham gia",
+        "Authority whose clusters the unit may join",
+        "Cơ quan này không quản lý được khóa ký, tên hay việc sáp nhập của đơn vị.",
+        "It gains no control of the unit's keys, name or status.",
+        known="authority",
+    ),
     "title-agreed/units": FieldWords("Đề nghị tặng", "Proposed", known="unit"),
     "parent": FieldWords(
         "Cơ quan chủ quản", "Parent body", "Ví dụ UBND tỉnh Lào Cai.", "Such as UBND tỉnh Lào Cai."

@@ -84,7 +84,7 @@ class DocumentData:
     @cached_property
     def cluster(self) -> str:
         """The cluster's name."""
-        return self.formatter.full_name(self.cycle.split("/")[1])
+        return self.formatter.full_name(self.cycle.rpartition("/")[0])
 
     @cached_property
     def year(self) -> int:

@@ -105,6 +105,7 @@ _CONFERENCES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         key=("conference",), correctable=True, withdrawn_by=_PRESIDING, superseded_by=(b.MinutesIssued,),
         until=_YEAR_OPEN, effect=_NO_EFFECT,
     ),
+    b.ProceedingsRecorded: Remedy(key=("conference",), superseded_by=(b.ProceedingsRecorded,), until=_YEAR_OPEN, effect=_NO_EFFECT),
     b.ConferenceClosed: Remedy(
         key=("conference",), withdrawn_by=_PRESIDING, until=_YEAR_OPEN,
         effect=Bilingual("Hội nghị họp tiếp; kết quả đã có không thay đổi.", "The conference is open again; its results do not change."),
@@ -172,6 +173,10 @@ _BALLOTS: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         effect=Bilingual("Chữ ký không còn được tính.", "The signature no longer counts."),
     ),
     b.CountDisputed: Remedy(key=("ballot", "count", "member"), correctable=True, withdrawn_by=_BOARD, until=_BALLOT_OPEN, effect=_NO_EFFECT),
+    b.VoteRecorded: NoRemedy(Bilingual(
+        "Kết quả đã ghi được xử lý như mọi cuộc bỏ phiếu đã kiểm: cơ quan chủ trì hủy cuộc bỏ phiếu (rút lại việc mở bỏ phiếu), rồi cụm ghi lại số phiếu đúng.",
+        "It is remedied like any counted ballot: the authority annuls the ballot by withdrawing its opening, and the right count is then recorded.",
+    )),
     b.TieDecided: Remedy(key=("ballot",), withdrawn_by=_AUTHORITY, until=_YEAR_OPEN, effect=_RESULT_FALLS),
     b.TitleAgreed: Remedy(key=("ballot",), withdrawn_by=_AUTHORITY, until=_YEAR_OPEN, effect=_RESULT_FALLS),
 }

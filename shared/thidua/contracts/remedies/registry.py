@@ -196,6 +196,15 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Later events follow the corrected organisation, or that of the previous year after a withdrawal.",
         ),
     ),
+    u.UnitShared: Remedy(
+        key=("unit", "authority"),
+        withdrawn_by=(Role.AUTHORITY, Role.OWNER),
+        until=_ANY_TIME,
+        effect=Bilingual(
+            "Đơn vị thôi là thành viên các cụm của cơ quan thứ hai sau ngày rút lại; kết quả các năm trước vẫn giữ nguyên.",
+            "The unit's memberships under the second authority end on that day; earlier years keep their results.",
+        ),
+    ),
     u.MembershipStarted: _correctable_by_authority(
         "cluster", "unit", until=_MEMBERS_KEPT, effect=_LATEST_MEMBERSHIP
     ),

@@ -1,0 +1,79 @@
+"""Rules for recording a vote that a conference has already taken, by show of hands or on paper."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.ballots.domain.counting import arithmetic_refusal, check_count_totals
+from services.ballots.domain.evolve import evolve
+from services.ballots.domain.opening import judge_ballot_opened
+from services.ballots.domain.outcome import conclude_ballot
+from thidua.contracts import ballots as b
+from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+    from services.ballots.domain.state import Ballot, Cycle
+
+
+def judge_vote_recorded(
+    data: b.VoteRecorded, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+) -> Judgement:
+    """
+    Validate a finished vote, and derive the events that open, close and decide its ballot.
+
+    The ballot passes the same rules as one that is held step by step, and leaves the same events in the log.
+    It is therefore displayed, audited and annulled like any other.
+    """
+    if data.ballot in cycle.elections:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
+    opened = b.BallotOpened(
+        ballot=data.ballot,
+        conference=data.conference,
+        about=data.about,
+        mode="roll-call" if data.method == "hands" else "paper",
+        nominees=tuple(data.marks),
+        for_year=data.for_year,
+        previous=data.previous,
+    )
+    judgement = judge_ballot_opened(opened, context, cycle, seat, is_counted=True)
+    if isinstance(judgement, Refused):
+        return judgement
+    opening = (Own(opened, cycle.frame.subject), *judgement.follows)
+    for derived in opening:
+        cycle = evolve(cycle, context.event._replace(data=derived.data))
+    ballot = cycle.ballots[data.ballot]
+    voters = ballot.roll & cycle.conferences[data.conference].attending
+    refusal = (
+        _check_method(data, ballot, cycle)
+        or check_count_totals(data, ballot, data.issued)
+        or _check_voters(data, ballot, voters)
+    )
+    if refusal is not None:
+        return refusal
+    closing = conclude_ballot(ballot, cycle, seat, "counted", data, version=context.version)
+    return Recorded((*opening, *closing))
+
+
+def _check_method(data: b.VoteRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
+    if data.method == "paper":
+        is_cited = data.record is not None or data.document is not None
+        return None if is_cited else state_fault(Fact.NO_COUNTING_RECORD, Fact.COUNTING_RECORD)
+    if data.about not in cycle.frame.rulebooks[ballot.rulebook].by_hands:
+        return state_fault(Fact.NOT_BY_HANDS(data.about), Fact.PAPER)
+    if data.valid != data.issued:
+        return arithmetic_refusal(Fact.HANDS_ALL_VALID, data.issued, data.valid)
+    return None
+
+
+def _check_voters(data: b.VoteRecorded, ballot: Ballot, voters: frozenset[str]) -> Refused | None:
+    """Refuse more votes than the attending *voters* could have cast."""
+    if data.issued > len(voters):
+        return arithmetic_refusal(Fact.P1_ATTENDING, len(voters), data.issued)
+    if not ballot.rules.self_vote:
+        for nominee, answers in data.marks.items():
+            if answers.yes > (others := len(voters - {nominee})):
+                return arithmetic_refusal(Fact.P3_OWN_VOTE, others, answers.yes)
+    return None

@@ -1,0 +1,99 @@
+"""The read model of what a secretary records about a conference: finished votes, discussion and conclusions."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from services.reporting.columns import code, digest, position, read_model, text
+from services.reporting.projection import Projection
+from thidua.contracts import ballots as b
+
+if TYPE_CHECKING:
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
+
+recorded_votes = read_model(
+    "recorded_votes",
+    "Các cuộc biểu quyết, bỏ phiếu được ghi theo số phiếu đã kiểm",
+    "Ballots that were recorded from their finished count",
+    code("cycle", key=True),
+    code("ballot", key=True),
+    code("method", "giơ tay hoặc phiếu giấy", "show of hands or paper"),
+    text("record", "số, ngày của biên bản kiểm phiếu", "number and date of the counting record"),
+    digest("document"),
+    text("by", "bên gửi", "publisher"),
+    position(),
+)
+proceedings = read_model(
+    "proceedings",
+    "Thảo luận và kết luận của hội nghị",
+    "Discussion and conclusions of conferences",
+    code("cycle", key=True),
+    code("conference", key=True),
+    text("discussion", "ý kiến thảo luận", "discussion"),
+    text("conclusions", "kết luận", "conclusions"),
+    position(),
+)
+
+CONFERENCE_RECORDS = Projection(
+    "conference_records", "Ghi chép hội nghị", "Conference records", 1, recorded_votes, proceedings
+)
+
+
+@CONFERENCE_RECORDS.on(b.VoteRecorded)
+def _on_vote_recorded(entry: ProjectedEntry, data: b.VoteRecorded, rows: Rows) -> None:
+    rows.put(
+        recorded_votes,
+        cycle=entry.subject,
+        ballot=data.ballot,
+        method=data.method,
+        record=data.record,
+        document=data.document,
+        by=entry.source,
+        position=entry.position,
+    )
+
+
+@CONFERENCE_RECORDS.on(b.ProceedingsRecorded)
+def _on_proceedings_recorded(
+    entry: ProjectedEntry, data: b.ProceedingsRecorded, rows: Rows
+) -> None:
+    rows.put(
+        proceedings,
+        cycle=entry.subject,
+        conference=data.conference,
+        discussion=data.discussion,
+        conclusions=data.conclusions,
+        position=entry.position,
+    )
+
+
+@CONFERENCE_RECORDS.on_withdrawn(b.ConferenceOpened)
+def _on_opening_withdrawn(entry: ProjectedEntry, item: b.ConferenceOpened, rows: Rows) -> None:
+    rows.delete(proceedings, entry.subject, item.conference)
+
+
+@dataclass(frozen=True, slots=True)
+class VoteRecord:
+    """
+    The origin of a ballot that was recorded from its finished count.
+
+    ``method`` is ``hands`` or ``paper``. ``record`` and ``document`` cite the signed counting record, by
+    number and date and by the hash of its scan. ``by`` is the source that signed the entry at ``position``.
+    """
+
+    method: str
+    record: str | None
+    document: str | None
+    by: str
+    position: int
+
+
+def vote_records_of(read: ReadSnapshot, cycle: str) -> dict[str, VoteRecord]:
+    """Return the origin of each ballot of a cycle that was recorded from its count, by ballot code."""
+    return {
+        row["ballot"]: VoteRecord(*(row[name] for name in VoteRecord.__slots__))
+        for row in read.rows(recorded_votes, cycle=cycle)
+    }

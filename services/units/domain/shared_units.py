@@ -1,0 +1,108 @@
+"""
+Rules for a unit that belongs to the clusters of a second authority.
+
+Each authority's registry is a subject of its own, and the rules of a cycle read only one of them. The service
+therefore copies the unit's details into the second registry, in the same append as the event that changes
+them. Keys are never copied.
+"""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import TYPE_CHECKING
+
+from thidua.contracts import units as u
+from thidua.contracts.remedies import withdrawn
+from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding.evolve import evolve_registry
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.units.domain.event_context import RegistryContext
+    from thidua.contracts import EventData
+    from thidua.deciding.registry import Unit
+
+
+def judge_unit_shared(data: u.UnitShared, context: RegistryContext) -> Judgement:
+    """Validate the consent to a unit joining a second authority's clusters; the unit or its own authority gives it."""
+    registry, source = context.registry, context.event.source
+    allowed = [Fact.AUTHORITY_SOURCE(registry.authority), Fact.UNIT_SOURCE(data.unit)]
+    if source not in allowed:
+        return Refused(Code.ROLE_REQUIRED, {"required": allowed, "held": [source]})
+    if data.unit not in registry.units:
+        return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
+    if data.authority not in context.root.authorities:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.AUTHORITY, "given": data.authority})
+    if data.authority == registry.authority or (data.unit, data.authority) in registry.shared:
+        what = Fact.HAS_SECOND_AUTHORITY(data.unit, data.authority)
+        return Refused(Code.ALREADY_DONE, {"what": what})
+    return Recorded()
+
+
+def check_foreign_units(context: RegistryContext) -> Refused | None:
+    """
+    Refuse a registry event that would change another authority's unit.
+
+    The second authority manages only the unit's memberships of its own clusters, while the consent lasts, and
+    the personal data in its own cycles.
+    """
+    registry, data = context.registry, context.event.data
+    if not registry.referenced:
+        return None
+    item = (withdrawn(data) if isinstance(data, u.RegistryEventWithdrawn) else None) or data
+    unit = next((code for code in _units_named(item) if code in registry.referenced), None)
+    if unit is None or (isinstance(item, u.PersonalDataErased) and item.cycle is not None):
+        return None
+    home = registry.referenced[unit]
+    if not isinstance(item, u.MembershipStarted | u.MembershipEnded):
+        facts = {"required": [Fact.AUTHORITY_SOURCE(home)], "held": [context.event.source]}
+        return Refused(Code.ROLE_REQUIRED, facts)
+    removes_membership = item is not data and isinstance(item, u.MembershipStarted)
+    has_consent = any((unit, registry.authority) in other.shared for other in context.all)
+    if has_consent or removes_membership:
+        return None
+    return state_fault(Fact.NO_CONSENT_OF(unit), Fact.CONSENT)
+
+
+def reference_updates(context: RegistryContext) -> Iterator[Own]:
+    """Yield the derived events that bring other authorities' registries up to date with an accepted registry event."""
+    before, home = context.registry, context.registry.authority
+    holders = [other for other in context.all if home in other.referenced.values()]
+    if not holders and not isinstance(context.event.data, u.UnitShared):
+        return
+    after = evolve_registry(before, context.event)
+    changed = {
+        (code, other.authority)
+        for other in holders
+        for code, authority in other.referenced.items()
+        if authority == home and after.units[code] != other.units[code]
+    }
+    for code, second in sorted(changed | (after.shared - before.shared)):
+        yield Own(_reference_to(after.units[code], home), second)
+    for code, second in sorted(before.shared - after.shared):
+        yield Own(u.UnitReferenceEnded(unit=code, last_day=context.day), second)
+
+
+def _reference_to(unit: Unit, authority: str) -> u.UnitReferenced:
+    return u.UnitReferenced(
+        unit=unit.code,
+        authority=authority,
+        kind=unit.kind,
+        province=unit.province,
+        valid_from=unit.valid_from,
+        names=tuple(u.DatedName(**asdict(name)) for name in unit.names),
+        ended=unit.ended,
+        into=unit.into,
+        predecessors=unit.predecessors,
+    )
+
+
+def _units_named(data: EventData) -> Iterator[str]:
+    """Yield the codes of the units that a registry event is about, whatever its type."""
+    for field in ("unit", "units", "into", "receiving", "owner"):
+        value = getattr(data, field, None) or ()
+        for name in (value,) if isinstance(value, str) else value:
+            yield name.removeprefix("/units/")
