@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple, ca
 
 from pydantic import BaseModel, ConfigDict, StringConstraints, ValidationError, create_model
 
-from thidua.clock import format_instant, local_day, parse_instant
+from thidua.clock import format_instant, local_day, parse_instant, start_of_local_day
 from thidua.contracts import CONTRACTS, upcast
 from thidua.contracts.envelope import Envelope, believe_envelope, type_of
 from thidua.errors import RejectError
@@ -59,6 +59,9 @@ class ProjectedEntry(NamedTuple):
     code: str | None = None
     facts: dict[str, Any] | None = None
     correction: str | None = None
+    onbehalfof: str | None = None
+    document: str | None = None
+    stated: date | None = None
 
     @property
     def service(self) -> str:
@@ -72,8 +75,8 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def unit(self) -> str | None:
-        """The code of the publishing unit, or ``None`` if an authority or a service published the event."""
-        return self.source[7:] if self.source.startswith("/units/") else None
+        """The code of the acting unit: the represented one, or else the signer. ``None`` for an authority or a service."""
+        return self.onbehalfof or (self.source[7:] if self.source.startswith("/units/") else None)
 
     @property
     def cluster(self) -> str:
@@ -92,8 +95,13 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def day(self) -> date:
-        """The local date on which the log received the event."""
-        return local_day(parse_instant(self.rx))
+        """The stated date of a record, or else the local date on which the log received the event."""
+        return self.stated or local_day(parse_instant(self.rx))
+
+    @property
+    def effective(self) -> str:
+        """The time at which the act counts as done: the start of the stated day, or else the arrival time."""
+        return self.rx if self.stated is None else format_instant(start_of_local_day(self.stated))
 
 
 def format_log_time(moment: date | datetime | None) -> str | None:
@@ -169,6 +177,9 @@ def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedE
         None if refused is None else refused["code"],
         None if refused is None else refused["facts"],
         fields.correction,
+        fields.onbehalfof,
+        fields.document,
+        fields.stated,
     )
 
 
@@ -204,6 +215,9 @@ class _EventFields(BaseModel):
     time: Annotated[str, StringConstraints(pattern=_TIMESTAMP_PATTERN)]
     seq: int
     correction: str | None = None
+    onbehalfof: str | None = None
+    document: str | None = None
+    stated: date | None = None
     data: Any
 
 

@@ -59,11 +59,10 @@ class Together:
         source: str,
         data: EventData,
         subject: str | None = None,
-        *,
-        correction: str | None = None,
+        **attributes: Any,
     ) -> Judgement:
         """Submit *data* and return the verdict, after every service has recorded the derived events that are due."""
-        judgement = self._story(data).when(at, source, data, subject, correction=correction)
+        judgement = self._story(data).when(at, source, data, subject, **attributes)
         self._share()
         self.settle(local(at) if isinstance(at, str) else at)
         return judgement

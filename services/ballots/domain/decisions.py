@@ -7,7 +7,6 @@ from dataclasses import dataclass, field
 from datetime import date
 from typing import Literal
 
-from thidua.clock import local_day
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
@@ -143,7 +142,7 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
             return replace(decisions, state_titles=decisions.state_titles | {(unit, title)})
         case b.DossierSubmitted(unit=unit, titles=titles, documents=documents):
             kinds = frozenset(document.kind for document in documents)
-            dossier = decisions.dossiers.get(unit) or Dossier(titles, local_day(event.rx))
+            dossier = decisions.dossiers.get(unit) or Dossier(titles, event.day)
             dossier = replace(dossier, titles=titles, kinds=kinds | dossier.added)
             return _with_dossier(decisions, unit, dossier)
         case b.DossierReceived(unit=unit, postmark=postmark, received_on=received_on):
@@ -151,7 +150,7 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
             return _with_dossier(decisions, unit, dossier)
         case b.DossierReturned(unit=unit):
             dossier = decisions.dossiers[unit]
-            returned_on = dossier.returned_on or local_day(event.rx)
+            returned_on = dossier.returned_on or event.day
             dossier = replace(dossier, returned_on=returned_on, answered=None, added=frozenset())
             return _with_dossier(decisions, unit, dossier)
         case b.DossierCompleted(unit=unit, documents=documents):
@@ -187,7 +186,7 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
             notices = {**decisions.notices, day: decisions.notices.get(day, frozenset()) | {*units}}
             return replace(decisions, notified=decisions.notified | {*units}, notices=notices)
         case c.CommendationProposed(commendation=name):
-            proposed = Commendation(event.data, local_day(event.rx))
+            proposed = Commendation(event.data, event.day)
             if event.correction is not None and name in decisions.commendations:
                 proposed = replace(decisions.commendations[name], proposed=event.data)
             return _with_commendation(decisions, name, proposed)

@@ -13,7 +13,6 @@ from datetime import date
 from decimal import Decimal
 from typing import Final, get_args
 
-from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
@@ -137,7 +136,7 @@ class EligibilityFacts:
 
 def evolve_eligibility(considered: EligibilityFacts, event: Event) -> EligibilityFacts:
     """Return the eligibility facts updated with *event*; unrelated events change nothing."""
-    evidence = FindingEvidence(event.hash, local_day(event.rx))
+    evidence = FindingEvidence(event.hash, event.day)
     if isinstance(event.data, Withdrawal):
         changed = _apply_withdrawal(considered, withdrawn(event.data), evidence)
     elif event.correction is not None:

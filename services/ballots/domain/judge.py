@@ -74,6 +74,7 @@ from thidua.deciding import (
     role_fault,
     role_required,
 )
+from thidua.deciding._recording import with_recording
 from thidua.deciding.corrections import check_remedy
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
@@ -404,16 +405,18 @@ def is_year_closed(cycle: Cycle) -> bool:
     return cycle.frame.closed
 
 
-JUDGE: Final = Judge(
-    "ballots",
-    NEWEST,
-    initial_cycle,
-    judge,
-    evolve,
-    due,
-    alarm,
-    STATE_EVENT_TYPES,
-    offers,
-    is_year_closed,
+JUDGE: Final = with_recording(
+    Judge(
+        "ballots",
+        NEWEST,
+        initial_cycle,
+        judge,
+        evolve,
+        due,
+        alarm,
+        STATE_EVENT_TYPES,
+        offers,
+        is_year_closed,
+    )
 )
 """The pure decision logic of the ballots service."""

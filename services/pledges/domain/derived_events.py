@@ -119,6 +119,7 @@ def _opening_events(
     frame, draft, officer = cycle.frame, cycle.draft, cycle.frame.chair
     if draft is None or officer is None or officer.status == "refused":
         return ()
+    day = draft.stated or day
     members = pledge_members(registry, frame, day, version)
     chair: str | None = officer.unit
     if version > 1 and chair not in members:
@@ -128,7 +129,7 @@ def _opening_events(
     opened = p.PledgeOpened(
         version=draft.data.version, draft=draft.event, chair=chair, members=members
     )
-    return (Own(opened, frame.subject, draft.event),)
+    return (Own(opened, frame.subject, draft.event, draft.stated),)
 
 
 def units_yet_to_answer(

@@ -31,6 +31,7 @@ from thidua.deciding import (
     role_required,
     stale_fault,
 )
+from thidua.deciding._recording import with_recording
 from thidua.deciding.corrections import check_remedy, unknown_item
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import (
@@ -162,16 +163,18 @@ def is_cycle_closed(cycle: Cycle) -> bool:
     return cycle.frame.closed
 
 
-JUDGE: Final = Judge(
-    "pledges",
-    NEWEST,
-    initial_cycle,
-    judge,
-    evolve,
-    due,
-    alarm,
-    TRACKED_EVENTS,
-    offers,
-    is_cycle_closed,
+JUDGE: Final = with_recording(
+    Judge(
+        "pledges",
+        NEWEST,
+        initial_cycle,
+        judge,
+        evolve,
+        due,
+        alarm,
+        TRACKED_EVENTS,
+        offers,
+        is_cycle_closed,
+    )
 )
 """The pure decision logic of the pledges service."""

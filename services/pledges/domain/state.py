@@ -29,10 +29,11 @@ TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
 
 @dataclass(frozen=True)
 class Draft:
-    """A draft of the pledge, with the hash of the event that submitted it."""
+    """A draft of the pledge, with the hash of the event that submitted it and its stated date, if it was recorded."""
 
     data: p.PledgeDraftedV2
     event: str
+    stated: date | None = None
 
 
 @dataclass(frozen=True)
@@ -226,7 +227,7 @@ def _apply_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, P
             # Nobody has agreed to the new text, so signing starts again.
             return replace(
                 cycle,
-                draft=Draft(data, event.hash),
+                draft=Draft(data, event.hash, event.stated),
                 replaced=True,
                 opened=None,
                 targets={},
@@ -237,7 +238,7 @@ def _apply_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911, P
                 sent=False,
             )
         case p.PledgeDraftedV2():
-            return replace(cycle, draft=Draft(data, event.hash))
+            return replace(cycle, draft=Draft(data, event.hash, event.stated))
         case p.PledgeOpened():
             targets = cycle.draft.data.targets if cycle.draft is not None else ()
             return replace(

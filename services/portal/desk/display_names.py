@@ -102,6 +102,9 @@ class Names:
                 authority = self._subject.partition("/")[0]
                 units = {f"/units/{code}": name for code, name in self.units.items()}
                 return {f"/authorities/{authority}": self._formatter.name(authority), **units}
+            case "recorder":
+                authority = self._subject.partition("/")[0]
+                return {authority: self._formatter.name(authority), **self.units}
             case "document":
                 usual = {kind: name[self._formatter.english] for kind, name in PAPERS.items()}
                 return usual | self.papers

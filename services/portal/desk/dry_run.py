@@ -114,7 +114,7 @@ def _derived_events(service: str, owned: tuple[Own, ...], at: datetime, cause: s
     return [
         _unsigned_event(
             own_source(service), own.subject, own.data, at, f"{own.cause or cause} {place}"
-        )
+        )._replace(stated=own.stated)
         for place, own in enumerate(owned)
     ]
 

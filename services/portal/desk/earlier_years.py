@@ -75,7 +75,7 @@ class EarlierYears:
         for _, event in self._read_events(positions):
             name = event.data.TYPE.encode()
             for fold in folds:
-                if name in fold.wanted:
+                if name in fold.wanted or event.onbehalfof:
                     fold.apply(event, subjects)
 
     def _read_events(self, positions: Iterable[int]) -> Iterator[tuple[int, Event]]:

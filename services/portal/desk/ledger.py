@@ -271,7 +271,7 @@ class LiveLedger:
 def _apply_to_all_services(folds: Iterable[Folded[Any]], event: Event) -> None:
     name = event.data.TYPE.encode()
     for fold in folds:
-        if name in fold.wanted:
+        if name in fold.wanted or event.onbehalfof:
             fold.apply(event)
         else:
             fold.pass_by(event.subject)

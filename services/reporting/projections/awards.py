@@ -20,7 +20,6 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.ballots import ballots
-from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
@@ -144,7 +143,7 @@ def _on_proposal_recorded(entry: ProjectedEntry, data: b.ProposalRecorded, rows:
         ballot=data.ballot,
         votes=data.votes,
         against_ranking=data.against_ranking,
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         position=entry.position,
     )
@@ -158,7 +157,7 @@ def _on_state_title_proposed(entry: ProjectedEntry, data: b.StateTitleProposed, 
         unit=data.unit,
         title=data.title,
         basis=data.basis,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -178,7 +177,7 @@ def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -
         present=data.present,
         votes=dict(data.votes),
         chair_agrees=list(data.chair_agrees),
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -195,7 +194,7 @@ def _on_award_refused(entry: ProjectedEntry, data: b.AwardRefused, rows: Rows) -
     if entry.correction is not None:
         rows.upsert(awards, entry.subject, data.unit, data.title, reason=data.reason)
         return
-    refused_on = local_day(parse_instant(entry.rx)).isoformat()
+    refused_on = entry.day.isoformat()
     columns = {"reward": 0, "reason": data.reason, "decided_on": refused_on}
     _set_award_state(entry, rows, data.unit, data.title, "refused", **columns)
 
@@ -224,7 +223,7 @@ def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Row
             cycle=entry.subject,
             unit=unit,
             notified_on=format_log_time(data.notified_on),
-            rx=entry.rx,
+            rx=entry.effective,
             position=entry.position,
         )
 
@@ -314,7 +313,7 @@ def _set_award_state(
         unit,
         award,
         state=state,
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         position=entry.position,
         **columns,

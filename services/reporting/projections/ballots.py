@@ -145,7 +145,7 @@ def _on_nomination_submitted(
         nominee=data.nominee,
         by=entry.unit or entry.source,
         reason=data.reason,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -167,7 +167,7 @@ def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -
         tie_round=bool(before and before["revote"] and before["revote"]["reason"] == "tie"),
         nominees=list(data.nominees),
         closes=format_log_time(data.closes),
-        opened=entry.rx,
+        opened=entry.effective,
         hash=entry.hash,
         position=entry.position,
     )
@@ -203,7 +203,7 @@ def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -
         data.ballot,
         state="void",
         void_reason=data.reason,
-        closed=entry.rx,
+        closed=entry.effective,
     )
 
 
@@ -243,12 +243,12 @@ def _on_slips_issued(entry: ProjectedEntry, data: b.SlipsIssued, rows: Rows) -> 
 
 @BALLOTS.on(b.BoxSealed)
 def _on_box_sealed(entry: ProjectedEntry, data: b.BoxSealed, rows: Rows) -> None:
-    rows.upsert(ballots, entry.subject, data.ballot, box="sealed", seal_set=entry.rx)
+    rows.upsert(ballots, entry.subject, data.ballot, box="sealed", seal_set=entry.effective)
 
 
 @BALLOTS.on(b.BoxOpened)
 def _on_box_opened(entry: ProjectedEntry, data: b.BoxOpened, rows: Rows) -> None:
-    rows.upsert(ballots, entry.subject, data.ballot, box="opened", seal_broken=entry.rx)
+    rows.upsert(ballots, entry.subject, data.ballot, box="opened", seal_broken=entry.effective)
 
 
 @BALLOTS.on(b.CountRecorded)
@@ -267,7 +267,7 @@ def _on_count_recorded(entry: ProjectedEntry, data: b.CountRecorded, rows: Rows)
         replaces=data.replaces,
         signed_by=[],
         disputed_by=[],
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -297,7 +297,7 @@ def _on_ballot_closed(entry: ProjectedEntry, data: b.BallotClosed, rows: Rows) -
         entry.subject,
         data.ballot,
         state="closed",
-        closed=entry.rx,
+        closed=entry.effective,
         closed_by=data.reason,
     )
 
@@ -340,7 +340,7 @@ def _on_outcome_decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: Row
         passed=list(data.passed),
         tie_by=data.tie_by,
         next=data.next,
-        decided=entry.rx,
+        decided=entry.effective,
         decided_at=entry.position,
     )
 
@@ -373,7 +373,7 @@ def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: Rows)
         item.ballot,
         state="void",
         void_reason=withdrawal_reason(entry),
-        annulled=entry.rx,
+        annulled=entry.effective,
         **dict.fromkeys(("reached", "passed", "tie_by", "next", "revote", "decided", "decided_at")),
     )
 
@@ -465,7 +465,7 @@ def _put_vote(
         document=getattr(data, "document", None),
         after_opening=bool(ballot and (ballot["box"] == "opened" or ballot["closed"])),
         times=1 + (before["times"] if before else 0),
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         position=entry.position,
     )

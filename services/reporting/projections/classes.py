@@ -49,13 +49,17 @@ CLASSES = Projection("classes", "Xếp loại đơn vị", "Classes of units", 2
 @CLASSES.on(c.ClassesAdopted)
 def _on_classes_adopted(entry: ProjectedEntry, data: c.ClassesAdopted, rows: Rows) -> None:
     fields = data.model_dump(mode="json")
-    rows.put(class_lists, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+    rows.put(
+        class_lists, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields
+    )
 
 
 @CLASSES.on(c.UnitClassed)
 def _on_unit_classed(entry: ProjectedEntry, data: c.UnitClassed, rows: Rows) -> None:
     fields = data.model_dump(mode="json")
-    rows.put(unit_classes, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+    rows.put(
+        unit_classes, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields
+    )
 
 
 @CLASSES.on_withdrawn(c.ClassesAdopted)

@@ -65,7 +65,7 @@ def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV3, row
             year=data.year,
             cluster_group=data.group,
             body=data.model_dump_json(),
-            rx=entry.rx,
+            rx=entry.effective,
             hash=entry.hash,
             position=entry.position,
         )

@@ -77,7 +77,7 @@ def _on_commendation_proposed(
         cycle=entry.subject,
         proposed=data.award,
         achieved=data.reason,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
         state="proposed",
         **fields,
@@ -142,7 +142,7 @@ def _record_answer(
     **columns: object,
 ) -> None:
     fields = data.model_dump(mode="json", exclude={"unit", "commendation"})
-    answered = {"answered": entry.rx, "answered_at": entry.position}
+    answered = {"answered": entry.effective, "answered_at": entry.position}
     if entry.correction is None:
         fields |= answered
     rows.upsert(commendations, entry.subject, data.commendation, **fields, **columns)

@@ -94,7 +94,7 @@ CONFERENCES = Projection(
 
 @CONFERENCES.on(b.ConferenceConvened)
 def _on_conference_convened(entry: ProjectedEntry, data: b.ConferenceConvened, rows: Rows) -> None:
-    first = {"state": "convened", "convened": entry.rx, "position": entry.position}
+    first = {"state": "convened", "convened": entry.effective, "position": entry.position}
     rows.upsert(
         conferences,
         entry.subject,
@@ -115,7 +115,7 @@ def _on_conference_opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows:
         state="opened",
         presiding=entry.unit,
         chair_absent=data.chair_absent,
-        opened=entry.rx,
+        opened=entry.effective,
         opened_at=entry.position,
     )
 
@@ -173,7 +173,7 @@ def _on_minutes_issued(entry: ProjectedEntry, data: b.MinutesIssued, rows: Rows)
         data.conference,
         minutes=data.document,
         divergences=[divergence.model_dump() for divergence in data.divergences],
-        minutes_issued=entry.rx,
+        minutes_issued=entry.effective,
         minutes_at=entry.position,
     )
 
@@ -185,7 +185,7 @@ def _on_conference_closed(entry: ProjectedEntry, data: b.ConferenceClosed, rows:
         entry.subject,
         data.conference,
         state="closed",
-        closed=entry.rx,
+        closed=entry.effective,
         closed_at=entry.position,
     )
 
@@ -202,7 +202,7 @@ def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, r
         present=list(data.present),
         reports=data.reports,
         document=data.document,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -230,7 +230,7 @@ def _on_cluster_report_submitted(
         ranking=data.ranking,
         document=data.document,
         by=entry.unit,
-        rx=entry.rx if original is None else original["rx"],
+        rx=entry.effective if original is None else original["rx"],
         position=entry.position,
     )
 

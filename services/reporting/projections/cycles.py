@@ -124,7 +124,7 @@ def _on_cycle_opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> Non
         authority=entry.authority,
         cluster=entry.cluster,
         year=entry.year,
-        opened=entry.rx,
+        opened=entry.effective,
         opened_at=entry.position,
     )
 
@@ -134,7 +134,7 @@ def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> 
     rows.upsert(
         cycles,
         entry.subject,
-        closed=entry.rx,
+        closed=entry.effective,
         closed_at=entry.position,
         closed_reason=data.reason,
     )
@@ -187,7 +187,7 @@ def _on_suspension_withdrawn(entry: ProjectedEntry, item: u.UnitSuspended, rows:
 @CYCLES.on_withdrawn(u.SuspensionLifted)
 def _on_lifting_withdrawn(entry: ProjectedEntry, item: u.SuspensionLifted, rows: Rows) -> None:
     reason = cast("u.CycleEventWithdrawn", entry.data).reason
-    columns = {"reason": reason, "basis": None, "rx": entry.rx, "position": entry.position}
+    columns = {"reason": reason, "basis": None, "rx": entry.effective, "position": entry.position}
     rows.upsert(suspensions, entry.subject, item.unit, state="suspended", **columns)
 
 
@@ -221,9 +221,9 @@ def _record_milestone(entry: ProjectedEntry, milestone: str, rows: Rows) -> None
         milestones,
         cycle=entry.subject,
         milestone=milestone,
-        first=before["first"] if before else entry.rx,
+        first=before["first"] if before else entry.effective,
         first_at=before["first_at"] if before else entry.position,
-        last=entry.rx,
+        last=entry.effective,
         last_at=entry.position,
         times=1 + (before["times"] if before else 0),
     )
@@ -360,7 +360,7 @@ def _record_step(
         cycle=entry.subject,
         unit=unit,
         step=step,
-        rx=original["rx"] if original else entry.rx,
+        rx=original["rx"] if original else entry.effective,
         sent_on=None,
         said=details,
         hash=entry.hash,
@@ -378,7 +378,7 @@ def _put_suspension(
         state=state,
         reason=data.reason,
         basis=data.basis,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 

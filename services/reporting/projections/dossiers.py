@@ -83,7 +83,7 @@ def _step_columns(entry: ProjectedEntry, step: str) -> dict[str, object]:
 
     If the event only corrects an earlier one, the dossier's state and the step's time stay unchanged.
     """
-    reached = {"state": step, step: entry.rx} if entry.correction is None else {}
+    reached = {"state": step, step: entry.effective} if entry.correction is None else {}
     return {**reached, "last_at": entry.position}
 
 

@@ -69,7 +69,7 @@ EXAMPLES = Projection(
 @EXAMPLES.on(p.ExampleReported)
 def _on_example_reported(entry: ProjectedEntry, data: p.ExampleReported, rows: Rows) -> None:
     fields = data.model_dump(mode="json", exclude={"person"})
-    rows.put(examples, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+    rows.put(examples, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields)
 
 
 @EXAMPLES.on(p.ExampleFollowed)
@@ -84,14 +84,14 @@ def _on_example_followed(entry: ProjectedEntry, data: p.ExampleFollowed, rows: R
         stage=data.stage,
         note=data.note,
         by=entry.unit,
-        rx=entry.rx,
+        rx=entry.effective,
     )
 
 
 @EXAMPLES.on(p.ExampleAdopted)
 def _on_example_adopted(entry: ProjectedEntry, data: p.ExampleAdopted, rows: Rows) -> None:
     fields = data.model_dump(mode="json")
-    rows.put(adoptions, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+    rows.put(adoptions, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields)
 
 
 @EXAMPLES.on_withdrawn(p.ExampleReported)

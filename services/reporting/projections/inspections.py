@@ -76,7 +76,7 @@ def _on_inspection_recorded(entry: ProjectedEntry, data: p.InspectionRecorded, r
 @INSPECTIONS.on(p.ShortcomingMended)
 def _on_shortcoming_mended(entry: ProjectedEntry, data: p.ShortcomingMended, rows: Rows) -> None:
     fields = data.model_dump(mode="json")
-    rows.put(remedies, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+    rows.put(remedies, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields)
 
 
 @INSPECTIONS.on_withdrawn(p.InspectionPlanned)

@@ -150,7 +150,7 @@ def _put_officer_step(
         position=entry.position,
         unit=unit,
         status=status,
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         **columns,
     )

@@ -51,7 +51,7 @@ def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReportedV2, rows: R
         period=data.period,
         summary=data.summary,
         figures={name: format_points(value) for name, value in data.figures.items()},
-        rx=original["rx"] if original and entry.correction else entry.rx,
+        rx=original["rx"] if original and entry.correction else entry.effective,
         hash=entry.hash,
         position=entry.position,
     )

@@ -127,7 +127,7 @@ def _on_movement_launched(entry: ProjectedEntry, data: p.MovementLaunched, rows:
         waves=list(data.waves),
         place=data.place,
         by=entry.unit,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -141,7 +141,7 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Row
         theme=data.theme,
         text=data.text,
         targets=[_serialise_target(target) for target in data.targets],
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         position=entry.position,
     )
@@ -162,7 +162,7 @@ def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -
         version=data.version,
         chair=data.chair,
         members=list(data.members),
-        opened=entry.rx,
+        opened=entry.effective,
         opened_at=entry.position,
     )
 
@@ -192,7 +192,7 @@ def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: R
         state="opened",
         version=data.version,
         members=list(data.members),
-        opened=entry.rx,
+        opened=entry.effective,
         opened_at=entry.position,
     )
 
@@ -206,7 +206,7 @@ def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -
         unit=data.unit,
         answer="signed",
         signer_role=data.signer_role,
-        rx=entry.rx,
+        rx=entry.effective,
         kid=entry.kid,
         hash=entry.hash,
         position=entry.position,
@@ -222,7 +222,7 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Row
         unit=data.unit,
         answer="declined",
         reason=data.reason,
-        rx=entry.rx,
+        rx=entry.effective,
         kid=entry.kid,
         hash=entry.hash,
         position=entry.position,
@@ -236,7 +236,7 @@ def _on_pledge_concluded(entry: ProjectedEntry, data: p.PledgeConcluded, rows: R
         entry.subject,
         state="concluded",
         version=data.version,
-        concluded=entry.rx,
+        concluded=entry.effective,
         concluded_at=entry.position,
     )
 
@@ -250,7 +250,7 @@ def _on_pledge_sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> No
         pledges,
         entry.subject,
         state="sent",
-        sent=entry.rx,
+        sent=entry.effective,
         document=data.document,
         sent_at=entry.position,
     )
@@ -268,7 +268,7 @@ def _on_target_revised(entry: ProjectedEntry, data: p.TargetRevisedV2, rows: Row
         value=format_points(data.value),
         reason=data.reason,
         noticed=list(data.noticed),
-        rx=entry.rx,
+        rx=entry.effective,
     )
 
 
@@ -284,7 +284,7 @@ def _on_target_result_reported(
         value=format_points(data.value),
         as_of=format_log_time(data.as_of),
         note=data.note,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 

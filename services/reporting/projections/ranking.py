@@ -80,7 +80,7 @@ def _on_ranking_consolidated(
         version=data.version,
         rulebook=data.rulebook,
         left_out=list(data.left_out),
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         position=entry.position,
     )
@@ -104,7 +104,7 @@ def _on_ranking_consolidated(
 @RANKING.on_withdrawn(u.ScoringClosed)
 def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: Rows) -> None:
     _store_change_reason(
-        entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.rx
+        entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.effective
     )
 
 
@@ -132,7 +132,7 @@ def _store_change_reason(
 @RANKING.on(b.ScoresAccepted)
 def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
     rows.upsert(
-        rankings, entry.subject, data.ranking, accepted=entry.rx, accepted_at=entry.position
+        rankings, entry.subject, data.ranking, accepted=entry.effective, accepted_at=entry.position
     )
 
 
@@ -149,7 +149,7 @@ def _on_approval_withdrawn(entry: ProjectedEntry, item: b.RankingApproved, rows:
 @RANKING.on(b.RankingApproved)
 def _on_ranking_approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
     rows.upsert(
-        rankings, entry.subject, data.ranking, approved=entry.rx, approved_at=entry.position
+        rankings, entry.subject, data.ranking, approved=entry.effective, approved_at=entry.position
     )
 
 

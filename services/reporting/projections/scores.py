@@ -214,7 +214,7 @@ def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: R
         data.kind,
         state="withdrawn",
         reason=data.reason,
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         position=entry.position,
     )
@@ -236,7 +236,7 @@ def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: R
         name=file.name,
         bytes=file.bytes,
         criterion=file.criterion,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -261,7 +261,7 @@ def _on_score_sheet_submitted(
         rulebook=data.rulebook,
         total=format_points(sum((mark.points for mark in data.marks[1:]), data.marks[0].points)),
         marks=marks,
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         position=entry.position,
     )
@@ -336,7 +336,7 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Row
         by=entry.unit,
         reason=data.reason,
         evidence=list(data.evidence),
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -359,7 +359,7 @@ def _on_approval_withdrawn(entry: ProjectedEntry, item: s.BonusApproved, rows: R
 @SCORES.on(s.PointsDeducted)
 def _on_points_deducted(entry: ProjectedEntry, data: s.PointsDeducted, rows: Rows) -> None:
     fields = data.model_dump(mode="json")
-    rows.put(deductions, cycle=entry.subject, rx=entry.rx, position=entry.position, **fields)
+    rows.put(deductions, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields)
 
 
 @SCORES.on_withdrawn(s.PointsDeducted)
@@ -393,7 +393,7 @@ def _on_protested(entry: ProjectedEntry, data: _Protest, rows: Rows) -> None:
         evidence=list(data.evidence),
         claimed=format_points(data.claimed),
         reason=data.reason,
-        rx=entry.rx,
+        rx=entry.effective,
         position=entry.position,
     )
 
@@ -414,7 +414,7 @@ def _on_protest_resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: R
         outcome=data.outcome,
         points=_format_optional_points(data.points),
         answer=data.reason,
-        answered=entry.rx,
+        answered=entry.effective,
         answered_at=entry.position,
     )
     if protest is None:
@@ -491,7 +491,7 @@ def _put_points_change(
         "ground": ground,
         "criterion": criterion,
         "points": format_points(points),
-        "rx": entry.rx,
+        "rx": entry.effective,
         "position": entry.position,
         **details,
     }

@@ -62,7 +62,7 @@ SENT_REPORTS = Projection(
 
 @SENT_REPORTS.on(u.ReportSubmittedV3)
 def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: Rows) -> None:
-    rx = entry.rx
+    rx = entry.effective
     if entry.correction and (
         original := latest_active_report(rows, entry.subject, data.unit, data.kind)
     ):

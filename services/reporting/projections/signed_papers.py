@@ -45,7 +45,7 @@ def _on_paper_attached(entry: ProjectedEntry, data: u.PaperAttached, rows: Rows)
         event=data.event,
         document=data.document,
         unit=entry.unit,
-        rx=entry.rx,
+        rx=entry.effective,
         hash=entry.hash,
         position=entry.position,
     )

@@ -18,6 +18,7 @@ from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, StringConstrai
 
 from thidua.clock import LOCAL
 from thidua.contracts.base import Code, Name, Reason
+from thidua.contracts.envelope import SourceDocument
 from thidua.contracts.units import ClockAdvanced
 from thidua.errors import RejectError
 from thidua.refusals import Code as RefusalCode
@@ -89,6 +90,9 @@ class Line(_ScenarioModel):
     subject: str
     data: dict[str, Any]
     correction: Reason | None = None
+    onbehalfof: Code | None = None
+    document: SourceDocument | None = None
+    stated: date | None = None
     expect: RefusalCode | None = None
     note: str | None = None
 

@@ -150,6 +150,9 @@ class Player:
             self.words(line),
             time=line.sent or line.time,
             correction=line.correction,
+            onbehalfof=line.onbehalfof,
+            document=line.document,
+            stated=line.stated,
         )
         reply = self.deliver(jws, line.arrival)
         if reply.in_log:

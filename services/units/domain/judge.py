@@ -18,6 +18,7 @@ from services.units.domain import (
     periods,
     protests,
     ranking,
+    recording,
     registry_remedies,
     regulation,
     remedies,
@@ -38,6 +39,7 @@ from services.units.domain.event_context import (
 from services.units.domain.offers import offers
 from services.units.domain.state import TRACKED_EVENTS, Cycle, evolve, start
 from thidua.contracts import classes as c
+from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import OwnEvent
@@ -52,6 +54,7 @@ from thidua.deciding import (
     naming_officers,
     role_required,
 )
+from thidua.deciding._recording import with_recording
 from thidua.deciding.corrections import check_remedy
 from thidua.deciding.judge_versions import NEWEST
 
@@ -253,6 +256,14 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return classes.judge_classes_adopted(data, context)
         case c.UnitClassed():
             return classes.judge_unit_classed(data, context)
+        case r.RecordingGranted():
+            return recording.judge_recording_granted(data, context)
+        case r.RecordingEnded():
+            return recording.judge_recording_ended(data, context)
+        case r.RecordConfirmed() | r.RecordDisputed():
+            return recording.judge_record_response(data, context)
+        case r.DisputeAnswered():
+            return recording.judge_dispute_answered(data, context)
         case u.CycleEventWithdrawn():
             return remedies.judge_withdrawal(data, context, view)
         case _:
@@ -279,6 +290,8 @@ def is_cycle_closed(cycle: Cycle) -> bool:
     return cycle.frame.closed
 
 
-JUDGE: Final = Judge(
-    "units", NEWEST, start, judge, evolve, due, alarm, TRACKED_EVENTS, offers, is_cycle_closed
+JUDGE: Final = with_recording(
+    Judge(
+        "units", NEWEST, start, judge, evolve, due, alarm, TRACKED_EVENTS, offers, is_cycle_closed
+    )
 )

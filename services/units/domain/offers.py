@@ -12,6 +12,7 @@ from services.units.domain.authority_offers import authority_offers
 from services.units.domain.event_context import cycle_context, registry_context
 from services.units.domain.member_offers import member_offers
 from services.units.domain.officer_offers import officer_offers
+from services.units.domain.recording import recording_offers
 from services.units.domain.registry_offers import (
     erasure_offer,
     general_registry_offers,
@@ -42,7 +43,10 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterat
         context.cycle.persons(context.version) - context.registry.erased
     ):
         yield erasure_offer(context.registry.authority, unit, commitment, subject)
-    if not context.frame.opened or context.frame.closed:
+    if not context.frame.opened:
+        return
+    yield from recording_offers(context)
+    if context.frame.closed:
         return
     if event.unit is None:
         yield from authority_offers(context)

@@ -8,6 +8,7 @@ from types import MappingProxyType
 from typing import Final, cast
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
+from services.units.domain.recording import check_no_open_dispute
 from services.units.domain.score_checks import (
     check_criterion_points,
     check_decided_points,
@@ -38,7 +39,7 @@ def judge_scoring_closed(
     """
     Validate the close of scoring and publish the ranking as a derived event.
 
-    Every participating unit must be cross-checked, and no protest may be open.
+    Every participating unit must be cross-checked, and no protest or dispute may be open.
     """
     if refusal := check_publisher(context, data):
         return refusal
@@ -59,7 +60,8 @@ def judge_scoring_closed(
     if open_protests:
         return state_fault(Fact.OPEN_PROTESTS(", ".join(open_protests)), Fact.ALL_PROTESTS_ANSWERED)
     if context.has_remedies and (
-        refusal := _check_points_final(context.cycle, rulebook, considered)
+        refusal := check_no_open_dispute(context.cycle)
+        or _check_points_final(context.cycle, rulebook, considered)
     ):
         return refusal
     left_out = tuple(unit for unit in context.members if unit not in considered)

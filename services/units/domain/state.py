@@ -12,9 +12,11 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import classes as c
 from thidua.contracts import pledges as p
+from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn
+from thidua.deciding._recording_state import signer_code
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame
@@ -110,6 +112,19 @@ class Protest:
     open: bool = True
 
 
+RecordState = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]
+
+
+@dataclass(frozen=True)
+class Record:
+    """An event of any service that was recorded on a unit's behalf; ``is_changeable`` is false if it cannot be corrected."""
+
+    unit: str
+    recorder: str
+    is_changeable: bool
+    state: RecordState = "recorded"
+
+
 Ground = Literal["protest", "adjustment", "correction", "review"]
 """The kind of decision that changed points: an upheld protest on a criterion or an adjustment, a score correction or a review."""
 
@@ -157,6 +172,8 @@ class Cycle:
     periods: frozenset[tuple[str, str]] = frozenset()
     examples: Mapping[str, str] = field(default_factory=dict)
     learned: frozenset[tuple[str, str]] = frozenset()
+    records: Mapping[str, Record] = field(default_factory=dict)
+    """The records made on a unit's behalf, by event hash."""
 
     def report_arrival_time(self, unit: str, kind: str, version: int) -> datetime | None:
         """
@@ -250,6 +267,11 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     frame = evolve_frame(cycle.frame, event)
     if frame is not cycle.frame:
         cycle = replace(cycle, frame=frame)
+    if event.onbehalfof is not None and event.subject == frame.subject:
+        remedy = REMEDIES.get(type(event.data))
+        is_changeable = isinstance(remedy, Remedy) and remedy.correctable
+        record = Record(event.onbehalfof, signer_code(event.source), is_changeable)
+        cycle = replace(cycle, records={**cycle.records, event.hash: record})
     if type(event.data) in _SIGNABLE_EVENTS:
         cycle = replace(
             cycle, last_signable=SignableEvent(event.hash, event.unit, cycle.last_signable)
@@ -267,10 +289,12 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             return replace(cycle, suspended=cycle.suspended - {unit}, lifted=cycle.lifted | {unit})
         case u.ParticipationRegistered(unit=unit, women_percent=women):
             original = cycle.participations.get(unit)
-            participation = Participation(women, event.rx if original is None else original.rx)
+            participation = Participation(
+                women, event.effective if original is None else original.rx
+            )
             return replace(cycle, participations={**cycle.participations, unit: participation})
         case u.ReportSubmittedV3(unit=unit, kind=kind) if event.correction is None:
-            sent = Report(event.rx, cycle.reports.get((unit, kind)))
+            sent = Report(event.effective, cycle.reports.get((unit, kind)))
             return _with_report(cycle, (unit, kind), sent)
         case u.ReportWithdrawn(unit=unit, kind=kind):
             report = cycle.reports.get((unit, kind))
@@ -314,6 +338,12 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             return replace(cycle, deductions={**cycle.deductions, (unit, name): points})
         case u.CycleEventWithdrawn() as withdrawal:
             return without(cycle, withdrawn(withdrawal))
+        case r.RecordConfirmed(record=record):
+            return _with_record_state(cycle, record, "confirmed")
+        case r.RecordDisputed(record=record):
+            return _with_record_state(cycle, record, "disputed")
+        case r.DisputeAnswered(record=record, outcome=outcome):
+            return _with_record_state(cycle, record, outcome)
         case u.MidYearReviewHeld():
             return replace(cycle, reviewed=True)
         case u.PaperAttached(event=paper, document=document):
@@ -390,6 +420,14 @@ def without(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR09
             return replace(cycle, classed=omit(cycle.classed, unit))
         case _:
             return cycle
+
+
+def _with_record_state(cycle: Cycle, event: str, state: RecordState) -> Cycle:
+    if event not in cycle.records:
+        return cycle
+    return replace(
+        cycle, records={**cycle.records, event: replace(cycle.records[event], state=state)}
+    )
 
 
 def _with_report(cycle: Cycle, key: tuple[str, str], report: Report | None) -> Cycle:

@@ -159,7 +159,7 @@ class Rejudging:
     def _apply_to_service_states(self, event: Event) -> None:
         kind = event.data.TYPE
         for fold, wanted in self._types_by_fold:
-            if kind in wanted:
+            if kind in wanted or event.onbehalfof:
                 fold.apply(event)
             else:
                 fold.pass_by(event.subject)

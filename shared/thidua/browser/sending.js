@@ -150,7 +150,8 @@ export function watchPending(place, open, told) {
 const serviceOf = (type) => type.split(".")[1];
 const eventAndLabel = ({ event, called }) => ({ event, called });
 const outboxId = (origin, id) => `${origin} ${id}`;
-const contentOf = ({ type, subject, correction, data }) => JSON.stringify([type, subject, correction, data]);
+const contentOf = ({ type, subject, correction, onbehalfof, document, stated, data }) =>
+  JSON.stringify([type, subject, correction, onbehalfof, document, stated, data]);
 const withKeyLock = (kid, work) => navigator.locks.request(`thidua/${kid}`, work);
 
 async function pendingEvents(origin) {

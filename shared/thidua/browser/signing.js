@@ -92,7 +92,8 @@ export async function signDocument(signer, typ, document) {
 }
 
 /** Sign the next event in the key's hash chain, and return its token and the hash that identifies its receipt. */
-export async function signEvent(signer, head, { origin, id, type, subject, time, correction, data }) {
+export async function signEvent(signer, head, event) {
+  const { origin, id, type, subject, time, correction, onbehalfof, document, stated, data } = event;
   const { token, said } = await signDocument(signer, "thidua-event+jws", {
     specversion: "1.0",
     id,
@@ -105,6 +106,9 @@ export async function signEvent(signer, head, { origin, id, type, subject, time,
     seq: head.seq + 1,
     prev: head.hash,
     correction: correction ?? undefined,
+    onbehalfof: onbehalfof ?? undefined,
+    document: document ?? undefined,
+    stated: stated ?? undefined,
     data,
   });
   need(token.length <= MOST_TOKEN, "event", `at most ${MOST_TOKEN} bytes when signed`, "more");

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import uuid
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from typing import TYPE_CHECKING, Any
 
 import httpx
@@ -96,18 +96,28 @@ class Publisher:
         time: datetime | None = None,
         event_id: str | None = None,
         correction: str | None = None,
+        onbehalfof: str | None = None,
+        document: str | None = None,
+        stated: date | None = None,
     ) -> str:
         """
         Sign an event of the type *wire_type* and return it as a compact JWS.
 
         The event refers to the previous event that this key sent to the same service. Call :meth:`entered`
         once it is in the log, so that the next event refers to it. If the event corrects an earlier one, give
-        the reason as *correction*.
+        the reason as *correction*. To record a unit's paper under a grant, give the unit as *onbehalfof*, the
+        paper's file hash or its number and date as *document*, and the day of receipt as *stated*.
         """
         service = service_of(wire_type)
         if service is None:
             raise NoTypeError(wire_type)
         head = self.heads.get(service, ChainHead())
+        optional = {
+            "correction": correction,
+            "onbehalfof": onbehalfof,
+            "document": document,
+            "stated": stated and stated.isoformat(),
+        }
         payload = {
             "specversion": "1.0",
             "id": event_id or str(uuid.uuid4()),
@@ -119,7 +129,7 @@ class Publisher:
             "aud": self.origin,
             "seq": head.seq + 1,
             "prev": head.hash,
-            **({} if correction is None else {"correction": correction}),
+            **{name: value for name, value in optional.items() if value is not None},
             "data": data,
         }
         return sign(

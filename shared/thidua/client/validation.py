@@ -10,20 +10,27 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass, replace
+from datetime import date
 from typing import Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
 from thidua.contracts import CONTRACTS, Scope, service_of
+from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Reason
-from thidua.contracts.envelope import subject_fits
+from thidua.contracts.envelope import SourceDocument, subject_fits
 from thidua.errors import RejectError
 from thidua.refusals import Code
 from thidua.text import first_not_nfc
 
 _ID: Final = re.compile(r"[A-Za-z0-9._:/-]{1,64}")
-_EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data", "correction"})
-_REASON: Final[TypeAdapter[str | None]] = TypeAdapter(Reason | None)
+_ATTRIBUTES: Final[dict[str, TypeAdapter[Any]]] = {
+    "correction": TypeAdapter(Reason | None),
+    "onbehalfof": TypeAdapter(UnitCode | None),
+    "document": TypeAdapter(SourceDocument | None),
+    "stated": TypeAdapter(date | None),
+}
+_EVENT_FIELDS: Final = frozenset({"id", "type", "subject", "data", *_ATTRIBUTES})
 _MAX_SHOWN_LENGTH: Final = 80
 
 
@@ -104,10 +111,11 @@ def form_faults(event: dict[str, Any]) -> list[FormFault]:
                 f"expected {_ID.pattern}",
             )
         )
-    try:
-        _REASON.validate_python(event.get("correction"), strict=True)
-    except ValidationError as error:
-        errors += [fault.under("/correction") for fault in faults_in(error)]
+    for name, adapter in _ATTRIBUTES.items():
+        try:
+            adapter.validate_json(json.dumps(event.get(name), default=repr), strict=True)
+        except ValidationError as error:
+            errors += [fault.under(f"/{name}") for fault in faults_in(error)]
     if {"type", "subject", "data"} <= event.keys():
         errors += _contract_errors(event)
     path = first_not_nfc(event)

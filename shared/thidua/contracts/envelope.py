@@ -1,5 +1,5 @@
 """
-The envelope of every event: CloudEvents 1.0 JSON with the extensions ``aud``, ``seq``, ``prev``, ``seen``, ``cause`` and ``correction``.
+The envelope of every event: CloudEvents 1.0 JSON with extension attributes, such as ``seq``, ``prev`` and ``correction``.
 
 A payload is parsed and validated in one pass. An error in ``data`` is logged as a refusal, with the paths of
 the errors but no values. An error in the envelope itself is only reported to the sender.
@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import json
 import re
-from datetime import datetime
+from datetime import date, datetime
 from functools import cache, lru_cache
 from typing import TYPE_CHECKING, Annotated, Any, Final, Literal, NamedTuple, cast
 
@@ -24,7 +24,7 @@ from pydantic import (
 )
 from pydantic_core import SchemaValidator
 
-from thidua.contracts.base import EventData, Reason, Scope, Source
+from thidua.contracts.base import Code, EventData, Reason, Scope, Source
 from thidua.contracts.registry import CONTRACTS, Event, upcast
 from thidua.text import first_not_nfc, is_nfc
 
@@ -32,6 +32,8 @@ if TYPE_CHECKING:
     from collections.abc import Container
 
 EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
+SourceDocument = Annotated[str, StringConstraints(min_length=3, max_length=300)]
+"""The paper behind a record: the SHA-256 hash of its file in lower-case hexadecimal, or its number and date."""
 REGISTRY_SUBJECT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}")
 CYCLE_SUBJECT: Final = re.compile(r"[A-Z0-9][A-Z0-9-]{1,15}/[A-Z0-9][A-Z0-9-]{1,15}/(19|20|21)\d\d")
 _TYPE: Final = re.compile(rb'"type": ?"([a-z0-9.-]{1,80})"')
@@ -68,6 +70,9 @@ class Envelope(BaseModel):
     cause: EventHash | None = None
     seen: Seen | None = None
     correction: Reason | None = None
+    onbehalfof: Code | None = None
+    document: SourceDocument | None = None
+    stated: date | None = None
     data: Any
 
 
@@ -179,6 +184,7 @@ class _OutlineFields(BaseModel):
     id: str
     subject: str
     type: str
+    onbehalfof: str | None = None
 
 
 _OUTLINE_VALIDATOR: Final = _OutlineFields.__pydantic_validator__
@@ -189,13 +195,14 @@ def outline(payload: bytes, wanted: Container[bytes]) -> Outline | None:
     Return the source, id and subject of a recorded event whose data the caller does not need.
 
     The argument *wanted* lists the event types whose data is needed. Return ``None`` if the event must be
-    parsed in full with :func:`believe_envelope`.
+    parsed in full with :func:`believe_envelope`. That includes every record made on a unit's behalf, because
+    the unit can dispute it.
     """
     kind = type_of(payload)
     if not kind or kind.encode() in wanted:
         return None
     fields: _OutlineFields = _OUTLINE_VALIDATOR.validate_json(payload)
-    return Outline(fields.source, fields.id, fields.subject)
+    return None if fields.onbehalfof else Outline(fields.source, fields.id, fields.subject)
 
 
 @lru_cache(maxsize=256)
@@ -262,4 +269,7 @@ def as_event(envelope: Envelope, *, event_hash: str, kid: str, rx: datetime) -> 
         envelope.cause,
         envelope.type,
         envelope.correction,
+        envelope.onbehalfof,
+        envelope.document,
+        envelope.stated,
     )

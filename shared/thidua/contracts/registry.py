@@ -4,15 +4,17 @@ from __future__ import annotations
 
 from contextlib import suppress
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 from functools import cache, lru_cache
 from typing import Any, Final, NamedTuple, get_args
 
 from pydantic import BaseModel, ConfigDict, ValidationError, create_model
 
+from thidua.clock import local_day, start_of_local_day
 from thidua.contracts.ballots import BallotsEvent
 from thidua.contracts.base import EventData, Scope
 from thidua.contracts.pledges import PledgesEvent
+from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.units import UnitsEvent
 from thidua.contracts.withdrawal import Withdrawal
 
@@ -176,17 +178,35 @@ class Event(NamedTuple):
     type: str = ""
     correction: str | None = None
     """The reason given for a correction, which replaces the item with the same key; ``None`` for other events."""
+    onbehalfof: str | None = None
+    """The unit whose act the signer records under a grant."""
+    document: str | None = None
+    """The paper from which the event was recorded: the hash of its file, or its number and date."""
+    stated: date | None = None
+    """The day on which, according to the recorder, the paper was received or the act took place."""
 
     @property
     def since(self) -> int:
         """The first version of the decision rules that accepts the event in the form in which it was published."""
         since = (CONTRACTS[self.type].data if self.type else self.data).SINCE
+        if self.onbehalfof or self.document or self.stated:
+            since = max(since, RecordingGranted.SINCE)
         return since if self.correction is None else max(since, Withdrawal.SINCE)
 
     @property
     def unit(self) -> str | None:
-        """The code of the publishing unit, or ``None`` if an authority or a service published the event."""
-        return self.source[7:] if self.source.startswith("/units/") else None
+        """The code of the acting unit: the represented one, or else the signer. ``None`` for an authority or a service."""
+        return self.onbehalfof or (self.source[7:] if self.source.startswith("/units/") else None)
+
+    @property
+    def day(self) -> date:
+        """The local date that decides lateness and membership: the stated date, or else the day of arrival."""
+        return self.stated or local_day(self.rx)
+
+    @property
+    def effective(self) -> datetime:
+        """The start of the stated day, or else the arrival time. Timers use ``rx`` instead."""
+        return self.rx if self.stated is None else start_of_local_day(self.stated)
 
     @property
     def authority(self) -> str:

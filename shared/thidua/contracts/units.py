@@ -37,6 +37,7 @@ from thidua.contracts.base import (
 )
 from thidua.contracts.classes import ClassesEvent
 from thidua.contracts.organisation import Organisation
+from thidua.contracts.recording import RecordingEvent
 from thidua.contracts.rulebook import (
     Council,
     CriterionV2,
@@ -1296,6 +1297,7 @@ UnitsCycleEvent = (
     | PaperAttached
     | ClassesEvent
     | ScoringEvent
+    | RecordingEvent
     | CycleEventWithdrawn
 )
 UnitsEvent = UnitsRegistryEvent | UnitsCycleEvent

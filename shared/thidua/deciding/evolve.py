@@ -8,13 +8,14 @@ from __future__ import annotations
 
 from typing import Final, get_args
 
-from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
+from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn
 from thidua.deciding import _invitations
+from thidua.deciding._recording_state import with_grant_change
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
 from thidua.deciding.registry_items import latest_membership, restructured, without
@@ -26,6 +27,8 @@ OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
         u.CycleEventWithdrawn,
         u.DeadlineExtended,
         u.RulebookAdoptedV3,
+        r.RecordingGranted,
+        r.RecordingEnded,
         b.OfficerCarriedOver,
         b.ChairElected,
         b.DeputyElected,
@@ -54,7 +57,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
         case u.CycleOpened():
             return replace(frame, opened=True)
         case u.CycleClosed():
-            return replace(frame, closed_on=local_day(event.rx))
+            return replace(frame, closed_on=event.day)
         case u.CycleEventWithdrawn(event=name) if name == u.CycleOpened.word():
             return replace(frame, opened=False)
         case u.CycleEventWithdrawn(event=name) if name == u.CycleClosed.word():
@@ -63,6 +66,8 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
             return replace(
                 frame, rulebook=rulebook, rulebooks={**frame.rulebooks, rulebook.version: rulebook}
             )
+        case r.RecordingGranted() | r.RecordingEnded() as change:
+            return replace(frame, recording=with_grant_change(frame.recording, change))
         case u.DeadlineExtended(deadline=name, last_day=day):
             return replace(frame, extensions={**frame.extensions, name: day})
         case b.OfficerCarriedOver() | b.OfficerRecognised() | b.RecognitionRefused() if (

@@ -39,6 +39,8 @@ class Own:
     data: EventData
     subject: str
     cause: str = ""
+    stated: date | None = None
+    """The stated date of the record from which the event follows."""
 
 
 @dataclass(frozen=True, slots=True)

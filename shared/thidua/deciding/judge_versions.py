@@ -302,6 +302,14 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Đơn vị tham gia được cụm của cơ quan khác bằng mã và khóa sẵn có, khi đơn vị hoặc cơ quan quản lý đồng ý.",
             "A unit can join another authority's cluster with its own code and keys, if the unit or its own authority consents.",
         ),
+        Change(
+            "Cơ quan chủ trì giao được cho một đơn vị, hoặc tự mình, nhập thay các đơn vị từ văn bản giấy, theo ngày nhận văn bản.",
+            "The authority can let a unit, or itself, record other units' papers on their behalf, with the date of receipt.",
+        ),
+        Change(
+            "Đơn vị xác nhận hoặc kiến nghị được nội dung nhập thay; chưa trả lời kiến nghị thì chưa chốt chấm điểm được.",
+            "A unit can confirm or dispute what was recorded for it; scoring cannot be closed until a dispute is answered.",
+        ),
     ),
 }
 """The rule changes of each judge version. Never modify a released version; add a new one."""

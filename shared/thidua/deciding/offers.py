@@ -9,9 +9,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from thidua.contracts import CONTRACTS, Event, EventData, taken_by, wire_names
+from thidua.deciding._recording_state import SUBMITTED_ONCE
 from thidua.deciding.judge import Recorded
 from thidua.refusals import Code
 
@@ -74,6 +75,8 @@ def offers(
             continue
         data = taken_by(candidate.data, view.version)
         event = said(source, candidate.subject, rx, candidate.data)._replace(type=data.TYPE)
+        if _replaces_record(event, view):
+            continue
         judgement = judge.judge(event, view, rx)
         if isinstance(judgement, Recorded) or (
             candidate.asked and judgement.code in _PROOF_REFUSALS
@@ -107,6 +110,12 @@ def free_name(stem: str, taken: Container[str]) -> str:
     while (name := f"{stem}-{number}") in taken:
         number += 1
     return name
+
+
+def _replaces_record(event: Event, view: View[Any]) -> bool:
+    """Return whether *event* repeats what was recorded for its unit. That is accepted, but it is no longer a task."""
+    is_once_only = type(event.data) in SUBMITTED_ONCE
+    return is_once_only and view.cycle(event.subject).frame.recording.replaces_record(event)
 
 
 def _action_identity_key(offer: Offer) -> tuple[object, ...]:

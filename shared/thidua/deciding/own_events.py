@@ -82,6 +82,7 @@ def own_payload(
         "seq": after.seq + 1,
         "prev": after.hash,
         "cause": cause,
+        **({} if own.stated is None else {"stated": own.stated.isoformat()}),
         "data": own.data.model_dump(mode="json", exclude_none=True),
     }
     return json.dumps(payload, ensure_ascii=False, separators=(",", ":")).encode()

@@ -19,6 +19,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import TitleV3
+from thidua.deciding._recording_state import Recording
 from thidua.words.terms import Terms, by_name
 
 __all__ = [
@@ -87,6 +88,7 @@ class Membership:
 
 Restructuring = u.UnitMerged | u.UnitSplit | u.UnitDissolved
 
+_NO_RECORDING: Final = Recording()
 _YEAR_MEMBERS_SINCE: Final = 3
 _RESTRICTED_KEY_EVENT_TYPES: Final = {
     "prepare": wire_names(u.KeyRotated),
@@ -294,6 +296,8 @@ class Frame:
     extensions: Mapping[str, date] = field(default_factory=dict)
     appointments: tuple[tuple[str, Officer], ...] = field(default=(), compare=False)
     """Each office and officer status in force, in log order, from which the officers are rebuilt after a withdrawal."""
+    recording: Recording = _NO_RECORDING
+    """The grants to record on a unit's behalf, and the authors of the items that the service decides."""
 
     @property
     def closed(self) -> bool:

@@ -110,6 +110,12 @@ class Code(StrEnum):
     REMEDY_UNAVAILABLE = "REMEDY_UNAVAILABLE"
     ITEM_INVALID = "ITEM_INVALID"
     ITEM_UNKNOWN = "ITEM_UNKNOWN"
+    GRANT_REQUIRED = "GRANT_REQUIRED"
+    NOT_RECORDABLE = "NOT_RECORDABLE"
+    SOURCE_REQUIRED = "SOURCE_REQUIRED"
+    SOURCE_FILE_REQUIRED = "SOURCE_FILE_REQUIRED"
+    SUBMITTED_BY_UNIT = "SUBMITTED_BY_UNIT"
+    NOT_OWN_RECORD = "NOT_OWN_RECORD"
     DATE_INVALID = "DATE_INVALID"
     OVERLAP = "OVERLAP"
     KEY_USED = "KEY_USED"
@@ -1447,6 +1453,102 @@ _ROWS: Final = (
             "There is nothing to correct or withdraw",
             "“{given}” was never recorded, or has been withdrawn.",
             "Check the original. If its unit or code is wrong, withdraw it and publish a new event.",
+        ),
+    ),
+    _define_refusal(
+        Code.GRANT_REQUIRED,
+        Stage.RULE,
+        403,
+        "recorder",
+        "unit",
+        vi=(
+            "Chưa được giao nhập thay",
+            "{recorder} không được giao nhập thay cho {unit} trong năm thi đua này.",
+            "Đề nghị cơ quan chủ trì giao nhập thay, hoặc để đơn vị tự gửi.",
+        ),
+        en=(
+            "No grant to record",
+            "{recorder} has no grant to record for {unit} in this cycle.",
+            "Ask the authority for a grant, or let the unit publish the event itself.",
+        ),
+    ),
+    _define_refusal(
+        Code.NOT_RECORDABLE,
+        Stage.RULE,
+        422,
+        "given",
+        vi=(
+            "Việc này không nhập thay được",
+            "“{given}” phải do chính người thực hiện ký bằng khóa của mình.",
+            "Ghi biểu quyết công khai theo kết quả giơ tay, ghi phiếu giấy theo biên bản kiểm phiếu.",
+        ),
+        en=(
+            "This cannot be recorded from paper",
+            "“{given}” must be signed with the key of whoever does it.",
+            "Record an open vote as a show of hands, and a paper ballot from its counting record.",
+        ),
+    ),
+    _define_refusal(
+        Code.SOURCE_REQUIRED,
+        Stage.RULE,
+        422,
+        vi=(
+            "Thiếu văn bản gốc hoặc ngày nhận",
+            "Nội dung nhập từ văn bản giấy phải nêu văn bản gốc và ngày nhận.",
+            "Ghi ngày nhận, rồi đính kèm tệp hoặc ghi số và ngày của văn bản.",
+        ),
+        en=(
+            "The source document or its date is missing",
+            "An event that is recorded from paper must name its source document and the date of receipt.",
+            "Give the date, and either the document's file or its number and date.",
+        ),
+    ),
+    _define_refusal(
+        Code.SOURCE_FILE_REQUIRED,
+        Stage.RULE,
+        422,
+        "unit",
+        vi=(
+            "Cần tệp văn bản gốc",
+            "Nội dung này liên quan đến chính {unit}, là đơn vị nhập thay.",
+            "Đính kèm bản scan hoặc bản PDF của văn bản gốc.",
+        ),
+        en=(
+            "The source document's file is needed",
+            "The record concerns {unit}, which is the recorder itself.",
+            "Attach a scan or PDF of the source document.",
+        ),
+    ),
+    _define_refusal(
+        Code.SUBMITTED_BY_UNIT,
+        Stage.RULE,
+        409,
+        "unit",
+        vi=(
+            "Đơn vị đã tự gửi nội dung này",
+            "{unit} đã tự ký gửi nội dung này, nên không nhập thay được nữa.",
+            "Đề nghị đơn vị tự đính chính hoặc gửi lại.",
+        ),
+        en=(
+            "The unit has submitted this itself",
+            "{unit} signed this item itself, so a record cannot replace it.",
+            "Ask the unit to correct it or to submit it again.",
+        ),
+    ),
+    _define_refusal(
+        Code.NOT_OWN_RECORD,
+        Stage.RULE,
+        403,
+        "recorder",
+        vi=(
+            "Không phải nội dung do mình nhập thay",
+            "Nội dung này không do {recorder} nhập thay, hoặc đã được rút lại.",
+            "Đề nghị bên đã nhập, hoặc chính đơn vị, sửa nội dung này.",
+        ),
+        en=(
+            "Not the recorder's own record",
+            "{recorder} did not record this item, or it has been withdrawn.",
+            "Ask whoever recorded it, or the unit itself, to change it.",
         ),
     ),
     _define_refusal(

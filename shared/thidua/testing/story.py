@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from base64 import urlsafe_b64encode
 from copy import copy
-from datetime import UTC, datetime, timedelta
+from datetime import UTC, date, datetime, timedelta
 from functools import cache, wraps
 from typing import TYPE_CHECKING, Generic, ParamSpec, TypeVar
 
@@ -85,9 +85,14 @@ class Story(Generic[S]):
         subject: str | None = None,
         *,
         correction: str | None = None,
+        onbehalfof: str | None = None,
+        document: str | None = None,
+        stated: date | None = None,
     ) -> Event:
         """Add an event to the test's history without applying the decision rules. The event may belong to another service."""
-        event = self.event(at, source, data, subject)._replace(correction=correction)
+        event = self.event(at, source, data, subject)._replace(
+            correction=correction, onbehalfof=onbehalfof, document=document, stated=stated
+        )
         self._record_event(event)
         return event
 
@@ -99,6 +104,9 @@ class Story(Generic[S]):
         subject: str | None = None,
         *,
         correction: str | None = None,
+        onbehalfof: str | None = None,
+        document: str | None = None,
+        stated: date | None = None,
     ) -> Judgement:
         """
         Submit an event to the service's decision rules and return the decision.
@@ -106,7 +114,9 @@ class Story(Generic[S]):
         As in the real service, events that the service must generate by that time are recorded first. If the
         submitted event is accepted, it is added to the history together with the events that it triggers.
         """
-        event = self.event(at, source, data, subject)._replace(correction=correction)
+        event = self.event(at, source, data, subject)._replace(
+            correction=correction, onbehalfof=onbehalfof, document=document, stated=stated
+        )
         self.due(event.subject, event.rx)
         judgement = self.judge.judge(event, self.fold.view(), event.rx)
         if isinstance(judgement, Recorded):
@@ -145,7 +155,7 @@ class Story(Generic[S]):
     def _build_derived_event(self, derived: Own, rx: datetime, cause: str) -> Event:
         return self.event(
             rx, f"/services/{self.judge.service}", derived.data, derived.subject, cause
-        )
+        )._replace(stated=derived.stated)
 
     def _record_event(self, event: Event) -> None:
         self.fold.apply(event)

@@ -311,6 +311,31 @@ _ROWS: Final = {
         "{unit} kiến nghị về điểm thưởng, điểm trừ {adjustment}: {reason}",
         "{unit} protested against the bonus or minus points {adjustment}: {reason}",
     ),
+    "units.recording-granted": (
+        "giao nhập thay",
+        "{who} giao {recorder} nhập thay cho {units}",
+        "{who} allowed {recorder} to record on behalf of {units}",
+    ),
+    "units.recording-ended": (
+        "chấm dứt việc nhập thay",
+        "{who} chấm dứt việc {recorder} nhập thay cho {units}",
+        "{who} ended the right of {recorder} to record on behalf of {units}",
+    ),
+    "units.record-confirmed": (
+        "xác nhận nội dung nhập thay",
+        "{unit} xác nhận một nội dung được nhập thay",
+        "{unit} confirmed a record made on its behalf",
+    ),
+    "units.record-disputed": (
+        "kiến nghị về nội dung nhập thay",
+        "{unit} kiến nghị về một nội dung được nhập thay: {reason}",
+        "{unit} disputed a record made on its behalf: {reason}",
+    ),
+    "units.dispute-answered": (
+        "trả lời kiến nghị về nội dung nhập thay",
+        "{who} {outcome} kiến nghị của {unit} về nội dung nhập thay: {reason}",
+        "{who} {outcome} the dispute of a record by {unit}: {reason}",
+    ),
     "units.protest-resolved": (
         "trả lời kiến nghị",
         "{who} trả lời kiến nghị của {unit}: {outcome} – {reason}",

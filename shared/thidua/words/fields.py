@@ -21,6 +21,7 @@ Known = Literal[
     "document",
     "class",
     "holder",
+    "recorder",
 ]
 """The kinds of object in a cycle that a form offers by name, so that users do not have to type codes."""
 
@@ -59,6 +60,7 @@ _BASIS: Final = FieldWords(
     "Number and date of the document, such as QĐ 34/QĐ-BVHTTDL 07/01/2021.",
 )
 _UNIT: Final = FieldWords("Đơn vị", "Unit", known="unit")
+_RECORD: Final = FieldWords("Nội dung nhập thay", "Record")
 _LIMIT: Final = FieldWords("Nghĩa là", "Meaning", codes="limit kind")
 _DECISION: Final = FieldWords(
     "Số quyết định",
@@ -394,6 +396,12 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Ví dụ SVHTTDL.",
         "Such as SVHTTDL.",
     ),
+    "recorder": FieldWords("Bên nhập thay", "Recorder", known="recorder"),
+    "recording-granted/units": FieldWords("Nhập thay cho", "On behalf of", known="unit"),
+    "recording-ended/units": FieldWords("Thôi nhập thay cho", "No longer for", known="unit"),
+    "record-confirmed/record": _RECORD,
+    "record-disputed/record": _RECORD,
+    "dispute-answered/record": _RECORD,
     "paper-attached/event": FieldWords("Văn bản của sự kiện", "Event that the document belongs to"),
     "paper-attached/document": FieldWords("Bản scan hoặc PDF đã ký", "Scan or signed PDF"),
     "divergences": FieldWords("Chỗ khác với xếp hạng", "Where it differs from the ranking"),

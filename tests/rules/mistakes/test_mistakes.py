@@ -6,7 +6,7 @@ import os
 import random
 from collections import Counter
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, get_args
 
 import pytest
 
@@ -19,6 +19,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
+from thidua.contracts.recording import RecordingEvent
 from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_type
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge_versions import NEWEST
@@ -52,6 +53,7 @@ EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (u.AccessRevoked,): _KEYS,
     (s.ElectionDrafted,): _SECRET,
     (s.CredentialRegistered,): _SECRET,
+    **{(kind,): "No result depends on it; tests/rules/test_recording.py tests its remedy." for kind in get_args(RecordingEvent)},
     (u.PaperAttached,): "It names an event by its hash, which changes when that step is repeated. No result depends on it.",
     (b.BallotVoided,): "The next vote is refused, so the mistake is noticed at once. The remedy is an ordinary new ballot.",
     (b.ConferenceTakenOver,): "It has no value to get wrong, and a duplicate is refused. The right officer takes over again.",

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from thidua.contracts import classes as c
+from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
@@ -35,6 +36,7 @@ _ELIGIBILITY: Final = Bilingual(
     "Điều kiện xét được xác định lại; kết quả bỏ phiếu và khen thưởng đã có không tự thay đổi.",
     "Eligibility is determined again; counted ballots and awards do not change by themselves.",
 )
+_UNANSWERED: Final = Bilingual("Khi kiến nghị chưa được trả lời.", "Until a dispute is answered.")
 _PROTEST: Final = Remedy(
     key=("unit", "protest"),
     correctable=True,
@@ -292,6 +294,44 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Sau khi rút lại, đơn vị được xếp loại theo điểm.",
             "After a withdrawal, the unit is classified by its points.",
         ),
+    ),
+    r.RecordingGranted: Remedy(
+        key=("recorder",),
+        superseded_by=(r.RecordingEnded,),
+        until=Bilingual("Bất cứ lúc nào.", "At any time."),
+        effect=Bilingual(
+            "Các nội dung đã nhập thay vẫn có hiệu lực.", "What was recorded stays in force."
+        ),
+    ),
+    r.RecordingEnded: Remedy(
+        key=("recorder",),
+        superseded_by=(r.RecordingGranted,),
+        until=_YEAR_OPEN,
+        effect=_NOTHING_DEPENDS,
+    ),
+    r.RecordConfirmed: Remedy(
+        key=("unit", "record"),
+        superseded_by=(r.RecordDisputed,),
+        until=_UNANSWERED,
+        effect=Bilingual(
+            "Kiến nghị phải được trả lời trước khi chốt chấm điểm.",
+            "The dispute needs an answer before scoring is closed.",
+        ),
+    ),
+    r.RecordDisputed: Remedy(
+        key=("unit", "record"),
+        superseded_by=(r.RecordConfirmed,),
+        until=_UNANSWERED,
+        effect=Bilingual("Kiến nghị không cần trả lời nữa.", "The dispute needs no answer."),
+    ),
+    r.DisputeAnswered: Remedy(
+        key=("unit", "record"),
+        superseded_by=(r.DisputeAnswered,),
+        until=Bilingual(
+            "Bất cứ lúc nào; chỉ cơ quan chủ trì trả lời lại được.",
+            "At any time; only the authority can answer again.",
+        ),
+        effect=_NOTHING_DEPENDS,
     ),
     u.CycleEventWithdrawn: NoRemedy(
         Bilingual(

@@ -1,0 +1,166 @@
+"""Rules and available actions for grants to record on a unit's behalf, and for disputes of what was recorded."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.units.domain.event_context import (
+    CycleContext,
+    check_cycle_open,
+    check_unit_exists,
+    first_duplicate,
+    publisher_roles,
+)
+from thidua.contracts import recording as r
+from thidua.contracts.base import Role
+from thidua.deciding import Judgement, Recorded, Refused, role_fault, role_required, state_fault
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.registry import acting_chair, year_period
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.units.domain.state import Cycle, Record
+
+
+def judge_recording_granted(data: r.RecordingGranted, context: CycleContext) -> Judgement:
+    """Validate a grant: the recorder is the authority or a member, and each unit is a member at some time of the year."""
+    frame = context.frame
+    if refusal := check_cycle_open(context) or _check_role(context):
+        return refusal
+    if twice := first_duplicate(data.units):
+        return Refused(Code.OVERLAP, {"what": Fact.GRANT_FOR(data.recorder), "given": twice})
+    members = _members_during_year(context)
+    recorders = () if data.recorder == frame.authority else (data.recorder,)
+    for unit in (*recorders, *data.units):
+        if unit not in members:
+            facts = {"unit": unit, "cycle": frame.subject, "year": frame.year}
+            return Refused(Code.NOT_MEMBER, facts)
+    if set(data.units) <= set(frame.recording.units_of(data.recorder)):
+        return Refused(Code.ALREADY_DONE, {"what": Fact.GRANT_FOR(data.recorder)})
+    return Recorded()
+
+
+def judge_recording_ended(data: r.RecordingEnded, context: CycleContext) -> Judgement:
+    """Validate the end of a grant, by the authority or by a unit for itself. The year may be closed."""
+    for unit in data.units:
+        if refusal := _check_speaks_for(context, unit, or_authority=True):
+            return refusal
+        if (data.recorder, unit) not in context.frame.recording.grants:
+            return Refused(Code.GRANT_REQUIRED, {"recorder": data.recorder, "unit": unit})
+    return Recorded()
+
+
+def judge_record_response(
+    data: r.RecordConfirmed | r.RecordDisputed, context: CycleContext
+) -> Judgement:
+    """
+    Validate a unit's confirmation or dispute of a record made on its behalf. The year may be closed.
+
+    Each replaces the other until a dispute is answered.
+    """
+    record = _check_speaks_for(context, data.unit) or _find_record(data, context)
+    if isinstance(record, Refused):
+        return record
+    state = "confirmed" if isinstance(data, r.RecordConfirmed) else "disputed"
+    if record.state == state:
+        return Refused(Code.ALREADY_DONE, {"what": data.word()})
+    if record.state in {"upheld", "rejected"}:
+        return Refused(Code.ALREADY_DONE, {"what": r.DisputeAnswered.word()})
+    return Recorded()
+
+
+def judge_dispute_answered(data: r.DisputeAnswered, context: CycleContext) -> Judgement:
+    """
+    Validate the answer to a dispute. Neither of the two parties answers it, unless the recorder is the authority.
+
+    A dispute of a registration, report or score is upheld only once the record is no longer in force.
+    """
+    record = _check_role(context) or _find_record(data, context)
+    if isinstance(record, Refused):
+        return record
+    officer = context.event.unit
+    if officer in {data.unit, record.recorder}:
+        return role_required((Role.AUTHORITY,), publisher_roles(context))
+    if record.state in {"recorded", "confirmed"}:
+        return state_fault(Fact.RECORD_NOT_DISPUTED, r.RecordDisputed.word())
+    if record.state == data.outcome or (record.state != "disputed" and officer is not None):
+        return Refused(Code.ALREADY_DONE, {"what": data.word()})
+    current = {author.event for author in context.frame.recording.authors.values()}
+    if data.outcome == "upheld" and record.is_changeable and data.record in current:
+        return state_fault(Fact.RECORD_IN_FORCE, Fact.RECORD_CORRECTED_FIRST)
+    return Recorded()
+
+
+def check_no_open_dispute(cycle: Cycle) -> Refused | None:
+    """Refuse to close scoring while the dispute of a record is unanswered."""
+    units = sorted({record.unit for record in cycle.records.values() if record.state == "disputed"})
+    if not units:
+        return None
+    return state_fault(Fact.OPEN_DISPUTES(", ".join(units)), Fact.ALL_PROTESTS_ANSWERED)
+
+
+def _check_role(context: CycleContext) -> Refused | None:
+    return role_fault(context.event, publisher_roles(context), context.frame.year)
+
+
+def _check_speaks_for(
+    context: CycleContext, unit: str, *, or_authority: bool = False
+) -> Refused | None:
+    """Refuse any publisher but *unit*, which may have left the cluster since something was recorded for it."""
+    if context.event.unit == unit:
+        return check_unit_exists(context.registry, unit, context.day)
+    if or_authority and Role.AUTHORITY in publisher_roles(context):
+        return None
+    facts = {"required": [Fact.UNIT_SOURCE(unit)], "held": [context.event.source]}
+    return Refused(Code.ROLE_REQUIRED, facts)
+
+
+def _find_record(
+    data: r.RecordConfirmed | r.RecordDisputed | r.DisputeAnswered, context: CycleContext
+) -> Record | Refused:
+    record = context.cycle.records.get(data.record)
+    if record is not None and record.unit == data.unit:
+        return record
+    facts = {"what": Fact.RECORD_FOR(data.unit), "given": data.record}
+    return Refused(Code.REFERENCE_UNKNOWN, facts)
+
+
+def _members_during_year(context: CycleContext) -> tuple[str, ...]:
+    """Return the units that belong to the cluster on any day of the cycle's year."""
+    first, last = year_period(context.registry, context.frame)
+    units = {
+        membership.unit
+        for membership in context.registry.memberships
+        if membership.cluster == context.frame.cluster
+        and membership.valid_from <= last
+        and (membership.last_day is None or first <= membership.last_day)
+        and context.registry.units[membership.unit].exists(max(first, membership.valid_from))
+    }
+    return tuple(sorted(units))
+
+
+def recording_offers(context: CycleContext) -> Iterator[Offer]:
+    """
+    Yield the actions that make or end a grant and that answer a dispute.
+
+    Confirming and disputing are actions on a record, so they are offered with the record.
+    """
+    frame, unit = context.frame, context.event.unit
+    subject, recording = frame.subject, frame.recording
+    if unit is None and (members := _members_during_year(context)):
+        chair = acting_chair(context.registry, frame, context.before, context.day, context.version)
+        for recorder in (frame.authority, chair or members[0], *members[:2]):
+            grant = r.RecordingGranted(recorder=recorder, units=members[:64])
+            yield Offer(grant, subject, frozenset(r.RecordingGranted.model_fields))
+    for recorder in recording.recorders:
+        units = recording.units_of(recorder)[:64] if unit is None else (unit,)
+        asked = frozenset({"reason"} if unit else {"reason", "units"})
+        yield Offer(r.RecordingEnded(recorder=recorder, units=units), subject, asked)
+    for event, record in context.cycle.records.items():
+        for outcome in ("rejected", "upheld") if record.state != "recorded" else ():
+            answer = r.DisputeAnswered(unit=record.unit, record=event, outcome=outcome, reason=TEXT)
+            asked = frozenset({"outcome", "reason"})
+            yield Offer(answer, subject, asked, owed=record.state == "disputed")

@@ -1,0 +1,158 @@
+"""
+The rules that every judge applies to events that are recorded on a unit's behalf or from paper.
+
+A record that passes them is decided by the ordinary rules of its type, as if the represented unit had
+published it on the stated day. ``Event.rx`` keeps the arrival time, on which timers depend.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+from functools import partial
+from typing import TYPE_CHECKING, Any, Final, get_args
+
+from thidua.clock import local_day
+from thidua.contracts import Role, Scope, service_of
+from thidua.contracts import ballots as b
+from thidua.contracts import recording as r
+from thidua.contracts import secret_ballots as s
+from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding._recording_state import (
+    REPLACES_RECORD,
+    affected_items,
+    signer_code,
+    with_authorship,
+)
+from thidua.deciding.frozen import replace
+from thidua.deciding.judge import Recorded, Refused, merged_fault, stale_fault
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from thidua.contracts import Event, EventData
+    from thidua.deciding.judge import Judge, Judgement, S, View
+    from thidua.deciding.registry import Frame
+
+_FILE: Final = re.compile(r"[0-9a-f]{64}")
+_FIRST_YEAR: Final = 1991
+_PERSONAL_ACTS: Final = frozenset({b.VoteCast, b.VoteCorrected, *get_args(r.RecordingEvent)})
+_SUBJECT_FIELDS: Final = ("unit", "nominee", "units", "nominees", "chosen", "marks", "yes", "no")
+"""The fields that name the units about which an event decides."""
+
+
+def with_recording(judge: Judge[S]) -> Judge[S]:
+    """Return *judge* extended with the rules and the state of recording. Its cycle state must have a ``frame``."""
+    return dataclasses.replace(judge, judge=partial(_judge, judge), evolve=partial(_evolve, judge))
+
+
+def is_file(document: str | None) -> bool:
+    """Return whether the attribute ``document`` is the hash of a file, and not a document's number and date."""
+    return document is not None and _FILE.fullmatch(document) is not None
+
+
+def is_recordable(data: EventData) -> bool:
+    """Return whether the event may be recorded from paper. Keys, secret ballots and individual votes never are."""
+    kind = type(data)
+    if data.SCOPE is Scope.REGISTRY:
+        remedy = REMEDIES.get(kind)
+        is_decision = isinstance(remedy, Remedy) and (remedy.correctable or "basis" in dict(data))
+        return is_decision and not {"kid", "commitment"} & kind.model_fields.keys()
+    is_secret = kind.__module__ == s.__name__ or (
+        isinstance(data, b.BallotOpened) and data.mode == "secret"
+    )
+    return not is_secret and kind not in _PERSONAL_ACTS
+
+
+def concerns(data: EventData, unit: str) -> bool:
+    """Return whether the event, or the item that it withdraws, is about *unit*."""
+    item = (withdrawn(data) if isinstance(data, Withdrawal) else None) or data
+    values = (getattr(item, name, None) for name in _SUBJECT_FIELDS)
+    return any(
+        unit in value if isinstance(value, tuple | dict) else value == unit for value in values
+    )
+
+
+def _judge(inner: Judge[Any], event: Event, view: View[Any], rx: datetime) -> Judgement:
+    is_cycle = event.data.SCOPE is Scope.CYCLE
+    if event.onbehalfof is None and event.stated is None and event.document is None:
+        if is_cycle and view.cycle(event.subject).frame.recording.replaces_record(event):
+            event = event._replace(correction=REPLACES_RECORD)
+        return inner.judge(event, view, rx)
+    if refusal := _check_attributes(event, view, rx):
+        return refusal
+    if not is_cycle:
+        # The registry's events carry their own dates, so the stated date is only a label there.
+        return stale_fault(event.day, _FIRST_YEAR, view.version) or inner.judge(event, view, rx)
+    frame = view.cycle(event.subject).frame
+    if refusal := stale_fault(event.day, frame.year, view.version) or (
+        _check_record(event, event.onbehalfof, frame) if event.onbehalfof else None
+    ):
+        return refusal
+    acted = event._replace(source=f"/units/{event.onbehalfof}") if event.onbehalfof else event
+    judgement = inner.judge(acted, view, event.effective)
+    if isinstance(judgement, Refused):
+        return judgement
+    return Recorded(tuple(replace(derived, stated=event.stated) for derived in judgement.follows))
+
+
+def _check_attributes(event: Event, view: View[Any], rx: datetime) -> Refused | None:
+    """Check that the type can be recorded, by an existing signer, with a document and a date that has come."""
+    data, unit, today = event.data, event.onbehalfof, local_day(rx)
+    is_own_vote = isinstance(data, b.WrittenOpinionReceived) and data.member == unit
+    if not is_recordable(data) or is_own_vote or (unit and data.SCOPE is Scope.REGISTRY):
+        return Refused(Code.NOT_RECORDABLE, {"given": data.word()})
+    registry, signer = view.registry(event.subject), signer_code(event.source)
+    is_authority = event.source == f"/authorities/{registry.authority}"
+    if not is_authority:
+        if unit is None or not event.source.startswith("/units/") or signer == registry.authority:
+            return Refused(Code.GRANT_REQUIRED, {"recorder": signer, "unit": unit or signer})
+        if refusal := merged_fault(event._replace(onbehalfof=None), registry, today):
+            return refusal
+        if signer not in registry.units or not registry.units[signer].exists(today):
+            return Refused(Code.UNIT_UNKNOWN, {"given": signer, "date": str(today)})
+    if event.stated is None or event.document is None:
+        return Refused(Code.SOURCE_REQUIRED)
+    if event.stated > today:
+        facts = {"given": str(event.stated), "expected": Fact.DAY_OR_EARLIER(today)}
+        return Refused(Code.DATE_INVALID, facts)
+    return None
+
+
+def _check_record(event: Event, unit: str, frame: Frame) -> Refused | None:
+    """Check the recorder's grant, its conflict of interest, and that the record replaces only its own records."""
+    recorder, data = signer_code(event.source), event.data
+    if (recorder, unit) not in frame.recording.grants:
+        return Refused(Code.GRANT_REQUIRED, {"recorder": recorder, "unit": unit})
+    is_interested = event.source.startswith("/units/") and concerns(data, recorder)
+    if is_interested and not is_file(event.document):
+        return Refused(Code.SOURCE_FILE_REQUIRED, {"unit": recorder})
+    authors = [frame.recording.authors.get(key) for key in affected_items(data)]
+    for author in authors:
+        if author is not None and author.recorder is None:
+            return Refused(Code.SUBMITTED_BY_UNIT, {"unit": author.unit})
+    is_remedy = event.correction is not None or isinstance(data, Withdrawal)
+    if (is_remedy and authors and authors[0] is None) or any(
+        author is not None and author.recorder != recorder for author in authors
+    ):
+        return Refused(Code.NOT_OWN_RECORD, {"recorder": recorder})
+    return None
+
+
+def _evolve(inner: Judge[Any], cycle: Any, event: Event) -> Any:
+    if (
+        service_of(event.data.TYPE) != inner.service
+        or event.subject != cycle.frame.subject
+        or Role.SERVICE in event.data.ROLES
+    ):
+        return inner.evolve(cycle, event)
+    recording = cycle.frame.recording
+    updated = with_authorship(recording, event)
+    if updated is recording:
+        return inner.evolve(cycle, event)
+    if recording.replaces_record(event):
+        event = event._replace(correction=REPLACES_RECORD)
+    return inner.evolve(replace(cycle, frame=replace(cycle.frame, recording=updated)), event)

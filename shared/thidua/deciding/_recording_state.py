@@ -1,0 +1,144 @@
+"""The state behind recording on a unit's behalf: the grants of a cycle, and who published each of its items."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from functools import cache
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import recording as r
+from thidua.contracts import units as u
+from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn
+from thidua.contracts.withdrawal import Withdrawal
+from thidua.deciding.frozen import omit, replace
+
+if TYPE_CHECKING:
+    from thidua.contracts import Event, EventData
+
+ItemKey = tuple[object, ...]
+"""An event class followed by the values of its key fields."""
+
+SUBMITTED_ONCE: Final = frozenset(
+    {
+        u.ParticipationRegistered,
+        u.PeriodReportedV2,
+        u.CrossCheckRecordedV3,
+        p.PledgeSigned,
+        p.PledgeDeclined,
+        b.DossierSubmitted,
+    }
+)
+"""The submissions whose repetition is refused as a duplicate. A unit's own one counts as a correction of the record."""
+REPLACES_RECORD: Final = "Đơn vị tự nộp thay cho bản nhập thay"
+"""The reason of such an implied correction."""
+
+
+class Author(NamedTuple):
+    """The unit whose act an item is, its recorder's code (``None`` if the unit signed it), and its latest event's hash."""
+
+    unit: str
+    recorder: str | None
+    event: str
+
+
+@dataclass(frozen=True)
+class Recording:
+    """
+    A cycle's grants, as pairs of recorder and unit, and the author of each item that a service decides.
+
+    ``authors`` also lists the units' own items, because a grant can be made after they were submitted.
+    """
+
+    grants: frozenset[tuple[str, str]] = frozenset()
+    authors: Mapping[ItemKey, Author] = field(default_factory=dict, compare=False)
+
+    def units_of(self, recorder: str) -> tuple[str, ...]:
+        """Return the sorted codes of the units for which *recorder* may record."""
+        return tuple(sorted(unit for holder, unit in self.grants if holder == recorder))
+
+    @property
+    def recorders(self) -> tuple[str, ...]:
+        """The sorted codes of the holders of a grant."""
+        return tuple(sorted({recorder for recorder, _ in self.grants}))
+
+    def replaces_record(self, event: Event) -> bool:
+        """Return whether *event* is a unit's own submission of a once-only item that was recorded on its behalf."""
+        kind = type(event.data)
+        if kind not in SUBMITTED_ONCE or event.onbehalfof or event.correction is not None:
+            return False
+        author = self.authors.get(item_key(kind, event.data))
+        return author is not None and author.recorder is not None and author.unit == event.unit
+
+
+def signer_code(source: str) -> str:
+    """Return the code of the unit or authority that an event's *source* names."""
+    return source.rpartition("/")[2]
+
+
+def item_key(kind: type[EventData], data: EventData) -> ItemKey:
+    """Return the key of the item of type *kind* that *data* refers to."""
+    remedy = REMEDIES.get(kind)
+    names = remedy.key if isinstance(remedy, Remedy) else ()
+    return kind, *(getattr(data, name, None) for name in names)
+
+
+def affected_items(data: EventData) -> tuple[ItemKey, ...]:
+    """Return the keys of the items that an event publishes, supersedes or withdraws, starting with its own."""
+    if isinstance(data, Withdrawal):
+        item = withdrawn(data)
+        return () if item is None else (item_key(type(item), item),)
+    return tuple(item_key(kind, data) for kind in _affected_types(type(data)))
+
+
+@cache
+def _affected_types(kind: type[EventData]) -> tuple[type[EventData], ...]:
+    remedy = REMEDIES.get(kind)
+    if not isinstance(remedy, Remedy) or kind in {b.VoteCast, b.VoteCorrected}:
+        return ()
+    superseded = (
+        other
+        for other, its in REMEDIES.items()
+        if isinstance(its, Remedy)
+        and other not in {kind, b.VoteCast, b.VoteCorrected}
+        and kind in its.superseded_by
+        and its.key == remedy.key
+    )
+    return kind, *superseded
+
+
+def with_grant_change(
+    recording: Recording, data: r.RecordingGranted | r.RecordingEnded
+) -> Recording:
+    """Return *recording* after a grant was made or ended."""
+    pairs = {(data.recorder, unit) for unit in data.units}
+    is_granted = isinstance(data, r.RecordingGranted)
+    return replace(
+        recording, grants=recording.grants | pairs if is_granted else recording.grants - pairs
+    )
+
+
+def with_authorship(recording: Recording, event: Event) -> Recording:
+    """Return *recording* with the author of each item that the recorded *event* affects."""
+    data, unit, authors = event.data, event.unit, recording.authors
+    keys = affected_items(data)
+    if not keys:
+        return recording
+    if isinstance(data, Withdrawal):
+        # A unit's own item keeps its author. Otherwise an officer could withdraw it and record another.
+        author = authors.get(keys[0])
+        if author is None or author.recorder is None:
+            return recording
+        if event.onbehalfof is not None or author.unit != unit:
+            return replace(recording, authors=omit(authors, keys[0]))
+    if unit is None:
+        return recording
+    if isinstance(data, p.PledgeDraftedV2):
+        # A new text is signed again.
+        answers = (p.PledgeSigned, p.PledgeDeclined)
+        authors = {key: author for key, author in authors.items() if key[0] not in answers}
+    recorder = None if event.onbehalfof is None else signer_code(event.source)
+    changes = dict.fromkeys(keys, Author(unit, recorder, event.hash))
+    return replace(recording, authors={**authors, **changes})

@@ -1,0 +1,64 @@
+"""A whole year that is entered from paper a year later has the same results, and its log verifies."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from services.tools.scenarios.demo import SEED
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import JUDGES
+from tests.audit.played import played
+from tests.rules.recorded_year import AUTHORITY, CYCLE, ENTERED, recorded_year
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+from thidua.deciding.log_index import Knowledge, recorded_event
+from thidua.log import read_entry
+
+
+def events_of(scenario, folder):
+    entries = (read_entry(*entry) for entry in played(scenario, folder)[1])
+    events = (recorded_event(entry) for entry in entries if entry.is_recorded)
+    return [event for event in events if event.subject == CYCLE]
+
+
+@pytest.mark.parametrize(
+    "kind",
+    [
+        u.RankingConsolidated,
+        p.PledgeConcluded,
+        b.ProposalRecorded,
+        b.DossierAppraised,
+        b.AwardDecided,
+    ],
+)
+def test_a_year_entered_afterwards_with_one_key_has_the_same_results(kind, tmp_path_factory):
+    folder = tmp_path_factory.getbasetemp()
+    live, entered = events_of(SEED, folder), events_of(recorded_year(folder), folder)
+
+    def results(events):
+        return [(event.day, event.data) for event in events if isinstance(event.data, kind)]
+
+    assert results(entered) == results(live) != []
+    assert {event.kid.partition("/")[0] for event in entered if not event.cause} == {AUTHORITY}
+    assert min(event.rx for event in entered) >= ENTERED
+
+
+def test_a_service_that_skips_other_services_events_still_knows_every_record(tmp_path_factory):
+    folder = tmp_path_factory.getbasetemp()
+    scenario = recorded_year(folder)
+    knowledge = Knowledge(next(judge for judge in JUDGES if judge.service == "units"))
+    for entry in played(scenario, folder)[1]:
+        knowledge.take(read_entry(*entry))
+    records = [line for line in read_scenario(scenario).lines if line.onbehalfof]
+    assert len(knowledge.fold.cycle(CYCLE).records) == len(records)
+
+
+@pytest.mark.parametrize(
+    "attribute", [{"onbehalfof": "LCA"}, {"document": "Số 1/CV"}, {"stated": date(2020, 1, 2)}]
+)
+def test_each_attribute_needs_judge_version_3(attribute, tmp_path_factory):
+    opened = events_of(SEED, tmp_path_factory.getbasetemp())[0]
+    assert (opened.since, opened._replace(**attribute).since) == (1, 3)
