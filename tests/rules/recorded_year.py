@@ -29,7 +29,7 @@ ENTERED: Final = local("2021-09-06 08:00")
 def recorded_year(folder: Path, before: str = "") -> Path:
     """Write the scenario into *folder* and return its path; *before* names the event type at which it stops."""
     seed = read_scenario(SEED)
-    lines = [seed.setup.model_dump_json()]
+    lines = [json.dumps({"setup": seed.setup.model_dump(mode="json")})]
     for minute, line in enumerate(_records(seed.lines, tuple(seed.setup.publishers))):
         if before and f".{before}." in line.type:
             break

@@ -33,6 +33,10 @@ PAPER, SCAN = "Số 12/BC-SVHTTDL ngày 18/3/2020", "ab" * 32
 REASON = "Ghi nhầm so với bản giấy"
 REPORT = u.ReportSubmitted(unit="CCC", kind="yearly")
 REGISTRATION = year.participation("CCC")
+_LINE = Criterion(code="A", group="A", name_vi="Chuyên môn", maximum=Decimal(10))
+RULEBOOK = year.rulebook(
+    scoring=ScoringTable(total=Decimal(10), step=Decimal(1), criteria=(_LINE,)), ties=()
+)
 
 
 def send(log, source, data, *, at=NOW, subject=None, **attributes):
@@ -67,12 +71,10 @@ def log() -> Together:
 @pytest.fixture
 def scored(log: Together) -> Together:
     """The same year, in which CCC alone is registered and has been cross-checked, all through records."""
-    line = Criterion(code="A", group="A", name_vi="Chuyên môn", maximum=Decimal(10))
-    table = ScoringTable(total=Decimal(10), step=Decimal(1), criteria=(line,))
     team = u.Team(team="to-1", lead="BBB", members=("BBB",), checks=("CCC",))
     marks = (u.Mark(criterion="A", points=Decimal(9)),)
     for unit, data in (
-        ("AAA", year.rulebook(scoring=table, ties=())),
+        ("AAA", RULEBOOK),
         ("CCC", REGISTRATION),
         ("CCC", u.ScoreSheetSubmitted(unit="CCC", rulebook=1, marks=marks)),
         ("AAA", u.CrossCheckPlanned(teams=(team,), starts=MARCH, ends=MARCH)),
@@ -123,9 +125,9 @@ def test_only_the_authority_grants_and_a_unit_ends_a_grant_only_for_itself(log):
 
 def test_the_roles_are_those_of_the_represented_unit(log):
     log.accepts(NOW, MINISTRY, r.RecordingGranted(recorder="BVHTTDL", units=("CCC",)))
-    assert record(log, "CCC", year.rulebook()) == "ROLE_REQUIRED"
+    assert record(log, "CCC", RULEBOOK) == "ROLE_REQUIRED"
     assert record(log, "CCC", u.CycleClosed(), by=MINISTRY) == "ROLE_REQUIRED"
-    assert record(log, "BBB", year.rulebook()) == "recorded"
+    assert record(log, "BBB", RULEBOOK) == "recorded"
 
 
 def test_keys_secret_ballots_votes_and_responses_are_never_recorded(log):
@@ -193,7 +195,7 @@ def test_the_stated_day_decides_membership_and_a_unit_that_has_ended_records_not
 
 
 def test_the_stated_day_drives_no_timer(log):
-    assert record(log, "BBB", year.rulebook()) == "recorded"
+    assert record(log, "BBB", RULEBOOK) == "recorded"
     opened = b.BallotOpened(
         ballot="phieu-1",
         about="chair",
