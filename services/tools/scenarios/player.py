@@ -201,7 +201,13 @@ class Player:
             "proof": possession_proof(key, self.scenario.setup.origin, kid),
         }
         registration = line.model_copy(
-            update={"type": KEY_REGISTERED, "data": data, "expect": None}
+            update={
+                "type": KEY_REGISTERED,
+                "data": data,
+                "expect": None,
+                "document": None,
+                "stated": None,
+            }
         )
         reply = self._publish_line(registration)
         if reply.outcome != "recorded":
