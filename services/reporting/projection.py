@@ -24,6 +24,7 @@ else:
     D = TypeVar("D")
 
 EventHandler = Callable[["ProjectedEntry", Any, "Rows"], None]
+Adjuster = Callable[["ProjectedEntry", Any, "Rows"], "ProjectedEntry"]
 
 
 class Projection:
@@ -42,6 +43,7 @@ class Projection:
         self.tables = tables
         self.handlers: dict[type[EventData], EventHandler] = {}
         self.withdrawal_handlers: dict[type[EventData], EventHandler] = {}
+        self.adjusters: dict[type[EventData], Adjuster] = {}
         self.populating_types: set[type[EventData]] = set()
         self.handlers_for_all: list[EventHandler] = []
         self.handlers_for_refused: list[EventHandler] = []
@@ -81,6 +83,14 @@ class Projection:
 
         return register
 
+    def adjusts(self, *kinds: type[EventData]) -> Callable[[Adjuster], None]:
+        """Register the decorated function, whose result every projection receives in place of a recorded entry."""
+
+        def register(adjuster: Adjuster) -> None:
+            self.adjusters |= dict.fromkeys(kinds, adjuster)
+
+        return register
+
     def on_all(self, handler: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
         """Register the decorated function as a handler for every log entry, including refused ones."""
         self.handlers_for_all.append(handler)
@@ -102,6 +112,9 @@ class ProjectionPlan:
         self._handlers_for_refused = self._handlers_for_all + tuple(
             handler for p in self.projections for handler in p.handlers_for_refused
         )
+        self._adjusters: dict[type, Adjuster] = {
+            kind: adjuster for p in self.projections for kind, adjuster in p.adjusters.items()
+        }
         kinds = {kind for p in self.projections for kind in p.handlers}
         self._handlers: dict[type, tuple[EventHandler, ...]] = {
             kind: self._handlers_for_all
@@ -124,6 +137,8 @@ class ProjectionPlan:
     def project(self, entry: ProjectedEntry, rows: Rows) -> None:
         """Update all read models with *entry*."""
         data, is_recorded = entry.data, entry.outcome == "recorded"
+        if is_recorded and (adjust := self._adjusters.get(type(data))):
+            entry = adjust(entry, data, rows)
         for handler in (
             self._handlers.get(type(data), self._handlers_for_all)
             if is_recorded

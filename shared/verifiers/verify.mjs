@@ -299,7 +299,7 @@ const EMPTY_CHAIN_HASH = sha256(Buffer.alloc(0)).toString("base64url");
 class Log {
   constructor(origin, rootSpki) {
     Object.assign(this, { origin, rootSpki, keys: new Map(), heads: new Map(), ids: new Set(), arrivals: new Map() });
-    Object.assign(this, { committed: new Map(), erased: new Map(), judges: new Map(), last: new Map(), founded: 0 });
+    Object.assign(this, { committed: new Map(), erased: new Map(), judges: new Map(), last: new Map(), founded: 0, records: 0 });
     this.sandbox = origin.startsWith("sandbox/");
     this.corrected = { right: 0, wrong: 0 };
   }
@@ -352,6 +352,7 @@ class Log {
     if (event.type === ONLY_TYPE.accept && (key.use !== "accept" || event.data.invitation !== head.kid)) {
       throw new CheckFailure("V07", `${head.kid} is not the invitation's key`, position);
     }
+    if (event.onbehalfof) this.records += 1;
     if (KEY_TYPES.test(event.type)) this.applyKeyEvent(event, head.kid, entry.rx);
     if (event.type.startsWith("thidua.units.judge-activated.") && event.subject === this.root.subject) {
       const { service, version, at_once: binding = false } = event.data;
@@ -506,6 +507,7 @@ function main([folder, policyPath, ...options]) {
   });
   const disclosureFiles = options.flatMap((one, at) => (options[at - 1] === "--disclosure" ? [one] : []));
   const disclosed = [];
+  let log = null;
   const rest = ["V01", "V02", "V04", "V05", "V06", "V07", "V08", "V09", "V10", "V12", "V20", ...(disclosureFiles.length ? ["V19"] : [])];
   if (!head || !policy) for (const check of rest) record(check, "not-checked", "no checkpoint");
   else {
@@ -518,7 +520,7 @@ function main([folder, policyPath, ...options]) {
       if (policy.quorum !== "none" && !holds(policy.quorum)) throw new CheckFailure("V04", `only ${[...signed].join(", ") || "nobody"} cosigned`);
     });
     const leaves = [];
-    const log = new Log(head.origin, policy.root);
+    log = new Log(head.origin, policy.root);
     if (head.size === 0) record("V01", "fails", "an empty log");
     attempt(["V01", "V02"], () => {
       for (let index = 0; index * WIDTH < head.size; index++) {
@@ -597,13 +599,16 @@ function main([folder, policyPath, ...options]) {
   const fails = list.some((one) => one.verdict === "fails");
   const holds = !fails && list.every((one) => one.verdict === "holds");
   if (options.includes("--json")) {
-    console.log(JSON.stringify({ origin: head?.origin ?? null, size: head?.size ?? 0, root: head?.root.toString("hex") ?? "", holds, fails, checks: list, disclosed }, null, 1));
+    console.log(JSON.stringify({ origin: head?.origin ?? null, size: head?.size ?? 0, root: head?.root.toString("hex") ?? "", holds, fails, checks: list, disclosed, records: log?.records ?? 0 }, null, 1));
   } else {
     for (const { check, verdict, what, position } of list) {
       console.log(`${check} ${verdict}${position === null ? "" : ` at position ${position}`}${what ? `: ${what}` : ""}`);
     }
     for (const { ref, unit, field, position, erased } of disclosed) {
       console.log(`V19 ${ref} ${unit} ${field}: opens entry ${position}${erased === null ? "" : `; erased by entry ${erased}`}`);
+    }
+    if (log?.records) {
+      console.log(`${log.records} events were recorded on a unit's behalf. The log proves what the recorder entered, not that the units sent it.`);
     }
     console.log(fails ? "Verification failed." : holds ? `Verified: ${head.size} entries.` : "Not everything could be checked.");
   }

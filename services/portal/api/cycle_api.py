@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Annotated, Any, Final, TypeAlias
 
 from fastapi import APIRouter, Query
+from pydantic_core import to_jsonable_python
 
 from services.portal.api.responses import Answer
 from services.portal.rendering import parameters as given
@@ -37,6 +38,7 @@ from services.reporting.projections.officers import Officers, officers_of
 from services.reporting.projections.outdated import OutdatedResult, outdated_results
 from services.reporting.projections.pledge_queries import Pledge, pledge
 from services.reporting.projections.ranking import Ranking, ranking
+from services.reporting.projections.records import Record, records_of
 from services.reporting.projections.rules import Rulebook, rulebook
 from services.reporting.projections.score_queries import (
     EvidenceFile,
@@ -62,7 +64,7 @@ from services.reporting.projections.unit_queries import unit as unit_of
 from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
-    from collections.abc import Callable
+    from collections.abc import Callable, Iterator
 
     from services.portal.history_cache import ReadModelProvider
 
@@ -77,7 +79,14 @@ def cycle_api(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:
     def ask(cycle: str, question: Callable[[ReadSnapshot], Any]) -> Answer[Any]:
         with moments.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
-            return Answer(position=read.position, sandbox=sandbox, data=question(read))
+            data, records = question(read), records_of(read, cycle)
+            cited = set(_cited_positions(to_jsonable_python(data))) if records else set()
+            return Answer(
+                position=read.position,
+                sandbox=sandbox,
+                data=data,
+                records=[record for position, record in records.items() if position in cited],
+            )
 
     @routes.get("", summary="Các năm thi đua / cycles")
     def cycles() -> Answer[list[Cycle]]:
@@ -89,6 +98,18 @@ def cycle_api(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:
     _add_score_and_pledge_routes(routes, ask)
     _add_conference_routes(routes, ask)
     return routes
+
+
+def _cited_positions(value: object, name: str = "") -> Iterator[int]:
+    """Yield the log positions in JSON data, whose fields are named ``position`` or end in ``_position`` or ``_at``."""
+    if isinstance(value, dict) and "recorder" not in value:
+        for key, item in value.items():
+            yield from _cited_positions(item, key)
+    elif isinstance(value, list):
+        for item in value:
+            yield from _cited_positions(item, name)
+    elif isinstance(value, int) and name.endswith(("position", "_at")):
+        yield value
 
 
 def _add_overview_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
@@ -106,6 +127,11 @@ def _add_overview_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     def milestones(cycle: given.Cycle) -> Answer[list[Milestone]]:
         """List the milestones that the cluster has reached, in their usual order."""
         return query_cycle(cycle, lambda read: milestones_of(read, cycle))
+
+    @routes.get(f"{YEAR}/records", summary="Nội dung nhập thay / records from paper")
+    def records(cycle: given.Cycle) -> Answer[list[Record]]:
+        """List the events that were recorded from paper, with the recorder, the source document and any dispute."""
+        return query_cycle(cycle, lambda read: list(records_of(read, cycle).values()))
 
     @routes.get(f"{YEAR}/rulebook", summary="Quy chế và bảng điểm / the rulebook")
     def rulebook_of(cycle: given.Cycle, version: given.Version = None) -> Answer[Rulebook | None]:

@@ -7,6 +7,7 @@ from typing import Any, Final, Generic, TypeVar
 from pydantic import BaseModel, Field
 
 from services.portal.rendering.errors import PROBLEM
+from services.reporting.projections.records import Record
 
 T = TypeVar("T")
 
@@ -17,6 +18,11 @@ class Answer(BaseModel, Generic[T]):
     position: int = Field(description="Vị trí nhật ký / the log position that the data reflects")
     sandbox: bool = Field(description="Sổ thử / whether the log is a sandbox")
     data: T
+    records: list[Record] = Field(
+        default=[],
+        exclude_if=lambda records: not records,
+        description="Các mục trong dữ liệu được nhập từ văn bản giấy, nếu có / the cited entries that were recorded from paper, if any",
+    )
 
 
 class Listed(Answer[list[T]], Generic[T]):

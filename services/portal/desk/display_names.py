@@ -69,7 +69,7 @@ class Names:
         self._subject, self._day = subject, local_day(now)
         self.cycle = subject if "/" in subject else None
 
-    def of(self, kind: str) -> Mapping[str, str]:  # noqa: PLR0911 - one line per kind
+    def of(self, kind: str) -> Mapping[str, str]:  # noqa: C901, PLR0911 - one line per kind
         """Return the options for one kind of form choice, such as units or criteria, as a mapping from code to name."""
         match kind:
             case "unit":

@@ -122,7 +122,7 @@ def audit_pages(
 
 def desks_that_can_correct(entry: TimelineEntry) -> list[str]:
     """
-    Return the codes of those who can correct or withdraw a log entry: its publisher and the authority.
+    Return the codes of those who can correct or withdraw a log entry: its publisher, a represented unit and the authority.
 
     The list is empty if the entry was refused or replaced, or if entries of its type cannot be changed.
     """
@@ -134,4 +134,6 @@ def desks_that_can_correct(entry: TimelineEntry) -> list[str]:
         for kind, remedy in REMEDIES.items()
     ):
         return []
-    return list(dict.fromkeys((entry.source.rpartition("/")[2], entry.subject.partition("/")[0])))
+    represented = entry.record and entry.record.unit
+    codes = (entry.source.rpartition("/")[2], represented, entry.subject.partition("/")[0])
+    return [code for code in dict.fromkeys(codes) if code]

@@ -35,10 +35,12 @@ from services.reporting.projections.outdated import outdated_results
 from services.reporting.projections.period_reports import period_reports_of
 from services.reporting.projections.pledge_queries import movement_launch, pledge
 from services.reporting.projections.ranking import ranking, ranking_versions
+from services.reporting.projections.record_summary import record_summary
+from services.reporting.projections.records import records_of
 from services.reporting.projections.rules import conferring_bodies, rulebook
 from services.reporting.projections.score_queries import evidence_of, reports_of, scores
 from services.reporting.projections.secret_queries import upcoming_elections
-from services.reporting.projections.timeline import timeline_entries
+from services.reporting.projections.timeline import timeline_entries, timeline_entries_at
 from services.reporting.projections.tracker_search import (
     MIN_PREFIX_LENGTH,
     find_tracker,
@@ -88,9 +90,19 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
                 cycle=cycle,
                 source=f"/v1/cycles/{cycle}{source}",
                 of_year=of_year,
+                recording=record_summary(read, cycle),
                 outdated=outdated_results(read, cycle) if template in _RESULT_PAGES else [],
                 **load_context(read),
             )
+
+    @routes.get(f"{YEAR}/nhap-thay")
+    def records_page(cycle: given.Cycle) -> HTMLResponse:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
+            return {"entries": list(timeline_entries_at(read, records_of(read, cycle)).values())}
+
+        return render_cycle_page(
+            "record_list.html", cycle, "/nhap-thay", "/records", query_page_data
+        )
 
     _add_scoring_pages(routes, render_cycle_page)
     _add_award_pages(routes, render_cycle_page)

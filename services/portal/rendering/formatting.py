@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
-from datetime import date
+from datetime import date, time
 from decimal import Decimal, InvalidOperation
+from functools import cached_property
 from types import MappingProxyType
 from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import quote, urlencode
@@ -16,6 +17,7 @@ from services.portal.rendering.conclusion import conclusion, threshold
 from services.reporting.projections.ballot_queries import ballot_names
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.organisations import shared_terms, terms_of
+from services.reporting.projections.records import Record, records_of
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.timeline_sentences import publisher_display_name
 from services.reporting.projections.unit_queries import names
@@ -54,6 +56,7 @@ class Formatter:
         self.root = "/en" if self.english else ""
         self._names = names(read) if read else None
         self._read = read
+        self._record_subject = cycle
         scope = cluster or (cycle if cycle and "/" in cycle else None)
         self.terms = CLUSTER
         if read is not None:
@@ -157,6 +160,9 @@ class Formatter:
         if not _INSTANT.fullmatch(raw):
             return self.day(raw)
         local = parse_instant(raw).astimezone(LOCAL)
+        if local.time() == time.min and self._records:
+            # A record states only a day, which the read models store as its start.
+            return self.day(raw)
         if self.english:
             return f"{local:%Y-%m-%d %H:%M}"
         return f"{display_date(local.date())} {local:%H:%M}"
@@ -233,12 +239,32 @@ class Formatter:
         linked = Markup(", ").join(self.unit(code, cycle) for code in codes)
         return linked or escape(NOTHING)
 
+    @cached_property
+    def _records(self) -> Mapping[int, Record]:
+        read, subject = self._read, self._record_subject
+        return records_of(read, subject) if read is not None and subject else {}
+
+    def record_label(self, position: int | None) -> Markup:
+        """Return a label that names who recorded an entry of the page's cycle from paper; it is empty for other entries."""
+        record = self._records.get(position or 0)
+        if record is None:
+            return Markup()
+        recorder = self.name(record.recorder)
+        label = self.t("ghi từ văn bản giấy", "recorded from paper")
+        if record.unit:
+            label = f"recorded by {recorder}" if self.english else f"{recorder} nhập thay"
+        if record.own_unit:
+            label += self.t(", về chính mình", ", about itself")
+        if record.state != "recorded":
+            label += f"; {self.label('record state', record.state)}"
+        return Markup(' <small class="recorded">{}</small>').format(label)
+
     def entry_link(self, position: int | None) -> Markup:
         """Return a link to the log entry at *position*."""
         if position is None:
             return escape(NOTHING)
         shown = f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}"
-        return self.link(f"/su-kien/{position}", shown)
+        return self.link(f"/su-kien/{position}", shown) + self.record_label(position)
 
     def ballot(self, cycle: str, ballot: str) -> Markup:
         """Return a link to a ballot, labelled with its title or office."""

@@ -29,6 +29,7 @@ from services.reporting.projections.period_reports import PERIOD_REPORTS
 from services.reporting.projections.pledge_terms import PLEDGE_TERMS
 from services.reporting.projections.pledges import PLEDGES
 from services.reporting.projections.ranking import RANKING
+from services.reporting.projections.records import RECORDS
 from services.reporting.projections.refused import REFUSED
 from services.reporting.projections.requirements import REQUIREMENTS
 from services.reporting.projections.rules import RULES, WORKED_DAYS
@@ -82,6 +83,7 @@ ALL: tuple[Projection, ...] = (
     PLEDGE_TERMS,
     UNIT_KINDS,
     CORRECTIONS,
+    RECORDS,
     SEARCH,
     PARKED,
 )

@@ -17,6 +17,7 @@ from services.reporting.columns import (
     text,
 )
 from services.reporting.projection import Projection
+from services.reporting.projections.records import open_disputes
 from services.reporting.projections.scores import adjustments, deductions, findings
 from thidua.contracts import ballots as b
 from thidua.contracts import scoring as s
@@ -192,6 +193,8 @@ class Ranking:
     reopened: str | None = None
     change_reason: str | None = None
     changed_at: int | None = None
+    contested: bool = False
+    """Whether a unit disputes something that was recorded on its behalf, and has no answer yet."""
 
 
 def ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranking | None:
@@ -222,6 +225,7 @@ def ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranki
         reopened=head["reopened"],
         change_reason=head["change_reason"],
         changed_at=head["changed_at"],
+        contested=bool(open_disputes(read, cycle)),
     )
 
 

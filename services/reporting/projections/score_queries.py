@@ -6,6 +6,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.projections.file_signatures import signatures_of
+from services.reporting.projections.records import recorders_for
 from services.reporting.projections.rules import rulebook
 from services.reporting.projections.scores import (
     adjustments,
@@ -155,10 +156,14 @@ def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]
         for sha256 in row["evidence"] or ()
     }
     files, signatures = [], signatures_of(read, cycle)
+    uploaders = {unit, *recorders_for(read, cycle, unit)}
     for sha256 in sorted({*stored, *cited, *criteria, *protested}):
-        row = stored.get(sha256)
+        uploads = read.rows(evidence, sha256=sha256)
+        # A recorder uploads a unit's files under its own code.
+        own = [item for item in uploads if item["cycle"] == cycle and item["unit"] in uploaders]
+        row = stored.get(sha256) or next(iter(own), None)
         metadata: dict[str, Any] = cited.get(sha256) or dict(row or {})
-        uses = [(upload["cycle"], upload["unit"]) for upload in read.rows(evidence, sha256=sha256)]
+        uses = [(upload["cycle"], upload["unit"]) for upload in uploads if upload not in own]
         files.append(
             EvidenceFile(
                 sha256,
@@ -166,7 +171,7 @@ def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]
                 row["bytes"] if row else metadata.get("bytes"),
                 sorted(criteria.get(sha256, ())),
                 row["position"] if row else None,
-                [use for use in uses if use != (cycle, unit)],
+                uses,
                 signatures.get(sha256),
             )
         )

@@ -39,6 +39,7 @@ from services.reporting.projections.keys import keys
 from services.reporting.projections.organisations import shared_terms, terms_of
 from services.reporting.projections.parked import parked
 from services.reporting.projections.pledge_queries import target_names
+from services.reporting.projections.records import Record, records_at
 from services.reporting.projections.refused import refusals
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.timeline_sentences import (
@@ -122,7 +123,9 @@ def _add_timeline_row(entry: ProjectedEntry, data: EventData | None, rows: Rows)
         outcome=entry.outcome,
         type=entry.type,
         subject=entry.subject,
-        unit=getattr(data, "unit", None) or (source[7:] if source.startswith("/units/") else None),
+        unit=getattr(data, "unit", None)
+        or entry.onbehalfof
+        or (source[7:] if source.startswith("/units/") else None),
         source=source,
         kid=entry.kid,
         seq=entry.seq,
@@ -177,6 +180,8 @@ class TimelineEntry:
     """The correction, withdrawal or later event that ended this event's validity."""
     replaces: Replacement | None = None
     """The replacement of an earlier event by this one."""
+    record: Record | None = None
+    """Who recorded the event from paper; ``source`` is then the recorder and not the acting unit."""
 
 
 def timeline_entries(
@@ -284,7 +289,17 @@ def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
         {item.original: item for item in found},
         {item.position: item for item in found},
     )
-    entries = (_describe_row(read, row, display_names, years, default_names) for row in rows)
+    records = records_at(read, [row["position"] for row in rows])
+    entries = (
+        _describe_row(
+            read,
+            {**row, "record": records.get(row["position"])},
+            display_names,
+            years,
+            default_names,
+        )
+        for row in rows
+    )
     return [
         replace(entry, replaced=replaced.get(entry.position), replaces=replaces.get(entry.position))
         for entry in entries

@@ -88,9 +88,19 @@ def describe_recorded_entry(
         formatted["event"] = name if language == "en" else terms.say(name)
     vi, en = _REOPENINGS.get(withdrawn, (templates.vi, templates.en))
     template = en if language == "en" else terms.say(vi)
-    return template.format_map(
-        {**formatted, "who": publisher_display_name(row["source"], names, language, day)}
+    signer, record = publisher_display_name(row["source"], names, language, day), row.get("record")
+    if record is None:
+        return template.format_map({**formatted, "who": signer})
+    actor = f"/units/{record.unit}" if record.unit else row["source"]
+    sentence = template.format_map(
+        {**formatted, "who": publisher_display_name(actor, names, language, day)}
     )
+    stated = _format_if_date(record.stated, language)
+    if language == "en":
+        how = f"recorded on its behalf by {signer}" if record.unit else "recorded from paper"
+        return f"{sentence} ({how}, stated date {stated})"
+    how = f"{signer} nhập thay" if record.unit else "ghi lại từ văn bản giấy"
+    return f"{sentence} ({how}, khai ngày {stated})"
 
 
 def describe_refused_entry(row: Row, names: Names, terms: Terms, language: str) -> str:

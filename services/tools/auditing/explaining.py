@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING, Final
 
+from services.reporting.projections.records import Record, open_disputes
 from services.reporting.projections.timeline import timeline_entries_at
 from services.tools.auditing.awarding import explain_award
 from services.tools.auditing.balloting import explain_ballot
@@ -22,6 +23,7 @@ from thidua.contracts import units as u
 from thidua.errors import RejectError
 from thidua.log.entry import read_entry
 from thidua.signing import VerifyingKey, parse_jws
+from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -109,11 +111,19 @@ def _annotate_links(archive: HeldFolder, chain: Chain, facts: CycleEvents, until
     keys = keys_of(archive.folder, archive.size)
     with replay_read_models(archive.pages, until) as read:
         flag_outdated(read, facts, chain)
+        for record in open_disputes(read, facts.cycle):
+            chain.add_outdated(
+                record.position,
+                f"{record.unit} kiến nghị về nội dung nhập thay ở mục {record.position}, chưa được trả lời",
+                f"{record.unit} disputes the record at entry {record.position}, and has no answer yet",
+            )
         sentences = timeline_entries_at(read, [link.position for link in chain.links.values()])
         for link in chain.links.values():
             recorded = by_position[link.position]
             if (sentence := sentences.get(link.position)) is not None:
                 link.sentence = BilingualText(sentence.vi, sentence.en)
+                if sentence.record is not None:
+                    link.figures.append(_provenance(sentence.record))
             link.rx, link.signer = format_instant(recorded.event.rx), recorded.event.kid
             if link.position == chain.concluded_by:
                 chain.conclusion = link.sentence
@@ -125,6 +135,18 @@ def _annotate_links(archive: HeldFolder, chain: Chain, facts: CycleEvents, until
                     f"chữ ký của {link.signer} không đúng",
                     f"the signature of {link.signer} is invalid",
                 )
+
+
+def _provenance(record: Record) -> BilingualText:
+    """Describe the source of an event that was recorded from paper, and what its signature does not prove."""
+    vi, en = f"văn bản gốc: {record.document}", f"source document: {record.document}"
+    if record.unit:
+        state = WORDS["record state"][record.state]
+        vi += f"; chữ ký là của bên nhập thay {record.recorder}; {state.vi}"
+        en += f"; the signature is that of the recorder {record.recorder}; {state.en}"
+    if record.own_unit:
+        vi, en = f"{vi}; liên quan đến chính bên nhập", f"{en}; it concerns the recorder itself"
+    return BilingualText(vi, en)
 
 
 def _is_signed(archive: HeldFolder, position: int, keys: Mapping[str, KeyLine]) -> bool:

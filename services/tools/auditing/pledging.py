@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event
-from thidua.clock import local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.words.events import event_name
@@ -72,7 +71,7 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
         event.data.unit
         for event in earlier.all(u.MembershipStarted)
         if event.data.cluster == facts.cycle.split("/")[1]
-        and (event.position > opened.position or event.data.valid_from > local_day(opened.event.rx))
+        and (event.position > opened.position or event.data.valid_from > opened.event.day)
     }
     non_members = set(concluded.data.signed) - set(opened.data.members) - joined
     if non_members:

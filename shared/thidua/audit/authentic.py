@@ -87,6 +87,9 @@ class Authenticity:
         """The checkpoints (size, root) that publishers reported having seen, each with the first position that reports it."""
         self.ids: UsedIds = set()
         """The ids of recorded events. Callers may substitute a disk-backed set."""
+        self._records = 0
+        self._signed_by_units = 0
+        self._recorder_keys: set[str] = set()
         self._registry_positions: list[int] = []
         self._judge_checker = WhoJudged()
         self._root = ""
@@ -157,12 +160,26 @@ class Authenticity:
                     entry, "id", f"mã đã dùng / id {envelope.id} was used before"
                 )
             self.ids.add(event_id)
+            if envelope.onbehalfof is not None:
+                self._records += 1
+                self._recorder_keys.add(parsed.kid)
+            elif envelope.source.startswith("/units/") and "/" in envelope.subject:
+                self._signed_by_units += 1
             if self._registries.take(opened.event):
                 self._registry_positions.append(entry.position)
             if isinstance(opened.event.data, ClockCorrected) and not self._sandbox:
                 self.arrivals.correct(to_ms(opened.event.time), entry.rx_ms)
         self.position = entry.position
         return opened
+
+    def record_counts(self) -> dict[str, int]:
+        """Return the report's counts on records made on a unit's behalf; empty if the log has none."""
+        counts = {
+            "records": self._records,
+            "recorder-keys": len(self._recorder_keys),
+            "signed-by-units": self._signed_by_units,
+        }
+        return counts if self._records else {}
 
     def is_used(self, opened: Opened) -> bool:
         """Return whether the same publisher already has a recorded event with this event's id."""

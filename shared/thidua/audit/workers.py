@@ -269,6 +269,7 @@ def _replay_decisions(
         "refused": counts.refused,
         "own": counts.own,
         "said": counts.said,
+        **authentic.record_counts(),
         **{f"judge-{version}": number for version, number in sorted(counts.versions.items())},
     }
     return part
@@ -287,7 +288,7 @@ def authentic_part(folder: Path, size: int, origin: str, root_spki: str | None) 
             schema_refusals += authentic.take(entry, signatures=False) is None
     _mark_checks_passed(part, AUTHENTIC, authentic.position - schema_refusals)
     _check_seen_checkpoints(part, authentic, TileFolder(folder, size))
-    part.counts = {"reached": authentic.position}
+    part.counts = {"reached": authentic.position, **authentic.record_counts()}
     return part
 
 

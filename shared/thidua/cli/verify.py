@@ -120,7 +120,24 @@ def report(found: Verified) -> str:
         lines.append(
             f"Sai dạng, không xét lại được / refused by schema validation, not replayed: {schema_refusals}"
         )
-    return "\n".join([*lines, "", _format_conclusion(found)])
+    return "\n".join([*lines, *_format_records(found), "", _format_conclusion(found)])
+
+
+def _format_records(found: Verified) -> list[str]:
+    """Return the lines that say what the log proves about events recorded on a unit's behalf."""
+    if not (records := found.counts.get("records")):
+        return []
+    lines = [f"Nhập thay đơn vị / recorded on a unit's behalf: {records}"]
+    if found.counts["recorder-keys"] == 1 and not found.counts["signed-by-units"]:
+        lines.append(
+            "      Một khóa đã nhập mọi việc của các đơn vị; không đơn vị nào tự ký. / "
+            "One key recorded everything that the units did; no unit signed anything itself."
+        )
+    lines.append(
+        "      Sổ chứng minh bên nhập đã nhập gì, không chứng minh đơn vị đã gửi nội dung đó vào ngày được khai. / "
+        "The log proves what the recorder entered, not that the units sent it on the stated dates."
+    )
+    return lines
 
 
 def _format_disclosed_row(row: RowFound) -> str:

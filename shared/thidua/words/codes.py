@@ -335,6 +335,13 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "down": ("làm tròn xuống", "down"),
         "up": ("làm tròn lên", "up"),
     },
+    "record state": {
+        "recorded": ("đơn vị chưa xác nhận", "not confirmed by the unit"),
+        "confirmed": ("đơn vị đã xác nhận", "confirmed by the unit"),
+        "disputed": ("đơn vị kiến nghị", "disputed by the unit"),
+        "upheld": ("kiến nghị được chấp nhận", "dispute upheld"),
+        "rejected": ("kiến nghị không được chấp nhận", "dispute rejected"),
+    },
     "protest outcome": {
         "upheld": ("chấp nhận", "upheld"),
         "rejected": ("không chấp nhận", "rejected"),

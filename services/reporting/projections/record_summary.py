@@ -1,0 +1,44 @@
+"""The query that summarises how much of a cycle was recorded on its units' behalf."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+
+from services.reporting.projections.records import open_disputes, paper_records
+from services.reporting.projections.timeline import timeline
+
+if TYPE_CHECKING:
+    from services.reporting.snapshot import ReadSnapshot
+
+
+@dataclass(frozen=True, slots=True)
+class RecordSummary:
+    """A cycle's recorders and the units with an open dispute. ``is_everything`` means that no other unit signed anything."""
+
+    recorders: list[str]
+    disputing: list[str]
+    is_everything: bool
+
+
+def record_summary(read: ReadSnapshot, cycle: str) -> RecordSummary | None:
+    """Return the summary of a cycle's records, or ``None`` if it has none."""
+    rows = read.rows(paper_records, subject=cycle)
+    if not rows:
+        return None
+    recorders = sorted({row["recorder"] for row in rows})
+    columns = read.table(timeline).c
+    signed_by_others = select(columns.position).where(
+        columns.subject == cycle,
+        columns.outcome == "recorded",
+        columns.source.startswith("/units/"),
+        columns.source.not_in([f"/units/{recorder}" for recorder in recorders]),
+    )
+    return RecordSummary(
+        recorders,
+        sorted({record.unit or "" for record in open_disputes(read, cycle)}),
+        any(row["unit"] for row in rows)
+        and read.connection.execute(signed_by_others.limit(1)).first() is None,
+    )
