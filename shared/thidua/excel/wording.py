@@ -15,8 +15,10 @@ _SECTOR_ABBREVIATIONS: Final = {
     "gđ": "gia đình",
 }
 _DEPARTMENT: Final = re.compile(r"(s?)((?:vh|tt|dl|gđ)+)")
-_IGNORED_WORDS: Final = frozenset({"và", "tỉnh", "thành", "phố", "tp"})
+_IGNORED_WORDS: Final = frozenset({"và", "tỉnh", "tp"})
 """Words that appear in a unit's full name but not in its short name."""
+_CITY: Final = re.compile(r"\bthành\s+phố\b")
+"""The phrase for "city", which is ignored only as a whole, because *Thành* and *Phố* also occur in names."""
 
 
 def comparable(text: str) -> str:
@@ -32,7 +34,7 @@ def comparable_unit(text: str) -> str:
     ``Sở VHTTDL Lào Cai`` and ``Sở Văn hóa, Thể thao và Du lịch tỉnh Lào Cai`` give the same result.
     """
     words = []
-    for word in _WORD.findall(unicodedata.normalize("NFC", text).casefold()):
+    for word in _WORD.findall(_CITY.sub(" ", unicodedata.normalize("NFC", text).casefold())):
         short = _DEPARTMENT.fullmatch(word)
         if short:
             parts = re.findall("vh|tt|dl|gđ", short[2])

@@ -1,0 +1,135 @@
+"""The numbering of Vietnamese documents (``A``, ``I``, ``1.1``, ``a)``, ``-``) and the outline that it describes."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+_NUMERALS: Final = ((10, "X"), (9, "IX"), (5, "V"), (4, "IV"), (1, "I"))
+_PREFIX: Final = r"(?i:phần|mục|nhóm|tiêu chí|tiêu chuẩn|nội dung|chỉ tiêu)\s+"
+_PART: Final = r"(?:\d{1,3}[a-zđ]?|[IVX]{1,4}|[A-ZĐa-zđ])"
+_NUMBER: Final = rf"{_PART}(?:[.,]{_PART}){{0,4}}"
+_BULLET: Final = r"[-–—+*•●▪]"
+_ALONE: Final = re.compile(rf"(?:{_PREFIX})?\(?({_NUMBER})\s*[.):/-]*|({_BULLET})")
+_LEADING: Final = re.compile(
+    rf"(?:{_PREFIX}({_NUMBER})[\s.:–-]+"
+    rf"|\(?({_NUMBER})(?:[.):/]+\s+|[.)](?=[^\W\d]{{2}})|\s*[-–]\s+)"
+    rf"|(\d{{1,2}}(?:\.\d{{1,2}})+)\s+(?![a-z%])"
+    rf"|({_BULLET})\s*)(?=\S)"
+)
+BULLET: Final = "-"
+HEADING: Final = "heading"
+"""The style of an unnumbered row in capitals, which outranks every number."""
+
+
+def roman(number: int) -> str:
+    """Return a small number in Roman numerals."""
+    text = ""
+    for value, numeral in _NUMERALS:
+        count, number = divmod(number, value)
+        text += numeral * count
+    return text
+
+
+class Numbered(NamedTuple):
+    """A text and the parts of its number, such as ``("1", "2")``. A bullet is its own number."""
+
+    parts: tuple[str, ...]
+    text: str
+
+
+def split_number(text: str, number: str = "") -> Numbered:
+    """Separate a row's number from its text; the number is in its own cell or leads the text."""
+    match = _ALONE.fullmatch(number)
+    if match is None:
+        # A heading that is merged across both columns is in the number's cell.
+        text = text or number
+        match = _LEADING.match(text)
+        text = text[match.end() :] if match else text
+    if match is None:
+        return Numbered((), text)
+    return Numbered(tuple(re.split("[.,]", match[match.lastindex or 0])), text)
+
+
+@dataclass(eq=False)
+class Node:
+    """An item of an outline. ``key`` is the caller's index of its row."""
+
+    key: int
+    code: str
+    style: str = ""
+    written: tuple[str, ...] = ()
+    children: list[Node] = field(default_factory=list)
+
+    def walk(self) -> Iterator[Node]:
+        """Yield all descendants in document order."""
+        for child in self.children:
+            yield child
+            yield from child.walk()
+
+
+class Outline:
+    """A tree that is built row by row: a new style of number opens a level, and a known style returns to it."""
+
+    def __init__(self) -> None:
+        self.root = Node(-1, "")
+        self.path: list[Node] = []
+
+    def add(self, key: int, parts: tuple[str, ...], *, is_heading: bool = False) -> Node:
+        """Add a row with the given number. A row without one is numbered by its position."""
+        style = HEADING if is_heading and not parts else self._style(parts)
+        styles = [node.style for node in self.path]
+        if style == HEADING:
+            self.path.clear()
+        elif style in styles:
+            previous = self.path[styles.index(style)]
+            del self.path[styles.index(style) :]
+            if previous.written[-1:] == ("9",) and parts == (*previous.written[:-1], "1") != ("1",):
+                # A spreadsheet stores 1.10 as the number 1.1.
+                parts = (*parts[:-1], "10")
+        is_numbered = style != HEADING and not style.startswith(BULLET)
+        while is_numbered and self.path and not self._may_contain(self.path[-1], style, parts):
+            self.path.pop()
+        parent = self.path[-1] if self.path else self.root
+        position = len(parent.children) + 1
+        if not is_numbered:
+            own = (chr(ord("A") + (position - 1) % 26) if style == HEADING else str(position),)
+        else:
+            own = parts[len(parent.written) :] if _continues(parent, parts) else parts
+        code = f"{parent.code}.{'.'.join(own)}" if parent.code else ".".join(own)
+        node = Node(key, code[0].upper().replace("Đ", "DD") + code[1:], style, parts)
+        parent.children.append(node)
+        self.path.append(node)
+        return node
+
+    def _style(self, parts: tuple[str, ...]) -> str:
+        if not parts or not parts[0].isalnum():
+            return f"{BULLET}{'+' if parts == ('+',) else '' if parts else ' '}"
+        if parts == ("I",) and any(node.written == ("H",) for node in self.path):
+            return "A"
+        return ".".join(map(_part_style, parts))
+
+    @staticmethod
+    def _may_contain(parent: Node, style: str, parts: tuple[str, ...]) -> bool:
+        """Return whether a numbered row can be under *parent*: 2.1 is not under 1, and nothing numbered is under a dash."""
+        if parent.style.startswith((BULLET, f"{style}.")):
+            return False
+        return _continues(parent, parts) or not style.startswith(f"{parent.style}.")
+
+
+def _part_style(part: str) -> str:
+    if part[0].isdecimal():
+        return "1" if part.isdecimal() else "1a"
+    return "I" if set(part) <= set("IVX") else "A" if part.isupper() else "a"
+
+
+def _continues(parent: Node, parts: tuple[str, ...]) -> bool:
+    """Return whether a number repeats that of *parent*, as 2.1 does under 2 or under II."""
+    prefix = parts[: len(parent.written)]
+    if not prefix or len(prefix) == len(parts):
+        return False
+    return parent.written in {prefix, (roman(int(prefix[0])),) if prefix[0].isdecimal() else ()}

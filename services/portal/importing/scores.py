@@ -1,0 +1,147 @@
+"""The reader of a unit's own score workbook, whose rows it matches to the criteria of the adopted table."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from textwrap import shorten
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.importing.cells import CellError, Problem, written
+from services.portal.importing.criteria import BONUS, CODE, MAXIMUM, NAME, PENALTY, CriteriaOutline
+from services.portal.importing.tables import Field, find_tables, likely_tables, missing_columns
+from thidua.contracts.rulebook import parents
+from thidua.excel._layout import plain_words
+from thidua.words.codes import Word
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+    from decimal import Decimal
+
+    from services.portal.importing.cells import Grid
+    from services.portal.importing.criteria import Item
+    from services.portal.importing.numbering import Node
+    from thidua.contracts.rulebook import ScoringTableV3
+
+SCORE: Final = Field(
+    "score",
+    Word("Điểm tự chấm", "Self-assessed points"),
+    "diem tu cham, tu cham, don vi tu cham, diem tu danh gia, tu danh gia, diem dat duoc, diem dat, diem cham, diem, score, points",
+    required=True,
+    unlike="toi da, chuan, thang diem",
+    is_numeric=True,
+)
+NOTE: Final = Field(
+    "note", Word("Ghi chú", "Note"), "giai trinh, thuyet minh, minh chung, ghi chu, ly do, note"
+)
+_MAXIMUM: Final = MAXIMUM._replace(
+    headings="diem toi da, diem chuan, thang diem, toi da, diem quy dinh, maximum",
+    required=False,
+    is_numeric=False,
+)
+FIELDS: Final = (CODE, NAME, _MAXIMUM, SCORE, NOTE)
+_NAME_KEY_LENGTH: Final = 200
+
+
+class ScoresReading(NamedTuple):
+    """Points and notes by criterion code. ``titles`` are the texts above the table, which usually name the unit."""
+
+    points: dict[str, Decimal]
+    notes: dict[str, str]
+    titles: list[str]
+    problems: list[Problem]
+
+
+def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ScoresReading:
+    """
+    Read the points of each criterion, found by its name or else by its number.
+
+    Headings and totals are skipped, and a criterion that the workbook leaves blank is absent from the result.
+    """
+    found = find_tables(grids, FIELDS)
+    if not found:
+        return ScoresReading(
+            {}, {}, [], [Problem("Tệp không có bảng nào.", "The file has no table.")]
+        )
+    tables = [found[index] for index in likely_tables(found, FIELDS, one_sheet=True)]
+    titles = [text for table in tables for text in table.titles]
+    # The numbers alone identify the criteria.
+    needed = [SCORE] if CODE.key in tables[0].columns else FIELDS
+    if missing := missing_columns(tables[0], needed):
+        return ScoresReading({}, {}, titles, missing)
+    source = CriteriaOutline(tables)
+    reading = ScoresReading({}, {}, titles, source.problems)
+    by_name = defaultdict(list)
+    for criterion in scoring.criteria:
+        by_name[_name_key(criterion.name_vi)].append(criterion.code)
+    extras = {
+        other
+        for node in source.outline.root.walk()
+        if any(part.match(plain_words(source.items[node.key].name)) for part in (BONUS, PENALTY))
+        for other in (node, *node.walk())
+    }
+    levels: set[Node] = set()
+    for node in source.outline.root.walk():
+        item = source.items[node.key]
+        named = by_name.get(_name_key(item.name), [])
+        code = _match(node.code, named, scoring, by_number=node not in extras)
+        if code in scoring.lines:
+            levels |= set(node.walk()) if item.row.cell(SCORE.key).text else set()
+            _read_score(item, code, scoring, reading)
+        elif code is None and item.row.cell(SCORE.key).text and not node.children:
+            if node in extras or node in levels:
+                reading.problems.append(item.row.left_out())
+            else:
+                reading.problems.append(
+                    item.row.cell(NAME.key).error(
+                        f"Bảng điểm của cụm không có tiêu chí “{item.name or node.code}”.",
+                        f"The cluster's scoring table has no criterion “{item.name or node.code}”.",
+                    )
+                )
+    return reading
+
+
+def _name_key(name: str) -> str:
+    return plain_words(shorten(name, _NAME_KEY_LENGTH, placeholder=""))
+
+
+def _match(
+    number: str, named: Sequence[str], scoring: ScoringTableV3, *, by_number: bool
+) -> str | None:
+    """Return the code of the criterion or heading with this name; the number decides if the name does not."""
+    if len(named) == 1:
+        return named[0]
+    headings = {parent for code in scoring.lines for parent in parents(code)}
+    candidates: Iterable[str] = named or ([*scoring.lines, *headings] if by_number else [])
+    return next((code for code in candidates if code in {number, f"A.{number}"}), None)
+
+
+def _read_score(item: Item, code: str, scoring: ScoringTableV3, reading: ScoresReading) -> None:
+    cell, maximum = item.row.cell(SCORE.key), scoring.lines[code].maximum
+    try:
+        points = cell.number()
+    except CellError as error:
+        reading.problems.append(error.problem)
+        return
+    if points is None:
+        return
+    if code in reading.points:
+        message = (f"Tiêu chí {code} được chấm hai lần.", f"Criterion {code} is scored twice.")
+        reading.problems.append(cell.error(*message))
+    elif item.points not in {None, maximum}:
+        reading.problems.append(
+            item.points_cell.error(
+                f"Tiêu chí {code} của cụm có điểm tối đa là {written(maximum)}. Tệp có thể theo bảng điểm khác.",
+                f"The maximum of criterion {code} is {maximum}. The file may follow another scoring table.",
+            )
+        )
+    elif not 0 <= points <= maximum:
+        reading.problems.append(
+            cell.error(
+                f"Tiêu chí {code} được từ 0 đến {written(maximum)} điểm.",
+                f"Criterion {code} earns from 0 to {maximum} points.",
+            )
+        )
+    else:
+        reading.points[code] = points
+        if note := item.row.cell(NOTE.key).text:
+            reading.notes[code] = note
