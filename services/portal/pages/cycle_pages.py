@@ -9,6 +9,7 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.documents.dossier import missing_documents
 from services.portal.pages.bars import Figure, bars
+from services.portal.pages.ranking_chart import ranking_chart
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
@@ -161,9 +162,7 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
             lines = found_ranking.rows if found_ranking else []
             return {
                 "ranking": found_ranking,
-                "drawn": bars(
-                    Figure(item.unit, item.total, item.self_score, False) for item in lines
-                ),
+                "chart": ranking_chart(lines),
                 "versions": versions,
                 "table": rules.rules.scoring if rules else None,
                 "replaced": found_ranking and ranking(read, cycle, found_ranking.version - 1),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter, Depends, FastAPI
 from fastapi.responses import HTMLResponse
@@ -12,28 +12,34 @@ from services.portal.pages.audit_pages import audit_pages
 from services.portal.pages.cycle_pages import cycle_pages
 from services.portal.pages.documents import document_files, document_pages
 from services.portal.pages.excel_pages import excel_pages
+from services.portal.pages.home_page import home_page
 from services.portal.pages.open_data_pages import open_data_files, open_data_pages
+from services.portal.pages.paging import PageNumber, paginate
 from services.portal.pages.search_pages import search_pages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
-from services.reporting.progress import STEPS
 from services.reporting.projections.awards import awards_of
-from services.reporting.projections.ballot_queries import ballots_of
-from services.reporting.projections.board import board
-from services.reporting.projections.cycles import all_cycles, milestones_of
+from services.reporting.projections.cycles import all_cycles
 from services.reporting.projections.officers import officers_by_year
 from services.reporting.projections.organisations import shared_terms
 from services.reporting.projections.parked import parked_entries
+from services.reporting.projections.ranking import RankedUnit, ranking
 from services.reporting.projections.refused import refused_events
 from services.reporting.projections.timeline import (
-    entries_by_outcome,
     recorded_event_types,
     timeline_entries,
 )
 from services.reporting.projections.title_holders import current_title_holders
-from services.reporting.projections.unit_queries import all_clusters, all_units
+from services.reporting.projections.unit_queries import (
+    Unit,
+    names,
+    unit_codes,
+    unit_summaries,
+)
 from services.reporting.projections.unit_queries import unit as unit_of
+from services.reporting.projections.units import clusters, memberships
+from services.reporting.projections.units import units as unit_table
 from thidua.text import collation_key
 from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
@@ -43,32 +49,10 @@ if TYPE_CHECKING:
     from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.progress import Board
     from services.reporting.projections.awards import Award
-    from services.reporting.projections.ballot_queries import Ballot
-    from services.reporting.projections.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
 
-RECENT_EVENTS_SHOWN = 10
-_MAX_DETAILED_CYCLES: Final = 12
-"""The number of cycles whose status the home page shows; each needs several queries."""
-
-
-class CycleSummary(NamedTuple):
-    """A cycle's summary on the home page; ``board`` is ``None`` for older cycles."""
-
-    of: Cycle
-    ballots: list[Ballot]
-    board: Board | None
-    notified: bool
-    awards: list[Award]
-
-    @property
-    def finished(self) -> bool:
-        """Whether the cycle has results: it is closed, has award proposals or has a decided ballot."""
-        return bool(self.of.closed or self.awards) or any(
-            ballot.state == "decided" for ballot in self.ballots
-        )
+UNITS_PER_PAGE: Final = 100
 
 
 def add_pages(
@@ -94,6 +78,7 @@ def add_pages(
     add(document_files(moments, archive, boxes, sandbox=renderer.sandbox))
     add(open_data_files(moments))
     for language, prefix in (("vi", ""), ("en", "/en")):
+        add(home_page(moments, renderer, language), prefix)
         add(_registry_pages(moments, renderer, language), prefix)
         add(_log_pages(moments, renderer, language), prefix)
         add(audit_pages(moments, archive, renderer, language), prefix)
@@ -107,56 +92,47 @@ def add_pages(
 def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
-    @routes.get("/")
-    def home() -> HTMLResponse:
-        with moments.reading() as read:
-            return renderer.page(
-                "home.html",
-                language,
-                "/",
-                read,
-                source="/v1/cycles",
-                years=_cycle_summaries(read),
-                steps=STEPS,
-                clusters=all_clusters(read),
-                counted=entries_by_outcome(read),
-                latest=timeline_entries(read, most=RECENT_EVENTS_SHOWN),
-            )
-
     @routes.get("/tro-giup")
     def help_page() -> HTMLResponse:
         with moments.reading() as read:
             return renderer.page("help.html", language, "/tro-giup", read)
 
     @routes.get("/don-vi")
-    def units() -> HTMLResponse:
+    def units(page: PageNumber = 1) -> HTMLResponse:
         with moments.reading() as read:
-            found_units = all_units(read)
+            shown = paginate(unit_codes(read), page, UNITS_PER_PAGE)
+            names(read).load(shown.items)
             return renderer.page(
-                "units.html", language, "/don-vi", read, source="/v1/units", units=found_units
+                "units.html",
+                language,
+                "/don-vi",
+                read,
+                source="/v1/units",
+                page=shown,
+                units=unit_summaries(read, shown.items),
+                ended=shown.total - read.count(unit_table, ended=None),
             )
 
     @routes.get("/don-vi/{code}")
     def unit(code: given.Code) -> HTMLResponse:
         with moments.reading() as read:
             record = require_found(unit_of(read, code), code)
-            clusters = {(m.authority, m.cluster) for m in record.memberships}
-            cycles = [c for c in all_cycles(read) if (c.authority, c.cluster) in clusters]
-            latest = timeline_entries(read, unit=code, most=RECENT_EVENTS_SHOWN)
-            about = {"unit": record, "cycles": cycles, "latest": latest}
-            source = f"/v1/units/{code}"
             return renderer.page(
-                "unit.html", language, f"/don-vi/{code}", read, source=source, **about
+                "unit.html",
+                language,
+                f"/don-vi/{code}",
+                read,
+                source=f"/v1/units/{code}",
+                unit=record,
+                years=_unit_years(read, record),
             )
 
     @routes.get("/cum/{authority}/{cluster}")
     def cluster(authority: given.Code, cluster: given.Code) -> HTMLResponse:
         with moments.reading() as read:
-            named = (c for c in all_clusters(read) if c["cluster"] == cluster)
-            record = next((c for c in named if c["authority"] == authority), None)
-            cycles = [
-                c for c in all_cycles(read) if (c.authority, c.cluster) == (authority, cluster)
-            ]
+            key = {"authority": authority, "cluster": cluster}
+            record = require_found(read.first(clusters, **key), f"{authority}/{cluster}")
+            cycles = all_cycles(read, **key)
             return renderer.page(
                 "cluster.html",
                 language,
@@ -164,7 +140,7 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
                 read,
                 cluster=f"{authority}/{cluster}",
                 source=f"/v1/clusters/{authority}/{cluster}/officers",
-                about=require_found(record, f"{authority}/{cluster}"),
+                about={**record, "memberships": read.rows(memberships, **key)},
                 officers=officers_by_year(read, authority, cluster),
                 cycles=cycles,
                 held=current_title_holders(read, cycles),
@@ -173,26 +149,35 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
     return routes
 
 
-def _cycle_summaries(read: ReadSnapshot) -> list[CycleSummary]:
-    """Return the summaries of all cycles, newest first, with those that have results before the others."""
+def _unit_years(read: ReadSnapshot, unit: Unit) -> list[tuple[str, RankedUnit | None, list[Award]]]:
+    """Return each year of the unit's clusters with its place in the ranking and its awards, newest first."""
+    joined = {(membership.authority, membership.cluster) for membership in unit.memberships}
+    cycles = [
+        cycle
+        for authority, cluster in joined
+        for cycle in all_cycles(read, authority=authority, cluster=cluster)
+    ]
     years = []
-    for index, cycle in enumerate(all_cycles(read)):
-        is_detailed = index < _MAX_DETAILED_CYCLES
-        passed = (
-            {reached.milestone for reached in milestones_of(read, cycle.cycle)}
-            if is_detailed
-            else set()
+    for cycle in sorted(cycles, key=lambda cycle: (-cycle.year, cycle.cycle)):
+        ranked = ranking(read, cycle.cycle)
+        place = (
+            next((row for row in ranked.rows if row.unit == unit.unit), None) if ranked else None
         )
-        years.append(
-            CycleSummary(
-                cycle,
-                ballots_of(read, cycle.cycle) if is_detailed else [],
-                board(read, cycle.cycle) if is_detailed else None,
-                "notified" in passed,
-                awards_of(read, cycle.cycle).rows if is_detailed else [],
-            )
-        )
-    return sorted(years, key=lambda year: not year.finished)
+        awards = [award for award in awards_of(read, cycle.cycle).rows if award.unit == unit.unit]
+        years.append((cycle.cycle, place, awards))
+    return years
+
+
+def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:
+    """Return the units that the timeline can be filtered by: the chosen year's cluster, or all if they are few."""
+    if query.subject and "/" in query.subject:
+        authority, cluster, _ = query.subject.split("/")
+        rows = read.rows(memberships, authority=authority, cluster=cluster)
+    else:
+        rows = read.rows(unit_table) if read.count(unit_table) <= UNITS_PER_PAGE else []
+    return names(read).in_order(
+        {row["unit"] for row in rows} | ({query.unit} if query.unit else set())
+    )
 
 
 def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
@@ -216,7 +201,7 @@ def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) ->
                 more=more,
                 part=part,
                 cycles=all_cycles(read),
-                units=all_units(read),
+                units=_unit_choices(read, part),
                 types=sorted(
                     (
                         (event_type, terms.say(event_name(event_type, language)))

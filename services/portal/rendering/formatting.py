@@ -260,7 +260,13 @@ class Formatter:
         return Markup(' <small class="recorded">{}</small>').format(label)
 
     def entry_link(self, position: int | None) -> Markup:
-        """Return a link to the log entry at *position*."""
+        """Return a link to the details of the log entry at *position*, which does not show the position."""
+        if position is None:
+            return escape(NOTHING)
+        return self.link(f"/su-kien/{position}", self.t("chi\N{NO-BREAK SPACE}tiết", "details"))
+
+    def position_link(self, position: int | None) -> Markup:
+        """Return a link to the log entry at *position*, labelled with it, for the verification pages."""
         if position is None:
             return escape(NOTHING)
         shown = f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}"

@@ -408,9 +408,9 @@ class Milestone:
     last_at: int
 
 
-def all_cycles(read: ReadSnapshot) -> list[Cycle]:
-    """Return all cycles, newest first."""
-    results = [_build_cycle(row) for row in read.rows(cycles)]
+def all_cycles(read: ReadSnapshot, **equals: str) -> list[Cycle]:
+    """Return all cycles, or those with the given column values, newest first."""
+    results = [_build_cycle(row) for row in read.rows(cycles, **equals)]
     return sorted(results, key=lambda cycle: (-cycle.year, cycle.cycle))
 
 

@@ -193,6 +193,21 @@ def all_units(read: ReadSnapshot) -> list[Unit]:
     )
 
 
+def unit_codes(read: ReadSnapshot) -> list[str]:
+    """Return the code of every unit ever registered, sorted by its latest short name."""
+    history = sorted(read.values(unit_names, "valid_from", "position", "unit", "short_vi"))
+    latest = {code: name for _, _, code, name in history}
+    return sorted(latest, key=lambda code: name_key(latest[code]))
+
+
+def unit_summaries(read: ReadSnapshot, codes: Iterable[str]) -> list[Row]:
+    """Return the registry rows of the given units, in the given order, with the name of each unit's kind."""
+    kinds = kinds_of_units(read)
+    return [
+        {**row, "kind_vi": kinds.get(row["unit"])} for row in read.preload(units, "unit", codes)
+    ]
+
+
 def _read_units(read: ReadSnapshot, **equals: str) -> list[Unit]:
     """Return the matching units, with one query per table however many units there are."""
 

@@ -1,0 +1,96 @@
+"""The public home page: the latest results, filtered by year and cluster."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
+
+from fastapi import APIRouter, Query
+from fastapi.responses import HTMLResponse
+
+from services.portal.pages.paging import PageNumber, paginate
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.name_order import name_key
+from services.reporting.projections.awards import awards_of
+from services.reporting.projections.cycles import cycle_of, cycles, milestones
+from services.reporting.projections.outdated import outdated_results
+from services.reporting.projections.ranking import ranking
+from services.reporting.projections.units import clusters
+
+if TYPE_CHECKING:
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.projections.awards import Award
+    from services.reporting.projections.cycles import Cycle
+    from services.reporting.projections.ranking import Ranking
+    from services.reporting.snapshot import ReadSnapshot
+
+CLUSTERS_PER_PAGE: Final = 5
+
+YearFilter = Annotated[str, Query(alias="nam", pattern=r"^([0-9]{4})?$")]
+ClusterFilter = Annotated[str, Query(alias="cum", max_length=40)]
+
+
+class CycleResults(NamedTuple):
+    """What the home page shows of one cluster's year."""
+
+    cycle: Cycle
+    ranking: Ranking | None
+    awards: list[Award]
+    is_outdated: bool
+
+
+def home_page(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+    """Return the route of the home page in ``vi`` or ``en``."""
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get("/")
+    def home(
+        year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
+    ) -> HTMLResponse:
+        with read_models.reading() as read:
+            context = _home_context(read, int(year) if year else None, cluster, page)
+            return renderer.page("home.html", language, "/", read, source="/v1/cycles", **context)
+
+    return routes
+
+
+def _home_context(read: ReadSnapshot, year: int | None, cluster: str, page: int) -> dict[str, Any]:
+    """Select one page of a year's cycles, newest results first. The default is the latest year that has results."""
+    named = sorted(
+        read.values(clusters, "name_vi", "authority", "cluster"), key=lambda row: name_key(row[0])
+    )
+    places = {f"{authority}/{code}": place for place, (_, authority, code) in enumerate(named)}
+    years = {cycle: int(number) for cycle, number in read.values(cycles, "cycle", "year")}
+    results = read.values(milestones, "last_at", "cycle", milestone={"ranking", "award"})
+    latest_result = {cycle: position for position, cycle in sorted(results)}
+    matching = [cycle for cycle in years if not cluster or _cluster_of(cycle) == cluster]
+    if year is None:
+        with_results = [cycle for cycle in matching if cycle in latest_result]
+        year = max((years[cycle] for cycle in with_results or matching), default=None)
+    selected = sorted(
+        (cycle for cycle in matching if years[cycle] == year),
+        key=lambda cycle: (-latest_result.get(cycle, 0), places.get(_cluster_of(cycle), 0)),
+    )
+    shown = paginate(selected, page, CLUSTERS_PER_PAGE)
+    found = (cycle_of(read, cycle) for cycle in shown.items)
+    return {
+        "clusters": list(places),
+        "years": sorted(set(years.values()), reverse=True),
+        "chosen_year": year,
+        "chosen_cluster": cluster,
+        "page": shown,
+        "summaries": [_results_of(read, cycle) for cycle in found if cycle is not None],
+    }
+
+
+def _cluster_of(cycle: str) -> str:
+    return cycle.rpartition("/")[0]
+
+
+def _results_of(read: ReadSnapshot, cycle: Cycle) -> CycleResults:
+    return CycleResults(
+        cycle,
+        ranking(read, cycle.cycle),
+        awards_of(read, cycle.cycle).rows,
+        bool(outdated_results(read, cycle.cycle)),
+    )
