@@ -69,8 +69,6 @@ class _Pages(DeskPages):
     async def submit(self, request: Request, code: given.Code, group: GroupName) -> Response:
         """Handle a submitted batch form: show it again with errors, or show the review page."""
         typed = await read_form(request)
-        if typed is None:
-            return Response(status_code=413)
         return await asyncio.to_thread(self._handle_submission, code, group, typed)
 
     def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:

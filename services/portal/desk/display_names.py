@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
+from services.portal.desk.criterion_sections import criterion_notes
 from services.portal.desk.remedies import FINAL_RESULTS, remedy_label
 from services.portal.desk.resubmission import RESUBMISSION_TITLES, replaced_position
 from services.reporting.projections.ballot_queries import ballots_of
@@ -22,7 +23,6 @@ from services.reporting.projections.ties import ties_of
 from services.reporting.projections.timeline import find_timeline_entry
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
-from thidua.contracts.rulebook import parents
 from thidua.contracts.units import CycleOpened, ScoreProtestedV3
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
     from datetime import datetime
 
+    from services.portal.desk.forms import RowNote
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
     from services.portal.rendering.formatting import Formatter
@@ -181,12 +182,11 @@ class Names:
         )
 
     def heading(self, kind: str, code: str) -> str:
-        """Return the heading of a table row; a criterion's heading includes its maximum points and guidance."""
+        """Return the heading of a table row; a criterion's heading includes its maximum points."""
         name = self.of(kind).get(code, code)
         rulebook = self._ledger.frame(self._subject).rulebook if kind == "criterion" else None
         criteria = rulebook.scoring.criteria if rulebook is not None else ()
-        path = [item for item in criteria if item.code in (*parents(code), code)]
-        line = next((item for item in path if item.code == code), None)
+        line = next((item for item in criteria if item.code == code), None)
         if line is None:
             return name
         t, most = self._formatter.t, self._formatter.points(str(line.maximum))
@@ -194,11 +194,23 @@ class Names:
         if line.target is not None:
             target = self._formatter.points(str(line.target))
             shown += f"; {t('theo tỷ lệ số đo so với', 'in proportion to the measured value out of')} {target}"
-        sections = "".join(f"{item.section} – " for item in path if item.section)
-        guidance = "".join(f" {item.guidance}" for item in path if item.guidance)
-        return (
-            f"{sections}{name} ({t('tối đa', 'at most')} {most}{shown}){guidance and '.'}{guidance}"
-        )
+        return f"{name} ({t('tối đa', 'at most')} {most}{shown})"
+
+    @cached_property
+    def criterion_notes(self) -> Mapping[str, RowNote]:
+        """The section and scoring guidance of each criterion, by code."""
+        rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
+        criteria = rulebook.scoring.criteria if rulebook is not None else ()
+        return criterion_notes(criteria, self._formatter.t("Nhóm", "Group"))
+
+    def adjustment(self, unit: str, code: str) -> str | None:
+        """Return the kind and points of a unit's bonus or minus, or ``None`` if it has none with this code."""
+        recorded = scores(self._read, self.cycle, unit).adjustments if self.cycle else []
+        found = next((item for item in recorded if item["adjustment"] == code), None)
+        if found is None:
+            return None
+        kind = self._formatter.inline_label("ground", found["kind"])
+        return f"{kind} {self._formatter.points(found['points'])}"
 
     @cached_property
     def targets(self) -> Mapping[str, str]:
@@ -256,6 +268,8 @@ class Names:
                     member["member"]: self.units.get(member["unit"], "")
                     for member in conference.board
                 }
+        if "adjustment" in data and (name := self.adjustment(data["unit"], data["adjustment"])):
+            known[data["adjustment"]] = name
         if event == "paper-attached":
             known[data["event"]] = self.event(data["event"])
         display_names = {text: known[text] for text in _collect_strings(data) if text in known}
@@ -385,6 +399,8 @@ def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
     if member == "commendation":
         commendation = names.commendations.get(code)
         return commendation.name_vi if commendation else None
+    if member == "adjustment":
+        return names.adjustment(getattr(task.offer.data, "unit", ""), code)
     if member == "event":
         return names.event(code)
     if member == "ballot":

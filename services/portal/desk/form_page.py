@@ -139,8 +139,6 @@ class _FormPages(DeskPages):
     async def submit(self, request: Request, code: given.Code, task: TaskName) -> Response:
         """Handle a submitted form: show it again with errors, or show the review page."""
         typed = await read_form(request)
-        if typed is None:
-            return Response(status_code=413)
         return await asyncio.to_thread(self._handle_submission, code, task, typed)
 
     def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
@@ -215,6 +213,7 @@ class _FormPages(DeskPages):
             notes=notes,
             more=more,
             own=names.own,
+            criterion_notes=names.criterion_notes,
         )
         fields = writer.fields(input_shapes(task))
         field_labels = dict(labels(fields))

@@ -16,7 +16,7 @@ from thidua.signing import MAX_TOKEN_BYTES
 from thidua.words.fields import FieldWords
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Iterator, Mapping, Sequence
     from datetime import datetime
 
     from services.portal.desk.form_parsing import FormInput
@@ -116,7 +116,7 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
         faults.append(FieldError(CORRECTION.name, *_MISSING))
     invalid_fields = {fault.field for fault in faults}
     for fault in form_faults(event.envelope()):
-        field_error = _to_field_error(fault, read)
+        field_error = _to_field_error(fault, read, input_shapes(task))
         if field_error.field not in invalid_fields:
             faults.append(field_error)
             invalid_fields.add(field_error.field)
@@ -193,11 +193,21 @@ def _blank_row_errors(task: Task, read: ParsedForm) -> Iterator[FieldError]:
                 yield FieldError(f"{shape.name}/{key}/{shape.item.parts[0].name}", *_MISSING)
 
 
-def _to_field_error(fault: FormFault, read: ParsedForm) -> FieldError:
+def _to_field_error(fault: FormFault, read: ParsedForm, shapes: Sequence[FieldSpec]) -> FieldError:
     """Convert a schema validation error to a readable error on a form field."""
     name = read.field(fault.path.removeprefix("/data"))
     if fault.given == "-":
         return FieldError(name, *_MISSING)
-    if name.rpartition("/")[2] in {_POINTS_FIELD, "value", "claimed", "women_percent"}:
+    if _is_number(shapes, name.split("/")):
         return FieldError(name, *_NUMBER_REQUIRED)
     return FieldError(name, f"{fault.vi[:1].upper()}{fault.vi[1:]}.", f"{fault.en}.")
+
+
+def _is_number(shapes: Sequence[FieldSpec], path: Sequence[str]) -> bool:
+    """Return whether the form field at *path* takes a decimal number. Row numbers and keys in the path are skipped."""
+    found = None
+    for step in path:
+        if shape := next((shape for shape in shapes if shape.name == step), None):
+            found = shape.item or shape
+            shapes = found.parts
+    return found is not None and found.kind == "number"

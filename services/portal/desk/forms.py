@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Final
+from itertools import groupby
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.desk.form_parsing import pending_files, row_has_input, row_keys, unused_codes
 
@@ -17,6 +18,8 @@ SPARE_ROWS: Final = 3
 """The number of blank rows added to a table, so that the form works without JavaScript."""
 MAX_RADIO_OPTIONS: Final = 7
 """The maximum number of choices shown as radio buttons; longer lists use a drop-down."""
+MAX_UNDIVIDED_ROWS: Final = 15
+"""The maximum number of criteria shown as one table; a longer score sheet is divided into collapsible sections."""
 _FREE_TEXT_KINDS: Final = frozenset({"line", "text", "lines"})
 """The field kinds that accept free text."""
 
@@ -28,6 +31,21 @@ class Option:
     value: str
     name: str
     chosen: bool = False
+
+
+class RowNote(NamedTuple):
+    """The title of the section that a table row belongs to, and the guidance shown with its heading."""
+
+    section: str = ""
+    guidance: str = ""
+
+
+class Section(NamedTuple):
+    """Consecutive rows of a table under one title, given by their indexes."""
+
+    title: str
+    rows: tuple[int, ...]
+    is_wrong: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +70,30 @@ class Field:
     parts: tuple[Field, ...] = ()
     heads: tuple[str, ...] = ()
     rows: tuple[tuple[str, tuple[Field, ...]], ...] = ()
+    row_notes: Mapping[int, RowNote] = field(default_factory=dict)
+    """The section and guidance of the rows that have any, by index."""
+    first_added: int | None = None
+    """The index of the first row that the user has just added."""
+    is_internal: bool = False
+    """Whether the value is an identifier or an event hash that means nothing to the user."""
+
+    @property
+    def sections(self) -> tuple[Section, ...]:
+        """The table's rows, divided wherever the section changes."""
+        titled = groupby(
+            range(len(self.rows)), lambda row: self.row_notes.get(row, RowNote()).section
+        )
+        sections = []
+        for title, indexes in titled:
+            rows = tuple(indexes)
+            is_wrong = any(cell.is_wrong for row in rows for cell in self.rows[row][1])
+            sections.append(Section(title, rows, is_wrong))
+        return tuple(sections)
+
+    @property
+    def is_divided(self) -> bool:
+        """Whether the table is long enough to be shown as collapsible sections."""
+        return len(self.row_notes) > MAX_UNDIVIDED_ROWS and len(self.sections) > 1
 
     @property
     def text(self) -> str:
@@ -112,6 +154,7 @@ class FormBuilder:
     more: str = ""
     own: Callable[[str], str] = str
     """A function that rewrites a Vietnamese label in the cluster's own terminology."""
+    criterion_notes: Mapping[str, RowNote] = field(default_factory=dict)
 
     def fields(self, shapes: Sequence[FieldSpec], at: str = "") -> tuple[Field, ...]:
         """Build the form fields from their specifications (*shapes*), prefixing each name with the argument *at*."""
@@ -138,6 +181,7 @@ class FormBuilder:
             typed=self.typed.get(at, ()),
             named=pending_files(self.typed, at),
             fault=self.faults.get(at, ""),
+            is_internal=shape.is_internal,
         )
         match shape.kind:
             case "yes":
@@ -165,13 +209,15 @@ class FormBuilder:
         row_writer = self._row_builder(built.name, shape, places)
         # In a blank row, the user chooses the value that would otherwise be the heading.
         selectable = [replace(part, words=part.words._replace(given=False)) for part in shown]
-        rows = []
-        for place in places:
+        rows, row_notes = [], {}
+        for index, place in enumerate(places):
             at = f"{built.name}/{place}"
             heading = ""
             if key_column is not None:
                 code = " ".join(self.typed.get(f"{at}/{key_column.name}", ()))
                 heading = self.heading(key_column.words.known, code) if code else ""
+                if key_column.words.known == "criterion" and code in self.criterion_notes:
+                    row_notes[index] = self.criterion_notes[code]
             cells = row_writer.fields(shown if heading else selectable, f"{at}/")
             rows.append((heading, _compact_cells(cells)))
         heads = tuple(
@@ -179,7 +225,10 @@ class FormBuilder:
             for part in (shown if rows and rows[0][0] else selectable)
             if not (part.words.given or part.words.made or part.kind == "secret")
         )
-        return replace(built, heads=heads, rows=tuple(rows))
+        first_added = len(rows) - self.spare if self.more == built.name else None
+        return replace(
+            built, heads=heads, rows=tuple(rows), row_notes=row_notes, first_added=first_added
+        )
 
     def _lacks_criteria(self, at: str, key_column: FieldSpec, places: Sequence[str]) -> bool:
         """Return whether a form's table omits some of the scoring criteria, as the table of a cross-check may."""

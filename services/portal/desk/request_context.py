@@ -13,7 +13,7 @@ from services.portal.desk.display_names import Names
 from services.portal.desk.form_parsing import FieldError, parse_local_datetime
 from services.portal.desk.personal_data import PERSONAL_DATA_PATTERN
 from services.portal.desk.tasks import known_scope, source_of, tasks
-from services.portal.rendering.errors import require_found
+from services.portal.rendering.errors import FormTooLargeError, require_found
 from services.portal.rendering.formatting import Formatter
 from thidua.clock import WallClock, format_instant
 from thidua.excel.cells import CellFaultError
@@ -117,16 +117,18 @@ class DeskPages:
         return response
 
 
-async def read_form(request: Request) -> FormInput | None:
-    """Decode the submitted form, or return ``None`` if the body is too large."""
+async def read_form(request: Request) -> FormInput:
+    """Decode the submitted form; raise :class:`FormTooLargeError` if it has too many bytes or fields."""
     body = bytearray()
     async for chunk in request.stream():
         body += chunk
         if len(body) > MAX_BODY_BYTES:
-            return None
+            raise FormTooLargeError
     typed: dict[str, tuple[str, ...]] = {}
     pairs = parse_qsl(body.decode("utf-8", "replace"), keep_blank_values=True)
-    for name, text in pairs[:MAX_FIELDS]:
+    if len(pairs) > MAX_FIELDS:
+        raise FormTooLargeError
+    for name, text in pairs:
         typed[name] = (*typed.get(name, ()), text)
     return typed
 

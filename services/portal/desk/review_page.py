@@ -157,7 +157,7 @@ def _original_names(visit: DeskRequest, task: Task, original: Original) -> dict[
     """Return display names for the event type and codes that a correction or withdrawal copies from the *original* event."""
     data, formatter = original.data, visit.formatter
     values = data.model_dump(mode="json", exclude_none=True)
-    same = f"{formatter.t('như ở mục', 'as in entry')} {original.position}"
+    same = formatter.t("như bản gốc", "as in the original")
     internal = {
         values[shape.name]: same
         for shape in field_specs(type(data))

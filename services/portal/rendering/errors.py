@@ -36,6 +36,17 @@ _UNAVAILABLE_MESSAGES: Final = {
     "fix_en": f"Open this page again in {RETRY_SECONDS} seconds.",
 }
 """The messages that replace the door's for the ``BUSY`` code, because those are about submitting events."""
+_FORM_TOO_LARGE: Final = {
+    "status": 413,
+    "retryable": False,
+    "path": None,
+    "title_vi": "Nội dung quá dài, chưa gửi được",
+    "title_en": "The form is too long to send",
+    "detail_vi": "Biểu mẫu có quá nhiều chữ hoặc quá nhiều dòng. Chưa có gì được ký hay ghi nhận.",
+    "detail_en": "The form has too much text or too many rows. Nothing was signed or recorded.",
+    "fix_vi": "Hãy bấm nút Quay lại của trình duyệt, rút ngắn nội dung và đưa phần dài vào tệp đính kèm.",
+    "fix_en": "Press your browser's Back button, shorten the text and attach the long part as a file.",
+}
 
 
 class NotFoundError(ThiduaError):
@@ -44,6 +55,13 @@ class NotFoundError(ThiduaError):
     def __init__(self, given: str) -> None:
         self.given = given
         super().__init__(f"there is no {given!r}")
+
+
+class FormTooLargeError(ThiduaError):
+    """The error raised when a submitted form exceeds the size that the portal accepts."""
+
+    def __init__(self) -> None:
+        super().__init__("the form is too large")
 
 
 class LogLoadingError(RetryError):
@@ -90,6 +108,10 @@ def add_error_handlers(
     @app.exception_handler(NotFoundError)
     async def unknown(request: Request, error: NotFoundError) -> Response:
         return not_found(request, error.given)
+
+    @app.exception_handler(FormTooLargeError)
+    async def too_large(request: Request, _: FormTooLargeError) -> Response:
+        return respond(request, _FORM_TOO_LARGE)
 
     @app.exception_handler(InvalidAsOfError)
     async def no_such_moment(request: Request, error: InvalidAsOfError) -> Response:

@@ -15,6 +15,7 @@ from typing import Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
+from thidua.client._pattern_messages import describe_pattern
 from thidua.contracts import CONTRACTS, Scope, service_of
 from thidua.contracts.base import Code as UnitCode
 from thidua.contracts.base import Reason
@@ -108,7 +109,7 @@ def form_faults(event: dict[str, Any]) -> list[FormFault]:
                 "/id",
                 _format_value(event["id"]),
                 "cần 1 đến 64 ký tự chữ, số hoặc . _ : / -",
-                f"expected {_ID.pattern}",
+                "expected 1 to 64 letters, digits or . _ : / -",
             )
         )
     for name, adapter in _ATTRIBUTES.items():
@@ -193,13 +194,16 @@ def _translate_error(error: dict[str, Any]) -> FormFault:
     )
     if kind in {"points_form", "figure_form"} and (number := _to_decimal_point(error["input"])):
         vi = f'{vi}; hãy viết "{number}"'
+    en = str(error["msg"])
+    if kind == "string_pattern_mismatch":
+        vi, en = describe_pattern(error["ctx"]["pattern"])
     path = "".join(f"/{str(step).replace('~', '~0').replace('/', '~1')}" for step in error["loc"])
     return FormFault(
         Code.SCHEMA_INVALID,
         path,
         "-" if kind == "missing" else _format_value(error["input"]),
         vi.format_map(_MessagePlaceholderValues(limits)),
-        str(error["msg"]),
+        en,
     )
 
 
@@ -220,7 +224,6 @@ _VIETNAMESE_MESSAGES: Final = (
     ("string_type", "cần chữ trong ngoặc kép"),
     ("string_too_short", "cần ít nhất {min_length} ký tự"),
     ("string_too_long", "được nhiều nhất {max_length} ký tự"),
-    ("string_pattern_mismatch", "không đúng mẫu {pattern}"),
     ("literal_error", "cần một trong: {expected}"),
     ("enum", "cần một trong: {expected}"),
     ("int_type", "cần số nguyên, không có ngoặc kép"),

@@ -372,7 +372,7 @@ class Fact(Phrase):
     CONSENT = "consent of the unit or its own authority", "đơn vị hoặc cơ quan quản lý đơn vị đồng ý"
     HAS_ACTIVE_KEY = "{unit} has an active key", "{unit} còn khóa đang dùng"
     HAS_DELEGATE = "{unit} has a delegate", "{unit} có người đại diện"
-    HAS_REDIS_ACCESS = "{unit} has Redis access", "{unit} có quyền truy cập Redis"
+    HAS_REDIS_ACCESS = "{unit} has Redis access", "{unit} được cấp quyền kết nối trực tiếp với hệ thống"
     CYCLE_IS_OPENED = "{name} has been opened", "năm thi đua {name} đã mở"
     CYCLE_NEEDS_REGULATION = "{name} has registrations or a rulebook", "{name} đã có đăng ký thi đua hoặc quy chế"
     PLEDGE_IS_SENT = "the pledge has been sent", "giao ước đã được gửi"

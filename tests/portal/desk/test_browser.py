@@ -118,7 +118,7 @@ def test_a_unit_signs_the_pledge_and_is_told_what_comes_next(
     expect(page.locator("#outcome")).to_contain_text("Đã ghi")
     screenshot(page, tmp_path / "4-recorded.png")
     entry = page.locator("#outcome a").first.get_attribute("href")
-    assert entry.startswith("/su-kien/")
+    assert "/ban-lam-viec/ban-nop/" in entry
     [signed] = desks.said(p.PledgeSigned)
     assert signed.data == p.PledgeSigned(unit="LCA", version=1, signer_role="Giám đốc")
     click_on(page, "Về bàn làm việc")

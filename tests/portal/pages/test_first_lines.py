@@ -21,14 +21,12 @@ LATE = "Báo cáo năm nộp muộn: Sở VHTTDL Điện Biên, Sở VHTTDL Sơn
 @pytest.mark.parametrize(
     ("path", "told"),
     [
-        ("/", f"Các năm thi đua Năm 2020, {FLAG}"),
-        ("/", LATE),
         (YEAR, f"Theo dõi năm thi đua 2020 {FLAG}"),
         (YEAR, LATE),
         (f"{YEAR}/xep-hang", "Xếp hạng năm 2020 Sở VHTTDL Lào Cai đứng đầu với 98,5 điểm"),
-        (f"{YEAR}/bo-phieu", f"Hội nghị và bỏ phiếu năm 2020 {FLAG}"),
+        (f"{YEAR}/bo-phieu", "Cờ thi đua của Bộ Sở VHTTDL Lào Cai 7 phiếu Sở VHTTDL Lai Châu 7 phiếu"),
         (f"{YEAR}/giao-uoc", "Giao ước thi đua năm 2020 7/7 đơn vị đã ký giao ước."),
-        (f"{YEAR}/khen-thuong", "2020 Cờ thi đua của Bộ: Sở VHTTDL Lào Cai, Sở VHTTDL Lai Châu"),
+        (f"{YEAR}/khen-thuong", "Cờ thi đua của Bộ Đã tặng Sở VHTTDL Lào Cai Sở VHTTDL Lai Châu"),
         (f"{YEAR}/ho-so", "2020 Các đơn vị được đề nghị đã gửi hồ sơ"),
         (f"{YEAR}/don-vi/DBN", "Hạng 6 với 95,0 điểm. Bằng khen của Bộ trưởng: đã tặng."),
         ("/nam/BVHTTDL/BGPB/2021", "2021 Tiếp theo: đăng ký (tất cả các đơn vị)."),

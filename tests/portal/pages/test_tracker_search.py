@@ -43,7 +43,7 @@ async def result(reader: httpx.AsyncClient, typed: str, language: str = "") -> s
     assert answer.status_code == 200
     page = Page.read(answer.text)
     assert page.faults == []
-    return answer.text.partition('<div role="status" class="result">')[2].partition("</div>")[0]
+    return answer.text.partition('<div role="status" class="notice')[2].partition("</div>")[0]
 
 
 async def test_a_vote_that_counts_is_found_by_its_whole_tracker_and_by_its_beginning(

@@ -1,7 +1,6 @@
 /** The review page, which displays its values from the exact event that is signed. */
 
 import { dropSigned, idOf, renewDraft } from "./drafts.js";
-import { entryLink } from "./entries.js";
 import { attendHanding, isNewest } from "./handing.js";
 import { tellKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
@@ -12,8 +11,7 @@ import "./stored_files.js";
 import { leaves, writer } from "./values.js";
 
 const at = document.getElementById("review");
-const { origin, root, source, draft, called, entry, signing, closed, prepares, long, more, yes, no, done, see } = at.dataset;
-const english = document.documentElement.lang === "en";
+const { origin, root, source, draft, called, signing, closed, prepares, long, yes, no, done, see } = at.dataset;
 const names = JSON.parse(at.dataset.names);
 const written = writer({ names, yes, no });
 const said = JSON.parse(at.dataset.event);
@@ -35,22 +33,25 @@ function parts(value, kind) {
 
 function show() {
   const places = new Map([...at.querySelectorAll("[data-at]")].map((one) => [one.dataset.at, one]));
-  const list = at.querySelector("dl");
+  const technical = document.getElementById("technical");
   for (const [place, value] of leaves(event.correction ? { ...event.data, correction: event.correction } : event.data)) {
     // All items of a list share one element on the page.
     const shown = places.get(place) ?? places.get(place.replace(/\/\d+$/, ""));
-    if (shown !== undefined) {
+    const isOpaque = shown?.dataset.internal !== undefined && names[value] === undefined;
+    if (isOpaque) (shown.matches(".said > div > dd > *") ? shown.closest("div") : shown).hidden = true;
+    else if (shown !== undefined) {
       if (shown.hasChildNodes()) shown.append("\n");
       shown.append(...parts(value, shown.dataset.kind));
       continue;
     }
-    // Every signed value must be shown, so add a row for this one.
+    // Every signed value must be available to the signer, including those that only software reads.
     const row = document.createElement("div");
-    row.append(Object.assign(document.createElement("dt"), { textContent: `${more}: ${place}` }));
+    row.append(Object.assign(document.createElement("dt"), { textContent: place }));
     const said = document.createElement("dd");
     said.append(...parts(value));
     row.append(said);
-    list.append(row);
+    technical.querySelector("dl").append(row);
+    technical.hidden = false;
   }
   const clock = at.querySelector("[data-time]");
   if (clock !== null) clock.textContent = momentOf(event.time);
@@ -92,15 +93,17 @@ function tellProblem(problem) {
 
 function recorded(receipt) {
   dropSigned(event.id);
-  tell("✓ ");
-  outcome.append(entryLink(entry, receipt.position));
-  // The event is recorded, so a printout should no longer be headed as a review.
+  const after = document.getElementById("after");
   document.querySelector("h1").textContent = done;
-  outcome.className = "result";
-  for (const one of document.querySelectorAll("#buttons, #tried, #handing, .key")) one.hidden = true;
+  for (const part of document.querySelectorAll("#buttons, #tried, #handing, .key")) part.hidden = true;
+  outcome.className = "";
+  outcome.replaceChildren(document.getElementById("confirmation").content.cloneNode(true));
   const link = document.getElementById("receipt");
   link.href = new URL(receipt.position, link.href);
-  document.getElementById("after").hidden = false;
+  after.prepend(outcome);
+  after.hidden = false;
+  scrollTo(0, 0);
+  outcome.focus({ preventScroll: true });
 }
 
 /** Report an event signed on this page whose response came late, after a dropped connection or a busy door. */

@@ -8,7 +8,7 @@ const english = document.documentElement.lang === "en";
 export const writer = ({ names, yes, no }) => (value, kind) => {
   if (typeof value === "boolean") return value ? yes : no;
   if (isShare(value)) return `${value.op === "more-than" ? (english ? "more than " : "trên ") : english ? "at least " : "từ "}${value.num}${value.den === 100 ? " %" : `/${value.den}`}`;
-  if (isFile(value)) return `${names[value.sha256] ?? value.name} (${value.sha256.slice(0, 12)}…)`;
+  if (isFile(value)) return names[value.sha256] ?? value.name;
   if (kind === "number" || kind === "whole") {
     const [whole, part] = String(value).split(".");
     const grouped = whole.replace(/\B(?=(\d{3})+$)/g, english ? "," : ".");

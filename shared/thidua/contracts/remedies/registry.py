@@ -110,7 +110,7 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         "unit",
         until=Bilingual(
             "Đính chính bất cứ lúc nào. Chỉ rút lại khi đơn vị không còn gắn với cụm, việc sáp nhập, khóa, người đại diện "
-            "hay quyền truy cập Redis nào.",
+            "hay quyền kết nối trực tiếp nào.",
             "Correct it at any time. Withdraw it once no membership, merger, active key, delegate or Redis access refers to the unit.",
         ),
         effect=Bilingual(

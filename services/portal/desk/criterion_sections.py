@@ -1,0 +1,33 @@
+"""The sections and scoring guidance that a form shows with a scoring table's criteria."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.desk.forms import RowNote
+from thidua.contracts.rulebook import parents
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from thidua.contracts.rulebook import CriterionV3
+
+
+def criterion_notes(criteria: Sequence[CriterionV3], group_label: str) -> dict[str, RowNote]:
+    """
+    Return each criterion's section and guidance, by code.
+
+    A section runs from the criterion that names it to the next such criterion. Before the first one, criteria
+    are divided by their outermost heading, or else by their group, which is shown after *group_label*.
+    """
+    by_code = {criterion.code: criterion for criterion in criteria}
+    notes, section = {}, None
+    for criterion in criteria:
+        headings = [by_code[code] for code in parents(criterion.code) if code in by_code]
+        section = criterion.section or section
+        fallback = f"{group_label} {criterion.group}"
+        if headings and headings[0].code == criterion.group:
+            fallback = f"{headings[0].code} {headings[0].name_vi}"
+        guidance = " ".join(item.guidance for item in (*headings, criterion) if item.guidance)
+        notes[criterion.code] = RowNote(section or fallback, guidance)
+    return notes

@@ -1,0 +1,88 @@
+"""
+Take screenshots of the portal's main screens, on a phone and on a laptop, from the seed year.
+
+Usage: ``python -m tests.portal.screenshots FOLDER [NAME ...]``; names select some of the screens.
+"""
+
+from __future__ import annotations
+
+import re
+import sys
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import TYPE_CHECKING, Final
+
+import httpx
+from playwright.sync_api import sync_playwright
+
+from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection
+
+    from playwright.sync_api import Page
+
+    from services.tools.scenarios.format import Line
+
+CYCLE: Final = f"{AUTHORITY}/BGPB/2020"
+DESK: Final = "/ban-lam-viec"
+VIEWPORTS: Final = ((360, 740), (1366, 768))
+SCREENS: Final = {
+    "score-sheet-submitted": {
+        "unit-desk": f"{DESK}/CBG",
+        "chair-desk": f"{DESK}/LCH/dieu-hanh/{CYCLE}",
+        "progress": f"/nam/{CYCLE}",
+        "form": None,
+    },
+    "vote-cast": {"conference": f"{DESK}/LCH/hoi-nghi/{CYCLE}"},
+    "result-notified": {
+        "authority-desk": f"{DESK}/{AUTHORITY}",
+        "home": "/",
+        "ranking": f"/nam/{CYCLE}/xep-hang",
+        "awards": f"/nam/{CYCLE}/khen-thuong",
+        "ballots": f"/nam/{CYCLE}/bo-phieu",
+        "pledge": f"/nam/{CYCLE}/giao-uoc",
+        "unit": f"/nam/{CYCLE}/don-vi/LCA",
+        "minutes": f"/nam/{CYCLE}/van-ban/bien-ban-hoi-nghi",
+        "help": "/tro-giup",
+    },
+}
+"""The screens to take before the first event of each type. ``None`` stands for that event's form."""
+
+
+def is_event(word: str) -> Callable[[Line], bool]:
+    """Return a test for the scenario lines that publish an accepted event of one type."""
+    return lambda line: line.expect is None and line.type.split(".")[2] == word
+
+
+def form_path(desk: OpenDesk, line: Line) -> str:
+    """Return the path of the form in which a scenario line's publisher would enter it."""
+    home = httpx.get(desk.url(f"{DESK}/{line.publisher}"), timeout=60).text
+    return re.findall(rf'href="({DESK}/[^"]+/{line.type.split(".")[2]}\.[^"]+)"', home)[0]
+
+
+def capture(page: Page, folder: Path, name: str) -> None:
+    """Save the open page at each viewport size."""
+    for width, height in VIEWPORTS:
+        page.set_viewport_size({"width": width, "height": height})
+        page.screenshot(path=folder / f"{name}-{width}.png", full_page=True)
+
+
+def main(folder: Path, names: Collection[str]) -> None:
+    """Play the seed year and save the screens with the given *names*, or all of them."""
+    with (
+        TemporaryDirectory() as data,
+        OpenDesk(Path(data), is_event(next(iter(SCREENS)))) as desk,
+        sync_playwright() as playwright,
+    ):
+        page = playwright.chromium.launch().new_page(locale="vi-VN")
+        for word, screens in SCREENS.items():
+            line = desk.play_on(is_event(word))
+            for name, path in screens.items():
+                if name in names or not names:
+                    page.goto(desk.url(path or form_path(desk, line)))
+                    capture(page, folder, name)
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]), sys.argv[2:])
