@@ -7,6 +7,7 @@ Usage: ``python -m tests.portal.screenshots FOLDER [NAME ...]``; names select so
 from __future__ import annotations
 
 import re
+import shutil
 import sys
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -16,11 +17,12 @@ import httpx
 from playwright.sync_api import sync_playwright
 
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
+from tests.shared.browser.fixtures import PROGRAMS
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection
 
-    from playwright.sync_api import Page
+    from playwright.sync_api import Page, Playwright
 
     from services.tools.scenarios.format import Line
 
@@ -61,6 +63,12 @@ def form_path(desk: OpenDesk, line: Line) -> str:
     return re.findall(rf'href="({DESK}/[^"]+/{line.type.split(".")[2]}\.[^"]+)"', home)[0]
 
 
+def open_page(playwright: Playwright) -> Page:
+    """Start the installed Chromium and return a new page."""
+    program = next(filter(None, map(shutil.which, PROGRAMS)))
+    return playwright.chromium.launch(executable_path=program).new_page(locale="vi-VN")
+
+
 def capture(page: Page, folder: Path, name: str) -> None:
     """Save the open page at each viewport size."""
     for width, height in VIEWPORTS:
@@ -75,7 +83,7 @@ def main(folder: Path, names: Collection[str]) -> None:
         OpenDesk(Path(data), is_event(next(iter(SCREENS)))) as desk,
         sync_playwright() as playwright,
     ):
-        page = playwright.chromium.launch().new_page(locale="vi-VN")
+        page = open_page(playwright)
         for word, screens in SCREENS.items():
             line = desk.play_on(is_event(word))
             for name, path in screens.items():

@@ -163,7 +163,7 @@ async def test_a_receipt_is_found_where_it_stands(whole: bool, client: httpx.Asy
     )
     page = Page.read(answer.text)
     assert page.faults == []
-    assert "✓ Có trong nhật ký" in page.text
+    assert "Có trong nhật ký, đã ghi nhận" in page.text
     assert "/su-kien/64" in page.links
 
 

@@ -29,7 +29,6 @@ if TYPE_CHECKING:
 
 YEAR = f"/nam/{CYCLE}"
 PAGES = [
-    "/",
     "/don-vi",
     "/don-vi/LCA",
     "/cum/BVHTTDL/BGPB",
