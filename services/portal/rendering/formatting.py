@@ -259,18 +259,16 @@ class Formatter:
             label += f"; {self.label('record state', record.state)}"
         return Markup(' <small class="recorded">{}</small>').format(label)
 
-    def entry_link(self, position: int | None) -> Markup:
-        """Return a link to the details of the log entry at *position*, which does not show the position."""
+    def entry_link(self, position: int | None, label: str = "") -> Markup:
+        """Return a link to the details of the log entry at *position*, with a note if it was recorded from paper."""
         if position is None:
             return escape(NOTHING)
-        return self.link(f"/su-kien/{position}", self.t("chi\N{NO-BREAK SPACE}tiết", "details"))
+        shown = label or self.t("chi\N{NO-BREAK SPACE}tiết", "details")
+        return self.link(f"/su-kien/{position}", shown) + self.record_label(position)
 
     def position_link(self, position: int | None) -> Markup:
-        """Return a link to the log entry at *position*, labelled with it, for the verification pages."""
-        if position is None:
-            return escape(NOTHING)
-        shown = f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}"
-        return self.link(f"/su-kien/{position}", shown) + self.record_label(position)
+        """Return a link to a log entry that is labelled with its position, for the verification pages."""
+        return self.entry_link(position, f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}")
 
     def ballot(self, cycle: str, ballot: str) -> Markup:
         """Return a link to a ballot, labelled with its title or office."""
