@@ -5,17 +5,43 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.ballots.domain import JUDGE
+from services.ballots.domain.agenda import (
+    AgendaItem,
+    Candidate,
+    NextVote,
+    agenda_item,
+    title_candidates,
+)
 from services.ballots.domain.commendations import available_titles
+from services.ballots.domain.conference import find_divergences
 from services.ballots.domain.event_context import build_event_context
-from thidua.deciding.offers import NOTHING, said
+from services.ballots.domain.opening import voter_roll
+from services.ballots.domain.state import Ballot, Conference
+from thidua.contracts.ballots import Divergence
+from thidua.contracts.base import next_year
+from thidua.deciding.offers import NOTHING, free_name, said
+from thidua.deciding.registry import acting_deputy, more_deputies
 
 if TYPE_CHECKING:
+    from collections.abc import Collection, Mapping
     from datetime import datetime
 
     from services.ballots.domain import Cycle
+    from services.ballots.domain.eligibility import Ranking
+    from thidua.contracts.rulebook import Question
+    from thidua.contracts.units import RequiredPaper
     from thidua.deciding.state import Folded
 
-__all__ = ["JUDGE", "commendation_titles"]
+__all__ = [
+    "JUDGE",
+    "AgendaItem",
+    "Ballot",
+    "Candidate",
+    "Conference",
+    "NextVote",
+    "YearEnd",
+    "commendation_titles",
+]
 
 
 def commendation_titles(
@@ -24,3 +50,106 @@ def commendation_titles(
     """Return the codes of the titles with which *commendation* may be proposed or granted."""
     context = build_event_context(said("", subject, now, NOTHING), state.view(), now)
     return available_titles(context, commendation)
+
+
+class YearEnd:
+    """A cycle's year-end conference and award proposals, as the rules see them at one moment."""
+
+    def __init__(self, state: Folded[Cycle], subject: str, at: datetime) -> None:
+        self._context = build_event_context(said("", subject, at, NOTHING), state.view(), at)
+        self._cycle = self._context.cycle
+        self._next = state.cycle(next_year(subject, self._cycle.frame.year + 1)).frame
+
+    @property
+    def members(self) -> tuple[str, ...]:
+        """The units that can attend."""
+        return self._context.members
+
+    @property
+    def voters(self) -> frozenset[str]:
+        """The members that may vote."""
+        return voter_roll(self._context, self._cycle)
+
+    @property
+    def chair(self) -> str | None:
+        """The unit that acts as chair."""
+        return self._context.acting
+
+    @property
+    def officers(self) -> tuple[str, ...]:
+        """The acting chair, followed by the deputies."""
+        context = self._context
+        registry, frame, day = context.registry, context.frame, context.day
+        deputy = acting_deputy(registry, frame, context.before, day, context.version)
+        units = (self.chair, deputy, *more_deputies(registry, frame, day, context.version))
+        return tuple(dict.fromkeys(unit for unit in units if unit is not None))
+
+    @property
+    def conference(self) -> Conference | None:
+        """The latest conference, unless it closed without considering the year's results."""
+        latest = next(reversed([*self._cycle.conferences.values()]), None)
+        if latest is None or latest.state != "closed" or latest.accepted:
+            return latest
+        voted = any(ballot.conference == latest.name for ballot in self._cycle.ballots.values())
+        return latest if voted else None
+
+    @property
+    def ranking(self) -> Ranking | None:
+        """The current ranking, or ``None`` if there is none or scoring is reopened."""
+        facts = self._cycle.considered
+        return None if facts.reopened else facts.ranking
+
+    @property
+    def approved_ranking(self) -> int | None:
+        """The version of the ranking that was approved."""
+        return self._cycle.approved
+
+    @property
+    def reported_ranking(self) -> int | None:
+        """The version of the ranking on which the cluster has reported to the authority."""
+        return self._cycle.decisions.reported
+
+    @property
+    def consent_titles(self) -> tuple[str, ...]:
+        """The titles that are proposed by consensus."""
+        return self._context.organisation.by_consent
+
+    @property
+    def proposals(self) -> Mapping[str, tuple[str, ...]]:
+        """The titles for which each unit is proposed."""
+        titles: dict[str, tuple[str, ...]] = {}
+        for unit, title in self._context.standing_proposals:
+            titles[unit] = (*titles.get(unit, ()), title)
+        return titles
+
+    @property
+    def units_with_dossier(self) -> Collection[str]:
+        """The units that have submitted their dossier."""
+        return self._cycle.decisions.dossiers.keys()
+
+    @property
+    def divergences(self) -> tuple[Divergence, ...]:
+        """The proposals against the ranking, which the minutes must list."""
+        return tuple(
+            Divergence(title=title, proposed=unit, passed_over=other)
+            for title, unit, other in sorted(find_divergences(self._cycle))
+        )
+
+    def agenda_item(self, question: Question) -> AgendaItem:
+        """Return the votes taken on *question* and the step that may follow."""
+        return agenda_item(self._context, question, self._next)
+
+    def candidates(self, title: str) -> tuple[Candidate, ...]:
+        """Return the candidates for *title*, in the order of the ranking."""
+        return title_candidates(self._context, title)
+
+    def required_documents(self, titles: Collection[str]) -> tuple[RequiredPaper, ...]:
+        """Return the documents that the authority requires in a dossier for *titles*."""
+        return self._context.required_documents(titles)
+
+    def free_name(self, stem: str) -> str:
+        """Return an unused name for a conference or a ballot."""
+        cycle = self._cycle
+        return free_name(
+            stem, {*cycle.conferences, *cycle.ballots, *cycle.elections, *cycle.consents}
+        )

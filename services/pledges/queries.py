@@ -1,5 +1,44 @@
 """The typed interface through which other services read the pledges service's state."""
 
-from services.pledges.domain import JUDGE
+from __future__ import annotations
 
-__all__ = ["JUDGE"]
+from typing import TYPE_CHECKING
+
+from services.pledges.domain import JUDGE
+from services.pledges.domain.derived_events import pledge_members
+from thidua.clock import local_day
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from services.pledges.domain.state import Cycle
+    from thidua.contracts.pledges import PledgeDraftedV2
+    from thidua.deciding.state import Folded
+
+__all__ = ["JUDGE", "has_pledge", "latest_draft", "open_version", "units_yet_to_sign"]
+
+
+def latest_draft(state: Folded[Cycle], subject: str) -> PledgeDraftedV2 | None:
+    """Return the latest draft of a cycle's pledge, or ``None`` if it has none."""
+    draft = state.cycle(subject).draft
+    return None if draft is None else draft.data
+
+
+def has_pledge(state: Folded[Cycle], subject: str) -> bool:
+    """Return whether a cycle has a draft of its own, or is covered by the previous year's pledge."""
+    cycle = state.cycle(subject)
+    before = state.cycle(cycle.frame.before)
+    return cycle.version > 0 or (before.in_force and before.term[1] >= cycle.frame.year)
+
+
+def open_version(state: Folded[Cycle], subject: str) -> int | None:
+    """Return the version of the pledge that members can sign, or ``None`` if none is open."""
+    opened = state.cycle(subject).opened
+    return None if opened is None else opened.version
+
+
+def units_yet_to_sign(state: Folded[Cycle], subject: str, at: datetime) -> tuple[str, ...]:
+    """Return the members that have neither signed nor declined a cycle's pledge."""
+    cycle, view = state.cycle(subject), state.view()
+    members = pledge_members(view.registry(subject), cycle.frame, local_day(at), view.version)
+    return tuple(unit for unit in members if unit not in cycle.answered)

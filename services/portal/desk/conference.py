@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
     from datetime import date
 
+    from services.portal.desk.ledger import Ledger
     from services.portal.desk.secret_setup import BallotSetup
     from services.portal.desk.tasks import Task
     from services.reporting.snapshot import ReadSnapshot
@@ -239,10 +240,14 @@ def group_by_step(
     return grouped
 
 
-def members_without_keys(registry: Registry, members: Iterable[str]) -> list[str]:
+def members_without_keys(ledger: Ledger, authority: str, members: Sequence[str]) -> list[str]:
     """Return the members without an active signing key, which can vote only on paper or by show of hands."""
+    homes = {ledger.registry(authority).home_of(unit) for unit in members}
     signing = {
-        key.owner for key in registry.keys.values() if key.status == "active" and key.use == "sign"
+        key.owner
+        for home in homes
+        for key in ledger.registry(home).keys.values()
+        if key.status == "active" and key.use == "sign"
     }
     return [unit for unit in members if f"/units/{unit}" not in signing]
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Annotated, Final
 
-from fastapi import APIRouter, Header, Response
+from fastapi import APIRouter, Header, Request, Response
 from fastapi.responses import HTMLResponse
 
 from services.portal.desk.conference import (
@@ -20,6 +20,8 @@ from services.portal.desk.display_names import task_title
 from services.portal.desk.request_context import POLICY, ROOT, DeskPages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
+from services.portal.rendering.page_route import request_address
+from services.portal.rendering.qr_codes import qr_code
 from services.reporting.projections.cycles import cycle_of
 from thidua.clock import local_day
 
@@ -30,6 +32,7 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "/{code}/hoi-nghi/{authority}/{cluster}/{year}"
+_JOIN: Final = "/hoi-nghi"
 
 
 def conference_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
@@ -37,6 +40,7 @@ def conference_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveL
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         page = _Page(moments, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}{_JOIN}/{{authority}}/{{cluster}}/{{year}}", page.join)
         routes.add_api_route(f"{prefix}{ROOT}{PATH}", page.show)
     return routes
 
@@ -44,8 +48,20 @@ def conference_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveL
 class _Page(DeskPages):
     """The conference page's handler for one language."""
 
+    def join(self, cycle: given.Cycle) -> Response:
+        """Render the page behind the projector's QR code, on which a delegate picks their unit."""
+        ledger = self.live.newest()
+        require_found(ledger.frame(cycle).opened or None, cycle)
+        members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))
+        with self.moments.reading() as read:
+            path = f"{ROOT}{_JOIN}/{cycle}"
+            return self.page(
+                "conference_join.html", path, read, ledger, cycle=cycle, members=members
+            )
+
     def show(
         self,
+        request: Request,
         code: given.Code,
         cycle: given.Cycle,
         if_none_match: Annotated[str | None, Header()] = None,
@@ -80,6 +96,7 @@ class _Page(DeskPages):
             def with_title(task: Task) -> tuple[Task, str]:
                 return task, task_title(task, visit.names(task))
 
+            join = f"{request_address(request).site}{visit.formatter.root}{ROOT}{_JOIN}/{cycle}"
             response = self.page(
                 "conference.html",
                 f"{ROOT}/{code}/hoi-nghi/{cycle}",
@@ -89,8 +106,19 @@ class _Page(DeskPages):
                 code=code,
                 of_year=of_year,
                 at=view,
+                join=join,
+                may_record=code
+                in {
+                    of_year.authority,
+                    view.led.chair,
+                    view.led.deputy,
+                    *visit.ledger.frame(cycle).recording.recorders,
+                },
+                qr=qr_code(
+                    join, visit.formatter.t("Mã QR của địa chỉ này", "QR code of this address")
+                ),
                 agree=counts_agree,
-                keyless=members_without_keys(registry, members),
+                keyless=members_without_keys(visit.ledger, of_year.authority, members),
                 took_over=board_successors(registry, view, local_day(visit.now)),
                 brief=shorten_names({unit: visit.formatter.name(unit) for unit in members}),
                 steps={

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, get_args
 
 from services.portal.desk.criterion_sections import criterion_notes
 from services.portal.desk.remedies import FINAL_RESULTS, remedy_label
@@ -23,7 +23,9 @@ from services.reporting.projections.ties import ties_of
 from services.reporting.projections.timeline import find_timeline_entry
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
+from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, ScoreProtestedV3
+from thidua.deciding.registry import regulation_of
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
@@ -319,7 +321,19 @@ class Names:
             rulebook = self._ledger.frame(self._subject).rulebook
             return {"most": self.most(task), "self_vote": rulebook and rulebook.voting.self_vote}
         proposed = self.commendations.get(getattr(task.offer.data, "commendation", ""))
-        return {"most": self.most(task), "commendation": proposed, "titles": self.titles}
+        context: dict[str, Any] = {
+            "most": self.most(task),
+            "commendation": proposed,
+            "titles": self.titles,
+        }
+        if task.event == "commendation-proposed":
+            frame = self._ledger.frame(self._subject)
+            regulation = regulation_of(self._ledger.registry(frame.authority), frame)
+            context["recipients"] = {
+                title.code: [holder for holder in get_args(Holder) if title.may_be_held_by(holder)]
+                for title in (regulation.titles if regulation else ())
+            }
+        return context
 
     def choices_in(self, task: Task) -> Callable[[str], Mapping[str, str]]:
         """

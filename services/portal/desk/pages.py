@@ -23,6 +23,7 @@ from services.portal.desk.request_context import (
 from services.portal.desk.scripts import script_routes
 from services.portal.desk.submission_pages import submission_pages
 from services.portal.desk.workbook_page import workbook_pages
+from services.portal.desk.year_end_pages import year_end_pages
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
@@ -41,6 +42,7 @@ def add_desk(
         submission_pages(read_models, renderer, live),
         guide_pages(read_models, renderer, live),
         conference_pages(read_models, renderer, live),
+        year_end_pages(read_models, renderer, live),
         chair_dashboard_pages(read_models, renderer, live),
         batch_pages(read_models, renderer, live),
         workbook_pages(read_models, renderer, live),

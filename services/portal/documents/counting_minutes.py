@@ -141,6 +141,13 @@ def counting_minutes(
     )
 
 
+def held_at(ballot: Ballot, conference: Conference | None) -> str:
+    """Return the time that dates a ballot. For one that was recorded from its count, only the conference's is known."""
+    if ballot.recorded is not None and conference is not None and conference.starts:
+        return conference.starts
+    return ballot.decided or ballot.closed or ballot.opened
+
+
 def percent_of(votes: int, base: int) -> str:
     """Format *votes* as a percentage of *base*, rounded half up to two places, such as ``85.71``."""
     hundredths = (votes * 20_000 + base) // (2 * base)
@@ -203,7 +210,7 @@ def _build_secret_box(
 def _names_on_count_day(
     read: ReadSnapshot, ballot: Ballot, conferences: list[Conference], cycle: str
 ) -> dict[str, str]:
-    moment = ballot.decided or ballot.closed or ballot.opened
+    moment = held_at(ballot, next(iter(conferences), None))
     day: date = parse_instant(moment).astimezone(LOCAL).date()
     unit_names = names(read)
     codes = {*ballot.nominees, *ballot.roll}

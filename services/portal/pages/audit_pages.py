@@ -9,12 +9,13 @@ from fastapi.responses import HTMLResponse
 
 from services.archive.check_results import read_checks, status_indicators
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
-from services.portal.api.sealed import checkpoint_qr_code, sealed_entry
+from services.portal.api.sealed import sealed_entry
 from services.portal.pages.event_fields import describe_payload
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.qr_codes import qr_code
 from services.reporting.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from services.reporting.projections import ALL
 from services.reporting.projections.corrections import corrections_of
@@ -100,7 +101,7 @@ def audit_pages(
                 called={model.name: (model.vi, model.en) for model in ALL},
                 gate=archive.gate(),
                 checkpoint=checkpoint,
-                qr=checkpoint_qr_code(checkpoint, label) if checkpoint else None,
+                qr=qr_code(checkpoint.text, label) if checkpoint else None,
                 checks=checks,
                 lamps=status_indicators(checks[0] if checks else None),
                 counted=entries_by_outcome(read),

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Path, Request
 from fastapi.responses import HTMLResponse, RedirectResponse, Response
 
-from services.portal.api.sealed import checkpoint_qr_code
 from services.portal.documents.dossier import build_dossier, missing_documents
 from services.portal.documents.files import MEDIA, file_extensions, render_file
 from services.portal.documents.papers import (
@@ -19,6 +18,7 @@ from services.portal.documents.papers import (
 from services.portal.documents.provenance import provenance_at
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
+from services.portal.rendering.qr_codes import qr_code
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.file_signatures import signatures_of
@@ -69,7 +69,7 @@ def document_pages(
                 about=about,
                 paper=paper,
                 under=_build_footer(archive, read.position, sandbox=renderer.sandbox),
-                qr=checkpoint_qr_code(checkpoint, label) if checkpoint else None,
+                qr=qr_code(checkpoint.text, label) if checkpoint else None,
             )
 
     @routes.get(f"/nam/{_YEAR}/van-ban")

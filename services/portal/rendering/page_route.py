@@ -57,7 +57,7 @@ class PageRoute(APIRoute):
         page = super().get_route_handler()
 
         async def render(request: Request) -> Response:
-            _CURRENT_ADDRESS.set(_request_address(request))
+            _CURRENT_ADDRESS.set(request_address(request))
             return await page(request)
 
         async def handle(request: Request) -> Response:
@@ -70,7 +70,8 @@ class PageRoute(APIRoute):
         return handle
 
 
-def _request_address(request: Request) -> Address:
+def request_address(request: Request) -> Address:
+    """Return the URL that the browser requested."""
     forwarded = request.headers.get("x-forwarded-proto")
     scheme = forwarded if forwarded in _SCHEMES else request.scope["scheme"]
     host = request.headers.get("host", "")

@@ -20,6 +20,7 @@ from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.conference_records import proceedings
 from services.reporting.projections.leadership import presiding_units
+from thidua.clock import local_day, parse_instant, start_of_local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
@@ -27,7 +28,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import Row, Rows
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
@@ -317,7 +318,7 @@ def conferences_of(read: ReadSnapshot, cycle: str) -> list[Conference]:
     presides = presiding_units(read, cycle)
     for row in read.rows(conferences, cycle=cycle):
         fields: dict[str, Any] = {name: row[name] for name in Conference.__slots__ if name in row}
-        fields["recorded_afterwards"] = (row["starts"] or "") < (row["convened"] or "")
+        fields["recorded_afterwards"] = _is_recorded_afterwards(row)
         if notes := read.first(proceedings, cycle=cycle, conference=row["conference"]):
             fields["discussion"], fields["conclusions"] = notes["discussion"], notes["conclusions"]
         if row["conference"] in presides:
@@ -326,6 +327,14 @@ def conferences_of(read: ReadSnapshot, cycle: str) -> list[Conference]:
             fields[name] = fields[name] or []
         results.append(Conference(**fields))
     return results
+
+
+def _is_recorded_afterwards(row: Row) -> bool:
+    if (row["starts"] or "") < (row["convened"] or ""):
+        return True
+    # An opening that was recorded on the chair's behalf has only a date, which is stored as its first moment.
+    opened = parse_instant(row["opened"]) if row["opened"] else None
+    return opened is not None and opened == start_of_local_day(local_day(opened))
 
 
 def cluster_report(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:

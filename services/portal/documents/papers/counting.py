@@ -18,7 +18,7 @@ from services.portal.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.documents.counting_minutes import counting_minutes
+from services.portal.documents.counting_minutes import counting_minutes, held_at
 from services.portal.documents.papers.facts import (
     absentees,
     format_date,
@@ -55,7 +55,7 @@ def counting_minutes_paper(facts: DocumentData) -> Paper | None:
         source += f", kết quả ở mục {ballot.decided_at}"
     return Paper(
         f"Biên bản kiểm phiếu {ballot.ballot}, {minutes.cycle}",
-        parse_instant(ballot.decided or ballot.closed or ballot.opened),
+        parse_instant(held_at(ballot, minutes.conference)),
         (*_opening_blocks(facts, minutes), *_MinutesBody(minutes, facts.formatter).blocks),
         source,
     )
@@ -104,7 +104,14 @@ class _MinutesBody:
         if ballot.closed:
             why = f" ({formatter.label('closed by', ballot.closed_by)})" if ballot.closed_by else ""
             closed = f" Kết thúc: {format_time(ballot.closed)}{why}."
-        self._add_blocks(Line(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}"))
+        if ballot.recorded is None:
+            self._add_blocks(Line(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}"))
+        else:
+            self._add_blocks(
+                Line(
+                    f"1. Tại hội nghị bắt đầu lúc {format_time(held_at(self.minutes.ballot, conference))}."
+                )
+            )
         if conference is None:
             self._add_blocks(Line(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {PERSON}."))
         else:
@@ -186,10 +193,15 @@ class _MinutesBody:
                 f"; đã tham gia: {ballot.participants}" if ballot.participants is not None else ""
             )
             lines.append(f"Tối thiểu phải tham gia: {ballot.quorum}{took}.")
+        method = (
+            formatter.label("vote method", ballot.recorded.method)
+            if ballot.recorded
+            else formatter.label("mode", ballot.mode)
+        )
         self._add_blocks(
             Heading("II. Nội dung bỏ phiếu"),
             Line(
-                f"1. {formatter.title(ballot.about)}, hình thức: {formatter.label('mode', ballot.mode)}{after}. "
+                f"1. {formatter.title(ballot.about)}, hình thức: {method}{after}. "
                 f"Danh sách: {self._join_unit_names(ballot.nominees)}."
             ),
             Line(f"2. {' '.join(lines) or f'Danh sách có quyền bỏ phiếu: {DOTS}.'}"),
@@ -209,6 +221,9 @@ class _MinutesBody:
                 Items(self._ballot_figure_lines(ballot.valid)),
                 self._nominee_table(self.minutes.lines),
             )
+        if ballot.recorded is not None and ballot.recorded.method == "paper":
+            cited = f": {ballot.recorded.record}" if ballot.recorded.record else ""
+            self._add_blocks(Line(f"Số liệu ghi theo biên bản kiểm phiếu đã ký{cited}."))
         if self.minutes.counts:
             self._add_blocks(self._count_table())
         if by_hand := self.minutes.by_hand:

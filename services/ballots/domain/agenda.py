@@ -1,0 +1,120 @@
+"""A cycle's agenda: for each question, the votes taken so far and the vote or tie decision that may follow."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.event_context import check_candidate, office_occupancy
+from services.ballots.domain.nominations import check_eligibility
+from services.ballots.domain.opening import check_no_exclusive_title, places_to_fill
+from services.ballots.domain.outcome import current_ranks
+from services.ballots.domain.places import check_not_repeated, next_round_nominees
+from thidua.contracts import ballots as b
+from thidua.deciding import Refused
+from thidua.deciding.registry import year_members
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+    from services.ballots.domain.state import Ballot
+    from thidua.contracts.rulebook import Question
+    from thidua.deciding.registry import Frame
+
+
+class Candidate(NamedTuple):
+    """A unit that could be voted on, and the refusal that prevents it, if any."""
+
+    unit: str
+    obstacle: Refused | None = None
+
+
+class NextVote(NamedTuple):
+    """A vote that may be taken now; ``previous`` is the ballot that ordered it as a further round."""
+
+    candidates: tuple[Candidate, ...]
+    places: int
+    round: int = 1
+    previous: str | None = None
+
+
+@dataclass(frozen=True)
+class AgendaItem:
+    """
+    The state of one question. An office is filled for the next year (``for_year``).
+
+    ``ballots`` includes the void ones, and ``holders`` lists the units that already hold the office. At most
+    one of ``next_vote`` and ``open_tie`` is set.
+    """
+
+    question: Question
+    for_year: int | None
+    ballots: tuple[Ballot, ...]
+    holders: tuple[str, ...] = ()
+    next_vote: NextVote | None = None
+    open_tie: Ballot | None = None
+
+
+def agenda_item(context: EventContext, question: Question, next_year: Frame) -> AgendaItem:
+    """Return the state of *question*; the officers of *next_year* determine which offices are vacant."""
+    about, cycle = question.about, context.cycle
+    for_year = next_year.year if about in OFFICES else None
+    seat = office_occupancy(about, next_year, context.registry, context.day, context.version)
+    holders = seat.held if for_year else ()
+    ballots = tuple(
+        item for item in cycle.ballots.values() if item.question_key == (about, for_year)
+    )
+    held = [ballot for ballot in ballots if ballot.state != "voided"]
+    last = held[-1] if held else None
+    if any(ballot.running for ballot in held) or (for_year and seat.free <= 0):
+        return AgendaItem(question, for_year, ballots, holders)
+    if last and last.equal and last.tied and last.tied.left_to:
+        return AgendaItem(question, for_year, ballots, holders, open_tie=last)
+    if last and last.ordered and (among := next_round_nominees(last, context)):
+        candidates = tuple(map(Candidate, among))
+        further = NextVote(candidates, last.ordered.places, last.ordered.round, last.name)
+        return AgendaItem(question, for_year, ballots, holders, further)
+    candidates = (
+        _office_candidates(context, seat, for_year)
+        if for_year
+        else title_candidates(context, about)
+    )
+    nominees = tuple(candidate.unit for candidate in candidates if candidate.obstacle is None)
+    opened = b.BallotOpened.model_construct(about=about, nominees=nominees)
+    places = places_to_fill(opened, context, cycle, question, seat)
+    first = NextVote(candidates, places) if places or not held else None
+    return AgendaItem(question, for_year, ballots, holders, first)
+
+
+def title_candidates(context: EventContext, title: str) -> tuple[Candidate, ...]:
+    """Return the year's members as candidates for *title*, in the order of the ranking."""
+    definition, ranks = context.titles.get(title), current_ranks(context.cycle)
+    if definition is None:
+        return ()
+    members = year_members(context.registry, context.frame, context.day, context.version)
+    return tuple(
+        Candidate(
+            unit,
+            check_candidate(context, unit, title)
+            or check_eligibility(unit, title, context)
+            or check_no_exclusive_title(unit, definition, context)
+            or check_not_repeated(unit, title, context),
+        )
+        for unit in sorted(members, key=ranks.__getitem__)
+    )
+
+
+def _office_candidates(
+    context: EventContext, seat: OfficeOccupancy, year: int
+) -> tuple[Candidate, ...]:
+    def obstacle(unit: str) -> Refused | None:
+        if unit in seat.barred:
+            return Refused(Code.OVERLAP, {"what": Fact.BOTH_OFFICES(unit, year)})
+        if unit in context.cycle.boards:
+            return Refused(Code.BOARD_INVALID, {"fault": Fact.NOMINEE_ON_THE_BOARD, "given": unit})
+        return None
+
+    members = sorted(context.members_of(year), key=current_ranks(context.cycle).__getitem__)
+    return tuple(Candidate(unit, obstacle(unit)) for unit in members if unit not in seat.held)

@@ -1,0 +1,201 @@
+"""The events that record a whole conference from one form: whatever the log still lacks, in the order of the agenda."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.portal.desk.conference_pledge import NextPledge
+from services.portal.desk.conference_votes import VoteEntry
+from services.portal.desk.form_parsing import parse_local_datetime
+from services.reporting.projections.conferences import conferences_of
+from thidua.clock import LOCAL, parse_instant
+from thidua.contracts import ballots as b
+from thidua.excel.cells import CellFaultError
+from thidua.text import display_date
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from services.portal.desk.entry_form import EntryForm
+    from thidua.contracts import EventData
+
+_MAX_TEXT: Final = 8000
+_ATTENDANCE: Final = ("present", "remote", "absent")
+
+
+class ConferenceEntry:
+    """
+    The conference form of one cycle.
+
+    ``presiders`` lists the officers for which the signer can act; the form is unavailable if there is none.
+    ``recorded`` is what the log already holds about the conference. Every step compares the input with the
+    log, so the form can be signed several times: during a live conference, or to continue after a failure.
+    """
+
+    def __init__(self, form: EntryForm) -> None:
+        self.form, year = form, form.year_end
+        conference = year.conference
+        self.name = conference.name if conference else year.free_name("hoi-nghi")
+        self.has_opened = conference is not None and conference.state in {"open", "closed"}
+        presiding = conference.presiding if conference and self.has_opened else None
+        officers = (presiding,) if presiding else year.officers
+        self.presiders = tuple(unit for unit in officers if form.can_act_for(unit))
+        known = conferences_of(form.request.read, form.cycle)
+        self.recorded = next((item for item in known if item.conference == self.name), None)
+        self.votes = VoteEntry(form, self.name, self._add_in_session)
+        self.pledge = NextPledge(form)
+        self.attendance: b.AttendanceRecorded | None = None
+        self._prefill()
+
+    @property
+    def presider(self) -> str:
+        """The unit whose acts the conference's events are."""
+        chosen = self.form.raw("presiding")
+        return chosen if chosen in self.presiders else self.presiders[0]
+
+    def _prefill(self) -> None:
+        form, recorded = self.form, self.recorded
+        if recorded is not None and recorded.starts:
+            starts = parse_instant(recorded.starts).astimezone(LOCAL)
+            form.prefill("day", display_date(starts.date()))
+            form.prefill("time", f"{starts:%H:%M}")
+            for name in ("place", "discussion", "conclusions"):
+                form.prefill(name, getattr(recorded, name) or "")
+            for status in _ATTENDANCE:
+                for unit in getattr(recorded, status):
+                    form.prefill(f"attendance/{unit}", status)
+        for unit in form.year_end.members:
+            form.prefill(f"attendance/{unit}", "present")
+        form.prefill("time", "08:00")
+        form.prefill("presiding", *self.presiders[:1])
+        form.prefill("closed", "yes")
+
+    def plan(self, *, is_submitted: bool) -> None:
+        """Plan the missing events of a submitted form, and find the votes that the form must ask for."""
+        if is_submitted:
+            self._convene()
+            self._record_attendance()
+        self.votes.plan_titles()
+        # The outgoing chair can draft next year's pledge only until its successor is elected.
+        self.pledge.plan_draft()
+        self.votes.plan_offices()
+        self.pledge.plan_signatures()
+        if is_submitted:
+            self._record_proceedings()
+
+    def _convene(self) -> None:
+        form, recorded = self.form, self.recorded
+        form.day, place = form.past_day("day"), form.text("place", required=True)
+        starts = self._read_start()
+        if form.day is None or starts is None or place is None:
+            return
+        form.document_field = "scan"
+        cited = f"Biên bản hội nghị ngày {display_date(form.day)}"
+        form.document = form.read("scan", "file") or cited
+        agenda = tuple(recorded.agenda) if recorded else ()
+        convened = b.ConferenceConvened(
+            conference=self.name, starts=starts, place=place, agenda=agenda
+        )
+        if form.year_end.conference is None:
+            form.add("day", convened, self.presider)
+        elif recorded and (parse_instant(recorded.starts or ""), recorded.place) != (starts, place):
+            reason = "Ghi lại thời gian, địa điểm theo thực tế hội nghị"
+            form.add("day", convened, self.presider, correction=reason)
+
+    def _read_start(self) -> datetime | None:
+        form = self.form
+        if form.day is None:
+            return None
+        try:
+            return parse_local_datetime(f"{form.raw('time')} {display_date(form.day)}")
+        except CellFaultError:
+            form.reject("time", "Cần giờ bắt đầu, ví dụ 08:00.", "Enter a time such as 08:00.")
+            return None
+
+    def _record_attendance(self) -> None:
+        form, year = self.form, self.form.year_end
+        present, remote = (
+            tuple(unit for unit in year.members if form.raw(f"attendance/{unit}") == status)
+            for status in _ATTENDANCE[:2]
+        )
+        absent = tuple(unit for unit in year.members if unit not in {*present, *remote})
+        self.attendance = b.AttendanceRecorded(
+            conference=self.name, present=present, remote=remote, absent=absent
+        )
+        if self.presider in absent:
+            message = ("Đơn vị chủ trì phải có mặt.", "The presiding unit must attend.")
+            form.reject(f"attendance/{self.presider}", *message)
+        conference, recorded = year.conference, self.recorded
+        if (
+            conference is None
+            or conference.state != "closed"
+            or (recorded and ({*present}, {*remote}) != ({*recorded.present}, {*recorded.remote}))
+        ):
+            self._open()
+
+    def _open(self) -> None:
+        """Plan what must precede any vote: the opening, the attendance and the acceptance of the ranking."""
+        form, unit = self.form, self.presider
+        conference = form.year_end.conference
+        if conference is not None and conference.state == "closed":
+            reopening = b.BallotEventWithdrawn(
+                event=b.ConferenceClosed.word(),
+                item={"conference": self.name},
+                reason="Ghi bổ sung nội dung hội nghị",
+            )
+            form.add("day", reopening, unit)
+        elif conference is not None and conference.state != "open":
+            absence = (
+                None
+                if unit == form.year_end.chair
+                else form.formatter.terms.say("Cụm trưởng vắng mặt")
+            )
+            form.add("day", b.ConferenceOpened(conference=self.name, chair_absent=absence), unit)
+        year, attendance = form.year_end, self.attendance
+        if year.conference is None or attendance is None:
+            return
+        was_remote = set(self.recorded.remote) if self.recorded else set()
+        attending = {*attendance.present, *attendance.remote}
+        if (attending, set(attendance.remote)) != (year.conference.attending, was_remote):
+            form.add("attendance", attendance, unit)
+        if year.ranking is None or not self.has_quorum:
+            return
+        version = year.ranking.version
+        if year.conference.accepted != version:
+            form.add("day", b.ScoresAccepted(conference=self.name, ranking=version), unit)
+        if year.approved_ranking != version:
+            form.add("day", b.RankingApproved(conference=self.name, ranking=version), unit)
+
+    @property
+    def quorum(self) -> int:
+        """The number of voters that must attend."""
+        rulebook = self.form.plan.ledger.frame(self.form.cycle).rulebook
+        return rulebook.voting.quorum.needed(len(self.form.year_end.voters)) if rulebook else 0
+
+    @property
+    def has_quorum(self) -> bool:
+        """Whether enough voters attend according to the form."""
+        absent = self.attendance.absent if self.attendance else ()
+        return len(self.form.year_end.voters.difference(absent)) >= self.quorum
+
+    def _add_in_session(self, field: str, data: EventData) -> bool:
+        """Plan an act of the presiding unit that needs an open conference."""
+        conference = self.form.year_end.conference
+        if conference is not None and conference.state == "closed":
+            self._open()
+        return self.form.add(field, data, self.presider)
+
+    def _record_proceedings(self) -> None:
+        form, recorded = self.form, self.recorded
+        discussion, conclusions = (
+            form.text(name, _MAX_TEXT) for name in ("discussion", "conclusions")
+        )
+        before = (recorded.discussion, recorded.conclusions) if recorded else (None, None)
+        if (discussion, conclusions) != before:
+            proceedings = b.ProceedingsRecorded(
+                conference=self.name, discussion=discussion, conclusions=conclusions
+            )
+            form.add("discussion", proceedings, self.presider)
+        conference = form.year_end.conference
+        if form.is_ticked("closed") and conference is not None and conference.state == "open":
+            form.add("closed", b.ConferenceClosed(conference=self.name), self.presider)

@@ -1,0 +1,124 @@
+"""The part of the conference form that records next year's pledge and its signatures."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.ballots import queries as ballots
+from services.pledges import queries as pledges
+from services.portal.desk.display_names import Names
+from services.portal.desk.form_parsing import to_form_input
+from services.portal.desk.form_validation import build_event, input_shapes
+from services.portal.desk.forms import FormBuilder
+from services.portal.desk.request_context import EDIT_FIELD
+from services.portal.desk.tasks import Task
+from thidua.contracts import pledges as p
+from thidua.contracts.base import next_year
+from thidua.contracts.units import CycleOpened
+from thidua.deciding.offers import Offer
+
+if TYPE_CHECKING:
+    from services.portal.desk.entry_form import EntryForm
+    from services.portal.desk.forms import Field
+
+_DRAFT_FIELDS: Final = frozenset({"theme", "text", "targets"})
+_RARE_FIELDS: Final = frozenset({"targets/of", "targets/years"})
+
+
+class NextPledge:
+    """
+    Next year's pledge, as far as the signer can record it.
+
+    It ``is_drafted`` if the log already has its text, or if this year's pledge covers the next. ``signers``
+    lists the members whose signature the signer can still record.
+    """
+
+    def __init__(self, form: EntryForm) -> None:
+        self._form = form
+        ledger = form.plan.ledger
+        self.year = ledger.frame(form.cycle).year + 1
+        self.cycle = next_year(form.cycle, self.year)
+        state = ledger.folds[pledges.JUDGE.service]
+        self.is_drafted = pledges.has_pledge(state, self.cycle)
+        self.is_opened = ledger.frame(self.cycle).opened
+        draft = p.PledgeDraftedV2.model_construct(version=1)
+        self._task = Task("", form.request.source, Offer(draft, self.cycle, _DRAFT_FIELDS), None)
+        self.signers = tuple(
+            unit
+            for unit in pledges.units_yet_to_sign(state, self.cycle, form.plan.at)
+            if form.can_act_for(unit, self.cycle)
+        )
+        self.is_available = (self.is_opened or form.is_authority) and (
+            bool(self.signers) if self.is_drafted else self.drafter is not None
+        )
+        if "pledge" not in form.typed:
+            form.prefill("signers", *self.signers)
+            if current := pledges.latest_draft(state, form.cycle):
+                form.typed |= to_form_input(
+                    input_shapes(self._task), current.model_dump(mode="json")
+                )
+
+    @property
+    def drafter(self) -> str | None:
+        """The officer that may draft the pledge now and for which the signer can act."""
+        form = self._form
+        state = form.plan.ledger.folds[ballots.JUDGE.service]
+        officers = ballots.YearEnd(state, self.cycle, form.plan.at).officers
+        return next((unit for unit in officers if form.can_act_for(unit, self.cycle)), None)
+
+    def fields(self) -> tuple[Field, ...]:
+        """Return the fields of the draft, prefilled from this year's pledge."""
+        form = self._form
+        names = Names(form.plan.ledger, form.request.read, form.formatter, self.cycle, form.plan.at)
+        builder = FormBuilder(
+            form.formatter.english,
+            names.of,
+            names.word,
+            names.heading,
+            form.typed,
+            form.errors,
+            _RARE_FIELDS,
+            more=form.raw(EDIT_FIELD),
+            own=names.own,
+        )
+        return builder.fields(input_shapes(self._task))
+
+    def plan_draft(self) -> None:
+        """Plan the opening of next year, which only the authority can do, and the pledge's text."""
+        form = self._form
+        if not (self.is_available and form.is_ticked("pledge")):
+            return
+        if not self.is_opened:
+            form.add("pledge", CycleOpened(), cycle=self.cycle)
+        form.grant("pledge", self._ticked_signers(), self.cycle)
+        if self.is_drafted:
+            return
+        result = build_event(self._task, form.typed)
+        for error in result.faults:
+            form.reject(*error)
+        if result.event is not None:
+            form.add("pledge", result.event.parsed(), self.drafter, cycle=self.cycle)
+
+    def plan_signatures(self) -> None:
+        """Plan the signatures. The pledge opens for signing once next year has a chair."""
+        form = self._form
+        if not (self.is_available and form.is_ticked("pledge")):
+            return
+        state = form.plan.ledger.folds[pledges.JUDGE.service]
+        version = pledges.open_version(state, self.cycle)
+        waiting = pledges.units_yet_to_sign(state, self.cycle, form.plan.at)
+        units = [unit for unit in self._ticked_signers() if unit in waiting]
+        if version is None:
+            if units and not form.errors:
+                form.reject(
+                    "signers",
+                    "Giao ước chỉ ký được khi đã bầu Cụm trưởng năm sau. Hãy ghi kết quả bầu, hoặc bỏ chọn các đơn vị ký.",
+                    "The pledge can be signed once next year has a chair. Enter the election, or clear the signatures.",
+                )
+            return
+        for unit in units:
+            signed = p.PledgeSigned(unit=unit, version=version, signer_role="Lãnh đạo đơn vị")
+            form.add("signers", signed, unit, cycle=self.cycle)
+
+    def _ticked_signers(self) -> list[str]:
+        return [unit for unit in self.signers if unit in self._form.typed.get("signers", ())]

@@ -1,0 +1,277 @@
+"""The votes of the conference form: each question's counts, further rounds and ties, and the titles agreed by consensus."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple, get_args
+
+from services.portal.desk.entry_form import MAX_LINE
+from thidua.contracts import ballots as b
+from thidua.refusals import Code
+from thidua.text import display_date
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from services.ballots.queries import AgendaItem, Ballot, Candidate, NextVote
+    from services.portal.desk.entry_form import EntryForm
+    from thidua.contracts import EventData
+    from thidua.contracts.rulebook import Question
+    from thidua.contracts.units import RulebookAdoptedV3
+
+INVALID_REASONS: Final = get_args(b.InvalidReason)
+_MIN_REASON: Final = 5
+_OFFICES: Final = get_args(b.Office)
+
+
+class Step(NamedTuple):
+    """
+    A vote or a tie decision that the form asks for; its fields start with ``field``.
+
+    ``result`` is the ballot after the step, if it was filled in and accepted. A step ``is_new`` if the
+    submitted form did not contain it yet, and ``is_required`` if an earlier step calls for it.
+    """
+
+    field: str
+    vote: NextVote | None
+    tie: Ballot | None
+    result: Ballot | None
+    is_new: bool
+
+    @property
+    def is_required(self) -> bool:
+        """Whether the question stays undecided without this step."""
+        return self.vote is None or self.vote.previous is not None
+
+
+class Section(NamedTuple):
+    """A question: its state ``before`` the form, the form's steps, and its state ``after`` them."""
+
+    before: AgendaItem
+    steps: list[Step]
+    after: AgendaItem
+
+
+class Consent(NamedTuple):
+    """A title that is proposed by consensus, with its candidates."""
+
+    field: str
+    title: str
+    candidates: tuple[Candidate, ...]
+
+
+class VoteEntry:
+    """The votes of one conference form. *add* plans an act of the presiding unit and returns whether it was accepted."""
+
+    def __init__(
+        self, form: EntryForm, conference: str, add: Callable[[str, EventData], bool]
+    ) -> None:
+        self._form, self._conference, self._add = form, conference, add
+        self.sections: list[Section] = []
+        self.consents: list[Consent] = []
+
+    @property
+    def rulebook(self) -> RulebookAdoptedV3 | None:
+        """The rulebook after the events planned so far."""
+        return self._form.plan.ledger.frame(self._form.cycle).rulebook
+
+    @property
+    def has_new_step(self) -> bool:
+        """Whether the input led to a further round or a tie that the user has not seen yet."""
+        steps = (step for section in self.sections for step in section.steps)
+        return any(step.is_new and step.is_required for step in steps)
+
+    @property
+    def unreached_input(self) -> list[tuple[str, str]]:
+        """The input of later rounds that an error kept from being shown, which the form must not lose."""
+        shown = tuple(f"{step.field}/" for section in self.sections for step in section.steps)
+        return [
+            (name, text)
+            for name, texts in self._form.typed.items()
+            if self._form.errors
+            and name.startswith(("vote/", "tie/"))
+            and not name.startswith(shown)
+            for text in texts
+        ]
+
+    def plan_titles(self) -> None:
+        """Plan the votes on titles in the rulebook's order, and then the titles that are agreed without a vote."""
+        form, year = self._form, self._form.year_end
+        if year.ranking is None:
+            return
+        for question in self._questions():
+            if question.about not in (*_OFFICES, *year.consent_titles):
+                self._plan_question(question)
+        for title in year.consent_titles:
+            consent = Consent(f"consent/{title}", title, form.year_end.candidates(title))
+            self.consents.append(consent)
+            proposals = form.year_end.proposals
+            units = tuple(
+                unit
+                for unit, _ in consent.candidates
+                if unit in form.typed.get(consent.field, ())
+                and title not in proposals.get(unit, ())
+            )
+            if units:
+                name = form.year_end.free_name("thong-nhat")
+                agreed = b.TitleAgreed(
+                    conference=self._conference, ballot=name, title=title, units=units
+                )
+                self._add(consent.field, agreed)
+
+    def plan_offices(self) -> None:
+        """Plan the elections of next year's officers."""
+        for question in self._questions():
+            if question.about in _OFFICES:
+                self._plan_question(question)
+
+    def reason(self, candidate: Candidate) -> str:
+        """Return why a unit cannot be voted on, or an empty string if it can."""
+        obstacle, formatter = candidate.obstacle, self._form.formatter
+        if obstacle is None:
+            return ""
+        if obstacle.code is Code.EXCLUSIVE_TITLE:
+            title = formatter.title(str(obstacle.facts["holds"]))
+            return formatter.t(f"Đã được xét “{title}”.", f"Already stands for “{title}”.")
+        if obstacle.code is Code.OVERLAP:
+            return formatter.t("Đã giữ chức danh khác.", "Already holds the other office.")
+        return self._form.explain(obstacle)
+
+    def _questions(self) -> tuple[Question, ...]:
+        return self.rulebook.voting.questions if self.rulebook else ()
+
+    def _plan_question(self, question: Question) -> None:
+        """Plan the steps of a question until one is blank or refused, or the question is decided."""
+        form, steps = self._form, []
+        before = item = form.year_end.agenda_item(question)
+        while item.open_tie or item.next_vote:
+            # A step is numbered by the ballots before it, so a draft still fits after some of it was recorded.
+            field = f"{'tie' if item.open_tie else 'vote'}/{question.about}/{len(item.ballots)}"
+            step = Step(
+                field,
+                item.next_vote,
+                item.open_tie,
+                None,
+                is_new=not any(name.startswith(f"{field}/") for name in form.typed),
+            )
+            is_decided = bool(steps) and not (step.is_required or _is_void(steps[-1]))
+            if is_decided and step.is_new and item.for_year is None:
+                break
+            event = self._read_tie(field, item) if item.open_tie else self._read_vote(field, item)
+            if event is None or not self._add(field, event):
+                steps.append(step)
+                break
+            item = form.year_end.agenda_item(question)
+            result = next(ballot for ballot in item.ballots if ballot.name == event.ballot)
+            steps.append(step._replace(result=result))
+        self.sections.append(Section(before, steps, item))
+
+    def _read_tie(self, field: str, item: AgendaItem) -> b.TieDecided | None:
+        form, ballot = self._form, item.open_tie
+        if ballot is None or ballot.tied is None:
+            return None
+        by_lots = ballot.tied.left_to == "lots"
+        usual = "Bốc thăm tại hội nghị" if by_lots else "Hội nghị thảo luận và quyết định"
+        form.prefill(f"{field}/reason", usual)
+        picked = form.typed.get(f"{field}/chosen", ())
+        chosen = tuple(unit for unit in ballot.equal if unit in picked)
+        reason = form.text(f"{field}/reason") or usual
+        if len(reason) < _MIN_REASON:
+            form.reject(f"{field}/reason", "Hãy nêu rõ hơn.", "Give more detail.")
+        if not chosen:
+            return None
+        return b.TieDecided.model_construct(
+            ballot=ballot.name, conference=self._conference, chosen=chosen, reason=reason
+        )
+
+    def _read_vote(self, field: str, item: AgendaItem) -> b.VoteRecorded | None:
+        """Return the vote that a step's fields describe, or ``None`` if they are blank or wrong."""
+        form, about, vote, rulebook = self._form, item.question.about, item.next_vote, self.rulebook
+        if vote is None or rulebook is None:
+            return None
+        form.prefill(f"{field}/method", "hands" if about in rulebook.by_hands else "paper")
+        by_hands = form.raw(f"{field}/method") == "hands"
+        if not any(form.raw(f"{field}/yes/{unit}") for unit, _ in vote.candidates):
+            return None
+        year = form.year_end
+        attending = year.conference.attending if year.conference else frozenset()
+        issued = self._count_or(f"{field}/issued", len(year.voters & attending))
+        returned = self._count_or(f"{field}/returned", issued)
+        counts = {why: form.count(f"{field}/invalid/{why}") for why in INVALID_REASONS}
+        invalid = {why: number for why, number in counts.items() if number}
+        valid = max(0, returned - sum(invalid.values()))
+        marks = self._read_marks(field, vote, valid)
+        record, scan = (None, None) if by_hands else self._read_counting_record()
+        if by_hands and about not in rulebook.by_hands:
+            self._allow_hands(field, about, rulebook)
+        if form.errors or not marks:
+            return None
+        return b.VoteRecorded(
+            ballot=year.free_name("phieu"),
+            conference=self._conference,
+            about=about,
+            method="hands" if by_hands else "paper",
+            for_year=item.for_year,
+            previous=vote.previous,
+            issued=issued,
+            returned=returned,
+            valid=valid,
+            invalid=invalid,
+            marks=marks,
+            record=record,
+            document=scan,
+        )
+
+    def _count_or(self, field: str, default: int) -> int:
+        number = self._form.count(field)
+        return default if number is None else number
+
+    def _read_marks(self, field: str, vote: NextVote, valid: int) -> dict[str, b.Answers]:
+        """Return each nominee's votes. A blank row is no nominee, except in a further round, whose list is fixed."""
+        form, marks = self._form, {}
+        for candidate in vote.candidates:
+            name = f"{field}/yes/{candidate.unit}"
+            yes, no = form.count(name), form.count(f"{field}/no/{candidate.unit}") or 0
+            if yes is None and (no or vote.previous):
+                form.reject(name, "Cần ghi số phiếu, kể cả 0.", "Enter the votes, even if 0.")
+            if yes is None:
+                continue
+            if candidate.obstacle is not None:
+                reason = self.reason(candidate)
+                form.reject(name, f"{reason} Hãy để trống ô này.", f"{reason} Leave this blank.")
+            elif form.year_end.conference is not None and yes + no > valid:
+                form.reject(
+                    name,
+                    f"{form.formatter.name(candidate.unit)}: chỉ có {valid} phiếu hợp lệ, đã ghi {yes + no}.",
+                    f"{form.formatter.name(candidate.unit)}: only {valid} votes are valid, not {yes + no}.",
+                )
+            marks[candidate.unit] = b.Answers(yes=yes, no=no, none=max(0, valid - yes - no))
+        return marks
+
+    def _read_counting_record(self) -> tuple[str | None, str | None]:
+        form = self._form
+        record, scan = form.text("record"), form.read("record_scan", "file")
+        if record is None and scan is None:
+            form.reject(
+                "record",
+                "Khi bỏ phiếu giấy, cần ghi số, ngày của biên bản kiểm phiếu hoặc gửi kèm bản chụp.",
+                "A paper ballot needs the number and date of its counting record, or a scan.",
+            )
+        return record, scan
+
+    def _allow_hands(self, field: str, about: str, rulebook: RulebookAdoptedV3) -> None:
+        """Plan the amendment of the rulebook that the user chose together with the show of hands."""
+        if (day := self._form.day) is None:
+            return
+        amendment = f"; bổ sung tại hội nghị ngày {display_date(day)}"
+        basis = rulebook.basis.removesuffix(amendment)[: MAX_LINE - len(amendment)] + amendment
+        changes = {
+            "version": rulebook.version + 1,
+            "adopted_on": day,
+            "basis": basis,
+            "by_hands": (*rulebook.by_hands, about),
+        }
+        self._add(field, rulebook.model_copy(update=changes))
+
+
+def _is_void(step: Step) -> bool:
+    return step.result is not None and step.result.state == "voided"

@@ -1,0 +1,202 @@
+"""
+A hand-written form whose input becomes a batch of events, some of them on behalf of other units.
+
+The form's fields depend on the outcome of the events before them, so it is parsed while the batch is planned.
+"""
+
+from __future__ import annotations
+
+from datetime import date
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Final
+
+from services.ballots import queries as ballots
+from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.field_specs import FieldSpec
+from services.portal.desk.form_parsing import FieldError, format_input, parse_form
+from services.portal.desk.forms import Field, Option
+from services.portal.desk.request_context import SANDBOX_TIME, submission_time
+from thidua.clock import format_instant, local_day, start_of_local_day
+from thidua.contracts.recording import RecordingGranted
+from thidua.refusals import Code
+from thidua.words.fields import FieldWords
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from services.portal.desk.field_specs import Kind
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.request_context import DeskRequest
+    from thidua.contracts import EventData
+    from thidua.deciding import Refused
+
+MAX_LINE: Final = 300
+"""The length of a name or a citation in an event."""
+_MAX_COUNT: Final = 1000
+
+
+class EntryForm:
+    """
+    The input, the errors and the planned batch of one request about *cycle*.
+
+    ``errors`` maps field names to messages in the page's language. Once there is an error, no further event is
+    planned, because it could depend on the one that failed. ``day`` and ``document`` are stated in every event
+    that is recorded on a unit's behalf.
+    """
+
+    def __init__(self, request: DeskRequest, cycle: str, typed: FormInput) -> None:
+        self.request, self.cycle, self.typed = request, cycle, dict(typed)
+        self.formatter = request.formatter.for_cycle(cycle)
+        self.errors: dict[str, str] = {}
+        self.day: date | None = None
+        self.document: str | None = None
+        self.document_field = ""
+        at = submission_time(request, typed)
+        if isinstance(at, FieldError):
+            self.reject(*at)
+        self.plan = BatchPlan(request, None if isinstance(at, FieldError) else at)
+
+    @property
+    def is_authority(self) -> bool:
+        """Whether the signer is the cycle's authority."""
+        return self.request.source == f"/authorities/{self.cycle.partition('/')[0]}"
+
+    @property
+    def year_end(self) -> ballots.YearEnd:
+        """The state of the cycle after the events planned so far."""
+        is_stated = self.day is not None and self.request.code not in self._own_officers
+        at = start_of_local_day(self.day) if self.day and is_stated else self.plan.at
+        return ballots.YearEnd(self.plan.ledger.folds[ballots.JUDGE.service], self.cycle, at)
+
+    @cached_property
+    def _own_officers(self) -> tuple[str, ...]:
+        state = self.request.ledger.folds[ballots.JUDGE.service]
+        return ballots.YearEnd(state, self.cycle, self.plan.at).officers
+
+    def can_act_for(self, unit: str, cycle: str | None = None) -> bool:
+        """Return whether the signer is *unit*, holds a grant for it, or is the authority, which can grant itself one."""
+        grants = self.plan.ledger.frame(cycle or self.cycle).recording.grants
+        code = self.request.code
+        return self.is_authority or unit == code or (code, unit) in grants
+
+    def grant(self, field: str, units: Sequence[str], cycle: str | None = None) -> None:
+        """Let the authority grant itself the right to record for those of *units* that it lacks."""
+        subject, code = cycle or self.cycle, self.request.code
+        grants = self.plan.ledger.frame(subject).recording.grants
+        missing = tuple(unit for unit in units if (code, unit) not in grants)
+        if self.is_authority and missing:
+            self.add(field, RecordingGranted(recorder=code, units=missing), cycle=subject)
+
+    def add(
+        self,
+        field: str,
+        data: EventData,
+        unit: str | None = None,
+        *,
+        cycle: str | None = None,
+        correction: str | None = None,
+    ) -> bool:
+        """Plan an act of *unit*, or else of the signer, and return whether it was planned. A refusal is shown at *field*."""
+        attributes = {"correction": correction}
+        if unit is not None and unit != self.request.code:
+            self.grant(field, (unit,), cycle)
+            attributes |= {"onbehalfof": unit, "document": self.document, "stated": str(self.day)}
+        if self.errors:
+            return False
+        # Only missing events are planned, so an identical event in the log belongs to an earlier occasion.
+        occasion = str(self.request.ledger.position)
+        refused = self.plan.add(cycle or self.cycle, data, attributes=attributes, occasion=occasion)
+        if refused is not None:
+            needs_file = refused.code is Code.SOURCE_FILE_REQUIRED
+            self.errors[self.document_field if needs_file else field] = self.explain(refused)
+        return refused is None
+
+    def explain(self, refused: Refused) -> str:
+        """Return the explanation of a refusal in the page's language."""
+        return self.formatter.reason({"code": refused.code, "facts": refused.facts})["detail"]
+
+    def reject(self, field: str, vi: str, en: str) -> None:
+        """Note an error at *field*, unless it already has one."""
+        self.errors.setdefault(field, self.formatter.t(vi, en))
+
+    def prefill(self, field: str, *values: str) -> None:
+        """Give *field* initial values, unless the form submitted it."""
+        self.typed.setdefault(field, values)
+
+    def raw(self, field: str) -> str:
+        """Return the unparsed input of *field*."""
+        return "".join(self.typed.get(field, ())).strip()
+
+    def is_ticked(self, field: str) -> bool:
+        """Return whether a checkbox is ticked."""
+        return "yes" in self.typed.get(field, ())
+
+    def read(self, field: str, kind: Kind, *, required: bool = False) -> Any:
+        """Return the parsed value of *field*, or ``None`` if it is blank or invalid."""
+        parsed = parse_form([FieldSpec(field, kind, FieldWords("", ""))], self.typed)
+        for error in parsed.faults:
+            self.reject(*error)
+        if required and field not in parsed.data:
+            self.reject(field, "Cần điền mục này.", "This has to be filled in.")
+        return parsed.data.get(field)
+
+    def text(self, field: str, limit: int = MAX_LINE, *, required: bool = False) -> str | None:
+        """Return the text of *field*, which may have up to *limit* characters."""
+        text: str | None = self.read(field, "text", required=required)
+        if text is None or len(text) <= limit:
+            return text
+        self.reject(field, f"Dài quá {limit} ký tự.", f"This is longer than {limit} characters.")
+        return None
+
+    def count(self, field: str) -> int | None:
+        """Return the number of votes in *field*."""
+        number: int | None = self.read(field, "whole")
+        if number is None or 0 <= number <= _MAX_COUNT:
+            return number
+        self.reject(field, "Số phiếu chưa đúng.", "This is not a possible number of votes.")
+        return None
+
+    def past_day(self, field: str) -> date | None:
+        """Return the required date in *field*, which cannot be in the future."""
+        text = self.read(field, "day", required=True)
+        today = local_day(self.plan.at)
+        day = None if text is None else date.fromisoformat(text)
+        if day is None or day <= today:
+            return day
+        self.reject(field, "Ngày này chưa đến.", "This day has not come yet.")
+        return None
+
+    def field(
+        self,
+        name: str,
+        kind: str,
+        label: str,
+        hint: str = "",
+        *,
+        required: bool = True,
+        options: Mapping[str, str] | None = None,
+    ) -> Field:
+        """Return a field with its input and error, for the template."""
+        typed = self.typed.get(name, ())
+        if kind == "yes":
+            typed = ("yes",) if self.is_ticked(name) else ()
+        choices = tuple(Option(code, text, code in typed) for code, text in (options or {}).items())
+        error = self.errors.get(name, "")
+        return Field(name, kind, label, hint, required, typed=typed, fault=error, options=choices)
+
+    def template_context(self) -> dict[str, Any]:
+        """Return the variables that the desk's form macros need."""
+        now = format_input("moment", format_instant(self.request.now))
+        return {
+            "code": self.request.code,
+            "cycle": self.cycle,
+            "form": self,
+            "task": {
+                "source": self.request.source,
+                "offer": {"subject": self.cycle},
+                "until": None,
+            },
+            "faults": self.errors,
+            "wrong": [(name, "", message) for name, message in self.errors.items()],
+            "clock": (SANDBOX_TIME, self.raw(SANDBOX_TIME) or now),
+        }

@@ -1,0 +1,108 @@
+"""The events that send a conference's results to the authority: the minutes, the cluster's submission and the dossiers."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from thidua.clock import local_day
+from thidua.contracts import ballots as b
+from thidua.text import display_date
+
+if TYPE_CHECKING:
+    from services.portal.desk.entry_form import EntryForm
+    from thidua.contracts.units import RequiredPaper
+
+_SUBMISSION: Final = "to-trinh"
+_OTHER: Final = "van-ban-khac"
+
+
+class Proposed(NamedTuple):
+    """A unit that is proposed for *titles*, with the documents that the authority requires of it."""
+
+    unit: str
+    titles: tuple[str, ...]
+    required: tuple[RequiredPaper, ...]
+    has_dossier: bool
+    can_be_recorded: bool
+
+
+class ProposalEntry:
+    """
+    The form on which a cluster sends its proposals to the authority.
+
+    ``sender`` is the officer for which the signer acts; the form is unavailable without one. The cluster's
+    signed submission (*tờ trình*) is the first document of every dossier.
+    """
+
+    def __init__(self, form: EntryForm) -> None:
+        self.form, year = form, form.year_end
+        self.conference = year.conference
+        self.sender = next((unit for unit in year.officers if form.can_act_for(unit)), None)
+        self.ranking = year.ranking.version if year.ranking else None
+        self.is_approved = self.ranking is not None and year.approved_ranking == self.ranking
+        self.is_reported = self.is_approved and year.reported_ranking == self.ranking
+        presiding = self.conference.presiding if self.conference else None
+        needs_minutes = self.conference is not None and self.conference.minuted_at is None
+        self.asks_minutes = needs_minutes and presiding is not None and form.can_act_for(presiding)
+        self.proposed = tuple(
+            Proposed(
+                unit,
+                titles,
+                year.required_documents(titles),
+                unit in year.units_with_dossier,
+                form.can_act_for(unit),
+            )
+            for unit, titles in year.proposals.items()
+        )
+        self.open = tuple(
+            item for item in self.proposed if item.can_be_recorded and not item.has_dossier
+        )
+        self.is_for_others = {self.sender, *(item.unit for item in self.open)} != {
+            form.request.code
+        }
+        if not form.typed:
+            form.prefill("units", *(item.unit for item in self.open))
+            if form.plan.ledger.frame(form.cycle).year == local_day(form.plan.at).year:
+                form.prefill("day", display_date(local_day(form.plan.at)))
+
+    def plan(self) -> None:
+        """Plan the events that the log still lacks."""
+        form = self.form
+        chosen = [item for item in self.open if item.unit in form.typed.get("units", ())]
+        form.day = form.past_day("day") if self.is_for_others else None
+        submission = form.read("submission", "file", required=bool(chosen) or not self.is_reported)
+        minutes = form.read("minutes", "file")
+        form.document, form.document_field = submission or minutes, "submission"
+        form.grant("units", [item.unit for item in chosen])
+        if minutes and self.asks_minutes and self.conference:
+            issued = b.MinutesIssued(
+                conference=self.conference.name,
+                document=minutes,
+                divergences=form.year_end.divergences,
+            )
+            form.add("minutes", issued, self.conference.presiding)
+        if submission is None or self.ranking is None:
+            return
+        if not self.is_reported:
+            report = b.ClusterReportSubmitted(ranking=self.ranking, document=submission)
+            form.add("submission", report, self.sender)
+        for item in chosen:
+            documents = self._read_documents(item, submission)
+            dossier = b.DossierSubmitted(unit=item.unit, titles=item.titles, documents=documents)
+            form.add("units", dossier, item.unit)
+
+    def _read_documents(self, item: Proposed, submission: str) -> tuple[b.Document, ...]:
+        form = self.form
+        documents = [
+            b.Document(kind=paper.kind, name=paper.name_vi, sha256=file)
+            for paper in item.required
+            if (file := form.read(f"files/{item.unit}/{paper.kind}", "file"))
+        ]
+        documents += [
+            b.Document(kind=_OTHER, name=f"Tài liệu kèm theo {number}", sha256=file)
+            for number, file in enumerate(form.read(f"other/{item.unit}", "files") or (), 1)
+        ]
+        if any(document.kind == _SUBMISSION for document in documents):
+            return tuple(documents)
+        name = form.formatter.terms.say("Tờ trình của Cụm")
+        return b.Document(kind=_SUBMISSION, name=name, sha256=submission), *documents
