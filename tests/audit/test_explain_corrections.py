@@ -120,7 +120,7 @@ def test_the_conference_minutes_list_remedies_and_outdated_results(rescored):
             build_document(read, boxes, DOCUMENT_KINDS["bien-ban-hoi-nghi"], CYCLE, conference)
         )
     assert "Lai Châu đính chính nội dung" in minutes
-    assert "Lý do: Ghi nhầm điểm thưởng" in minutes
+    assert "Ghi nhầm điểm thưởng" in minutes.partition("Annex(")[2]
     assert "bảng xếp hạng đã có bản mới" in minutes
 
 

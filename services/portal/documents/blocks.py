@@ -5,9 +5,11 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias
 
+from thidua.text import document_date
+
 if TYPE_CHECKING:
     from collections.abc import Iterable
-    from datetime import datetime
+    from datetime import date, datetime
 
 SHORT_BLANK: Final = "…" * 2
 """A short blank for a number or a date."""
@@ -23,13 +25,15 @@ def _punctuate(texts: Iterable[str]) -> tuple[str, ...]:
     """Punctuate list items: a semicolon after each, and a full stop after the last."""
     listed = tuple(texts)
     return tuple(
-        f"{text}{'.' if number == len(listed) else ';'}" for number, text in enumerate(listed, 1)
+        f"{text.rstrip().removesuffix('.')}{'.' if number == len(listed) else ';'}"
+        for number, text in enumerate(listed, 1)
     )
 
 
-def place_and_date(place: str | None) -> str:
-    """Return the place-and-date line of a document, with blanks for the signing date."""
-    return f"{place or SHORT_BLANK * 3}, ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK}"
+def place_and_date(place: str | None, day: date | None = None) -> str:
+    """Return the place-and-date line of a document, with blanks for what is unknown."""
+    blank = f"ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK}"
+    return f"{place or SHORT_BLANK * 3}, {document_date(day) if day else blank}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,15 +86,17 @@ class Addressees:
 
 @dataclass(frozen=True, slots=True)
 class LegalBases:
-    """A document's legal bases, each without the leading “Căn cứ” (pursuant to)."""
+    """A document's legal bases, each without the leading “Căn cứ” (pursuant to), and who proposed a decision."""
 
     shape: ClassVar[str] = "bases"
     texts: tuple[str, ...]
+    proposer: str | None = None
 
     @property
     def lines(self) -> tuple[str, ...]:
         """One paragraph per legal basis."""
-        return _punctuate(f"Căn cứ {text}" for text in self.texts)
+        proposal = [f"Theo đề nghị của {self.proposer}"] if self.proposer else []
+        return _punctuate([*(f"Căn cứ {text}" for text in self.texts), *proposal])
 
 
 @dataclass(frozen=True, slots=True)
@@ -103,10 +109,27 @@ class Heading:
 
 
 @dataclass(frozen=True, slots=True)
+class Subheading:
+    """A numbered heading within a section."""
+
+    shape: ClassVar[str] = "subheading"
+    text: str
+
+
+@dataclass(frozen=True, slots=True)
 class Line:
-    """A paragraph of the body."""
+    """A paragraph of the body, optionally after a *label* in bold, such as an article's number."""
 
     shape: ClassVar[str] = "line"
+    text: str
+    label: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Note:
+    """A remark in small italics that is not part of the signed text."""
+
+    shape: ClassVar[str] = "note"
     text: str
 
 
@@ -143,12 +166,19 @@ class Column:
 
 @dataclass(frozen=True, slots=True)
 class Table:
-    """A table whose header repeats on every page; its column widths total the 160 mm between the margins."""
+    """
+    A table whose header repeats on every page; its column widths total the 160 mm between the margins.
+
+    If *has_total* is true, the last row is set in bold. If *is_introduced* is true, the text above already says
+    what the table contains, so the caption is not printed.
+    """
 
     shape: ClassVar[str] = "table"
     caption: str
     columns: tuple[Column, ...]
     rows: tuple[tuple[str, ...], ...]
+    has_total: bool = False
+    is_introduced: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -197,7 +227,9 @@ Block: TypeAlias = (
     | Addressees
     | LegalBases
     | Heading
+    | Subheading
     | Line
+    | Note
     | Items
     | CodeList
     | Table
@@ -212,9 +244,11 @@ class Paper:
     The content of an official document, independent of its output format.
 
     *title* and *made* are file metadata. *source* names the log entries that its figures come from.
+    *day* is the date of the act that it records.
     """
 
     title: str
     made: datetime
     blocks: tuple[Block, ...]
     source: str = ""
+    day: date | None = None

@@ -16,17 +16,19 @@ _ZIP_EPOCH: Final = (1980, 1, 1, 0, 0, 0)
 
 def xml_safe(text: str) -> str:
     """
-    Return *text* on one line, with characters that XML forbids replaced by U+FFFD.
+    Return *text* with its line breaks as line feeds, and with characters that XML forbids replaced by U+FFFD.
 
     These are control characters, lone surrogates, U+FFFE and U+FFFF.
     """
     return "".join(
-        " "
-        if char in "\t\n\r"
+        "\n"
+        if char in "\n\r"
+        else " "
+        if char == "\t"
         else "\ufffd"
         if unicodedata.category(char) in ("Cc", "Cs") or char in "\ufffe\uffff"
         else char
-        for char in text
+        for char in text.replace("\r\n", "\n")
     )
 
 

@@ -63,31 +63,43 @@ class _WordWriter:
                 self._word.add_paragraph(xml_safe(subject), "Subtitle")
                 _format_as_horizontal_rule(self._word.add_paragraph(), Mm(55))
             case a.Addressees():
-                for line in block.lines:
-                    _add_formatted_text(self._word.add_paragraph(), line)
+                _add_formatted_text(self._word.add_paragraph(), "\n".join(block.lines))
                 self._add_spacer_paragraph()
             case a.LegalBases() | a.Items():
-                for line in block.lines:
-                    self._add_body_paragraph(line).runs[0].italic = (
-                        isinstance(block, a.LegalBases) or None
-                    )
-            case a.Heading(text, centred):
-                heading = self._word.add_paragraph(xml_safe(text), "Heading 1")
-                heading.alignment = _CENTRE if centred else _LEFT
-            case a.Line(text):
-                self._add_body_paragraph(text)
+                self._add_body_text("\n".join(block.lines), italic=isinstance(block, a.LegalBases))
+            case a.Heading():
+                self._add_heading(block)
+            case a.Subheading(text):
+                subheading = self._add_body_paragraph(text)
+                subheading.runs[0].bold = subheading.paragraph_format.keep_with_next = True
+            case a.Line(text, label):
+                self._add_body_text(text, label)
+            case a.Note(text):
+                _add_formatted_text(
+                    self._word.add_paragraph(), text, size=10, italic=True, left=True
+                )
             case a.CodeList():
                 self._add_code_list(block)
             case a.Table():
                 self._add_data_table(block)
             case a.Signatures(places, recipients):
                 self._add_signatures(places, recipients)
-            case a.Annex(title, about):
-                self._word.add_paragraph(
-                    xml_safe(title), "Title"
-                ).paragraph_format.page_break_before = True
-                self._word.add_paragraph(xml_safe(about), "Subtitle")
-                _add_formatted_text(self._word.add_paragraph(), block.reference, italic=True)
+            case a.Annex():
+                self._add_annex_title(block)
+
+    def _add_annex_title(self, annex: a.Annex) -> None:
+        title = self._word.add_paragraph(xml_safe(annex.title), "Title")
+        title.paragraph_format.page_break_before = True
+        self._word.add_paragraph(xml_safe(annex.about), "Subtitle")
+        reference = self._word.add_paragraph()
+        _add_formatted_text(reference, annex.reference, italic=True)
+        reference.paragraph_format.space_after = Pt(10)
+
+    def _add_heading(self, heading: a.Heading) -> None:
+        line = self._word.add_paragraph(xml_safe(heading.text), "Heading 1")
+        line.alignment = _CENTRE if heading.centred else _LEFT
+        if heading.centred:
+            line.paragraph_format.first_line_indent = Mm(0)
 
     def _add_letterhead(self, head: a.Letterhead) -> None:
         # The number and date get their own row, so that they stay level however long the issuer's name is.
@@ -109,8 +121,16 @@ class _WordWriter:
         _add_formatted_text(day.paragraphs[0], head.place, italic=True)
         self._add_spacer_paragraph()
 
-    def _add_body_paragraph(self, text: str) -> Paragraph:
-        line = self._word.add_paragraph(xml_safe(text), "Body Text")
+    def _add_body_text(self, text: str, label: str = "", *, italic: bool = False) -> None:
+        # Each line is a paragraph, because Word stretches a justified line that ends in a line break.
+        for index, line in enumerate(xml_safe(text).split("\n")):
+            self._add_body_paragraph(line, "" if index else label, italic=italic)
+
+    def _add_body_paragraph(self, text: str, label: str = "", *, italic: bool = False) -> Paragraph:
+        line = self._word.add_paragraph(style="Body Text")
+        if label:
+            line.add_run(f"{label} ").bold = True
+        line.add_run(xml_safe(text)).italic = italic or None
         if text.endswith(":"):
             line.paragraph_format.keep_with_next = True
         if a.DOTS in text:
@@ -128,18 +148,20 @@ class _WordWriter:
 
     def _add_data_table(self, table: a.Table) -> None:
         above: Any = self._word.paragraphs[-1].style
-        if above.name != "Heading 1":
+        if above.name != "Heading 1" and not table.is_introduced:
             self._word.add_paragraph(xml_safe(table.caption), "Caption")
         widths = [Mm(each.width) for each in table.columns]
         grid: Any = self._create_table(1, widths, "Table Grid")
         for cell, column in zip(grid.rows[0].cells, table.columns, strict=True):
             _add_formatted_text(cell.paragraphs[0], column.heading, size=12, bold=True)
+            cell.paragraphs[0].paragraph_format.keep_with_next = True
         _set_last_row_property(grid, "w:tblHeader")
-        for row in table.rows or [("…",) * len(widths)]:
+        for number, row in enumerate(table.rows or [("…",) * len(widths)], 1):
+            is_total = table.has_total and number == len(table.rows)
             cells = grid.add_row().cells
             _set_last_row_property(grid, "w:cantSplit")
             for cell, column, text in zip(cells, table.columns, row, strict=True):
-                _add_formatted_text(cell.paragraphs[0], text, size=12)
+                _add_formatted_text(cell.paragraphs[0], text, size=12, bold=is_total)
                 if not column.figures:
                     cell.paragraphs[0].alignment = _LEFT
         _set_column_widths(grid, widths)

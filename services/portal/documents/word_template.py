@@ -89,7 +89,7 @@ def _format_styles(word: Word) -> None:
         "Footer": {"alignment": _CENTRE},
         "Title": {"bold": True, "size": Pt(14), "alignment": _CENTRE, "space_before": Pt(12)},
         "Subtitle": {"bold": True, "size": Pt(14), "alignment": _CENTRE},
-        "Heading1": {"bold": True, "space_before": Pt(10), "space_after": Pt(6), "keep_with_next": True},
+        "Heading1": {"bold": True, "first_line_indent": Mm(10), "space_before": Pt(10), "space_after": Pt(6), "keep_with_next": True},
         "Caption": {"bold": True, "alignment": _CENTRE, "space_before": Pt(6), "space_after": Pt(4), "keep_with_next": True},
         "BodyText": {"alignment": WD_ALIGN_PARAGRAPH.JUSTIFY, "first_line_indent": Mm(10), "space_after": Pt(6), "line_spacing": 1.15},
     }  # fmt: skip
@@ -103,6 +103,7 @@ def _format_styles(word: Word) -> None:
         for key, value in {**plain, **form}.items():
             if key not in ("bold", "size"):
                 setattr(style.paragraph_format, key, value)
+    styles["Heading1"].font.all_caps = True
 
 
 def element(name: str, **values: str) -> Any:

@@ -118,8 +118,12 @@ class _SheetWriter:
                 self._write_paragraphs(block.lines, italic=True)
             case a.Heading(text, centred):
                 self._write_paragraph(text, bold=True, align="center" if centred else "left")
-            case a.Line(text):
-                self._write_paragraph(text)
+            case a.Subheading(text):
+                self._write_paragraph(text, bold=True)
+            case a.Line(text, label):
+                self._write_paragraphs(xml_safe(f"{label} {text}" if label else text).split("\n"))
+            case a.Note(text):
+                self._write_paragraph(text, font_size=10, italic=True)
             case a.Items():
                 self._write_paragraphs(block.lines)
             case a.CodeList(label, texts):
@@ -128,9 +132,12 @@ class _SheetWriter:
                 self._write_table(block)
             case a.Signatures(places, recipients):
                 self._write_signatures(places)
-                if recipients:
-                    self._write_paragraph(a.RECIPIENTS, font_size=12, bold=True, italic=True)
-                    self._write_paragraphs(recipients, font_size=11)
+                self._write_recipients(recipients)
+
+    def _write_recipients(self, recipients: Sequence[str]) -> None:
+        if recipients:
+            self._write_paragraph(a.RECIPIENTS, font_size=12, bold=True, italic=True)
+            self._write_paragraphs(recipients, font_size=11)
 
     def end(self, foot: Iterable[str]) -> None:
         """Add the footer lines and configure the print layout."""
@@ -286,13 +293,15 @@ def _estimate_text_height(text: str, width: int, size: int) -> float:
     No spreadsheet program fits a row's height to merged cells, and some do not fit other rows either.
     """
     room = width * 72 / 25.4 / size - 0.3
-    lines, used = 1, 0.0
-    for word in text.split(" "):
-        needed = sum(map(_estimate_character_width, word))
-        if used and used + needed > room:
-            lines, used = lines + 1, 0.0
-        lines += int(needed / room)
-        used += needed % room + _estimate_character_width(" ")
+    lines = 0
+    for paragraph in text.split("\n"):
+        lines, used = lines + 1, 0.0
+        for word in paragraph.split(" "):
+            needed = sum(map(_estimate_character_width, word))
+            if used and used + needed > room:
+                lines, used = lines + 1, 0.0
+            lines += int(needed / room)
+            used += needed % room + _estimate_character_width(" ")
     return lines * size * 1.25
 
 

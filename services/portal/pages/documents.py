@@ -13,6 +13,7 @@ from services.portal.documents.papers import (
     DOCUMENT_KINDS,
     available_documents,
     build_document,
+    subject_labels,
     subjects_of,
 )
 from services.portal.documents.provenance import provenance_at
@@ -23,6 +24,7 @@ from services.reporting.projections.awards import awards_of
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.file_signatures import signatures_of
 from services.reporting.projections.signed_papers import signed_papers_of
+from services.reporting.projections.unit_queries import names
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
@@ -35,12 +37,11 @@ _YEAR: Final = "{authority}/{cluster}/{year}"
 _COUNTING: Final = "bien-ban-kiem-phieu"
 _PAPER: Final = f"/nam/{_YEAR}/van-ban/{{kind}}/{{about}}"
 Paper = Annotated[str, Path(pattern=rf"^({'|'.join(DOCUMENT_KINDS)})$")]
-Ending = Annotated[str, Path(pattern=rf"^({'|'.join(MEDIA)})$")]
 About = Annotated[str, Path(pattern=r"^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$")]
 
 
 def document_pages(
-    moments: ReadModelProvider,
+    read_models: ReadModelProvider,
     archive: SealedLog,
     boxes: BallotArchiveCache,
     renderer: Renderer,
@@ -52,7 +53,7 @@ def document_pages(
 
     def render(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
         checkpoint = archive.checkpoint()
-        with moments.reading() as read:
+        with read_models.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
             paper = require_found(
                 build_document(read, boxes, DOCUMENT_KINDS[kind], cycle, about), f"{kind}/{about}"
@@ -74,9 +75,9 @@ def document_pages(
 
     @routes.get(f"/nam/{_YEAR}/van-ban")
     def papers(cycle: given.Cycle) -> HTMLResponse:
-        with moments.reading() as read:
+        with read_models.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
-            proposed = dict.fromkeys(award.unit for award in awards_of(read, cycle).rows)
+            proposed = names(read).in_order({award.unit for award in awards_of(read, cycle).rows})
             return renderer.page(
                 "papers.html",
                 language,
@@ -84,6 +85,7 @@ def document_pages(
                 read,
                 cycle=cycle,
                 papers=list(available_documents(read, boxes, cycle)),
+                labels=subject_labels(read, boxes, cycle, language),
                 signed=signed_papers_of(read, cycle),
                 signatures=signatures_of(read, cycle),
                 dossiers={unit: missing_documents(read, cycle, unit) for unit in proposed},
@@ -92,7 +94,7 @@ def document_pages(
     @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}")
     def paper_of_kind(request: Request, cycle: given.Cycle, kind: Paper) -> RedirectResponse:
         """Redirect to the year's only document of a kind, or to the list if it has several or none."""
-        with moments.reading() as read:
+        with read_models.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
             subjects = subjects_of(read, boxes, DOCUMENT_KINDS[kind], cycle)
         base = f"{'/en' if language == 'en' else ''}/nam/{cycle}/van-ban"
@@ -113,15 +115,14 @@ def document_pages(
 
 
 def document_files(
-    moments: ReadModelProvider, archive: SealedLog, boxes: BallotArchiveCache, *, sandbox: bool
+    read_models: ReadModelProvider, archive: SealedLog, boxes: BallotArchiveCache, *, sandbox: bool
 ) -> APIRouter:
     """Return the routes that serve the drafts as office files."""
     routes = APIRouter()
 
-    @routes.get(f"{_PAPER}.{{ending}}")
-    def paper(cycle: given.Cycle, kind: Paper, about: About, ending: Ending) -> Response:
+    def paper(cycle: str, kind: str, about: str, ending: str) -> Response:
         document_kind, name = DOCUMENT_KINDS[kind], f"{kind}/{about}"
-        with moments.reading() as read:
+        with read_models.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
             document = require_found(build_document(read, boxes, document_kind, cycle, about), name)
             footer = _build_footer(archive, read.position, sandbox=sandbox)
@@ -132,6 +133,15 @@ def document_files(
             media_type=MEDIA[ending],
             headers={"content-disposition": f'attachment; filename="{file.name}"'},
         )
+
+    # The endings are fixed in the routes, because the code of a document's subject may contain a dot.
+    @routes.get(f"{_PAPER}.docx")
+    def word_file(cycle: given.Cycle, kind: Paper, about: About) -> Response:
+        return paper(cycle, kind, about, "docx")
+
+    @routes.get(f"{_PAPER}.xlsx")
+    def excel_file(cycle: given.Cycle, kind: Paper, about: About) -> Response:
+        return paper(cycle, kind, about, "xlsx")
 
     @routes.get(f"/nam/{_YEAR}/bo-phieu/{{ballot}}/bien-ban.docx")
     def minutes(cycle: given.Cycle, ballot: given.Slug) -> Response:
@@ -144,7 +154,7 @@ def document_files(
 
         The workspace adds the unit's uploaded files for users whose key gives access to them.
         """
-        with moments.reading() as read:
+        with read_models.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
             footer = _build_footer(archive, read.position, sandbox=sandbox)
             document = require_found(build_dossier(read, boxes, cycle, code, footer), code)

@@ -112,11 +112,11 @@ class ActingOfficers:
     instead_of: str | None
 
 
-def acting_officers(read: ReadSnapshot, cycle: str) -> ActingOfficers:
-    """Return the acting chair and deputy of *cycle* on the date of the last log entry."""
+def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> ActingOfficers:
+    """Return the acting chair and deputy of *cycle* on *day*, by default the date of the last log entry."""
     authority, cluster, year = cycle.split("/")
     moment = last_arrival_time(read)
-    today = local_day(moment) if moment else date(int(year), 1, 1)
+    today = day or (local_day(moment) if moment else date(int(year), 1, 1))
     organised = organisation(read, cluster, int(year), authority)
     # Only the members and the units that they merged into can hold an office.
     codes = {row["unit"] for row in read.rows(memberships, cluster=cluster)}
@@ -151,8 +151,8 @@ def acting_officers(read: ReadSnapshot, cycle: str) -> ActingOfficers:
         regulations={int(year): rules} if (rules := cycle_regulation(read, cycle)) else {},
         organisations={(cluster, int(year)): organised} if organised else {},
     )
-    frame = officer_frame(read, cycle)
-    previous_frame = officer_frame(read, f"{authority}/{cluster}/{int(year) - 1}")
+    frame = officer_frame(read, cycle, day)
+    previous_frame = officer_frame(read, f"{authority}/{cluster}/{int(year) - 1}", day)
     row = read.first(judge_versions, service="ballots")
     version = row["version"] if row else 1
     chair = acting_chair(registry, frame, previous_frame, today, version)

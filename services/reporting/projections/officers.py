@@ -25,6 +25,8 @@ from thidua.deciding.evolve import with_officer
 from thidua.deciding.registry import Frame, Officer
 
 if TYPE_CHECKING:
+    from datetime import date
+
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
     from services.reporting.snapshot import ReadSnapshot
@@ -210,10 +212,12 @@ def officers_of(read: ReadSnapshot, cycle: str) -> Officers:
     return Officers(cycle, int(year), chair, deputy, history, [newest[unit] for unit in units])
 
 
-def officer_frame(read: ReadSnapshot, cycle: str) -> Frame:
-    """Return a year's chair and deputies in the form that the event validation rules use, a :class:`Frame`."""
+def officer_frame(read: ReadSnapshot, cycle: str, until: date | None = None) -> Frame:
+    """Return a year's chair and deputies, optionally on an earlier day, in the form that the judges use."""
     frame = Frame(cycle)
     for step in _read_officer_steps(read, cycle):
+        if until is not None and (step.on or "") > until.isoformat():
+            continue
         status: Any = step.status  # this read model uses the same status codes as the judges
         frame = with_officer(frame, step.office, Officer(step.unit, status, step.hash))
     return frame

@@ -199,7 +199,7 @@ def _read_targets(
                 TargetResult(
                     row["unit"],
                     row["value"],
-                    _meets_target(counted, value, target["sense"]),
+                    meets_target(counted, value, target["sense"]),
                     row["as_of"],
                     row["note"],
                     row["position"],
@@ -236,7 +236,8 @@ def _sum_earlier_results(
     return sums
 
 
-def _meets_target(value: str, target_value: str, sense: str) -> bool:
+def meets_target(value: str, target_value: str, sense: str) -> bool:
+    """Return whether a figure reaches a target that is a minimum (``at-least``) or a maximum."""
     reached, limit = Decimal(value), Decimal(target_value)
     return reached >= limit if sense == "at-least" else reached <= limit
 

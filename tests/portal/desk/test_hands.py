@@ -65,7 +65,7 @@ def test_both_minutes_say_who_voted_by_hand(desk: PlayedDesk) -> None:
     counting = text_of(desk, f"/nam/{desk.cycle}/bo-phieu/co-2/bien-ban")
     assert re.search(r"giơ tay, do thư ký ghi, có 1 đơn vị: [^.]*Phú Thọ\.", counting)
     conference = text_of(desk, f"/nam/{desk.cycle}/van-ban/bien-ban-hoi-nghi/tong-ket-2025")
-    assert conference.count("ghi biểu quyết giơ tay về") == 2
+    assert re.search(r"biểu quyết giơ tay, do thư ký ghi: [^.]*Phú Thọ", conference)
 
 
 def test_explain_adds_the_hands_up_to_the_tally(desk: PlayedDesk) -> None:

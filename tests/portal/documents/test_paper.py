@@ -143,7 +143,7 @@ def told(file: WordFile) -> list[str]:
 @example("{{ x }} %s \N{RIGHT-TO-LEFT OVERRIDE}\N{PARAGRAPH SEPARATOR}")
 def test_no_text_that_anybody_wrote_breaks_the_file(text: str) -> None:
     file = read_word(made(text))
-    assert f"- {xml_safe(text)}." in file.lines
+    assert f"- {xml_safe(text.rstrip().removesuffix('.'))}." in file.text
     assert xml_safe(text) in file.foot[0]
     assert file.tables[1][1][1] == xml_safe(text)
 
@@ -151,8 +151,8 @@ def test_no_text_that_anybody_wrote_breaks_the_file(text: str) -> None:
 @given(st.text(alphabet=st.characters()))
 def test_what_is_no_control_character_stays_as_it_was_written(text: str) -> None:
     kept = xml_safe(text)
-    assert len(kept) == len(text)
-    assert all(one == given or one in " \ufffd" for one, given in zip(kept, text, strict=True))
+    pairs = zip(kept, text.replace("\r\n", "\n"), strict=True)
+    assert all(char == given or char in " \n\ufffd" for char, given in pairs)
     assert xml_safe(kept) == kept
 
 

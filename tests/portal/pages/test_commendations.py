@@ -34,7 +34,11 @@ async def test_a_commendation_stands_with_its_deed_its_decision_and_the_days_it_
         (MINISTRY, late),
         ("/units/LCA", waiting),
         (MINISTRY, TURNED_DOWN.model_copy(update={"commendation": "kt-lca-3"})),
-        under=("/khen-thuong", "/don-vi/LCA", "/van-ban/quyet-dinh-dot-xuat/LCA"),
+        under=(
+            "/khen-thuong",
+            "/don-vi/LCA",
+            f"/van-ban/quyet-dinh-dot-xuat/{RESCUE.commendation}",
+        ),
     )
     assert "Khen thưởng đột xuất, theo chuyên đề: 2 trong 3 đề nghị." in awards
     assert "Tiền thưởng: 5.960.000 đồng." in awards

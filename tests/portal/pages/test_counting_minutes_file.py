@@ -276,7 +276,7 @@ async def test_a_void_ballot_says_why_whatever_was_written_as_the_reason(sites: 
     reason = "Hòm <w:p> bị \x00 vỡ & ]]> {{ 1 }}\r\n\ufffe mở"
     site = sites.of(roll_call({}, reason), "site")
     file = await opened(site, "goi-ten")
-    shown = "Hòm <w:p> bị \ufffd vỡ & ]]> {{ 1 }}  \ufffd mở"
-    assert f"Cuộc bỏ phiếu không có kết quả (đã hủy): {shown}." in file.lines
+    shown = "Hòm <w:p> bị \ufffd vỡ & ]]> {{ 1 }}\n\ufffd mở"
+    assert f"Cuộc bỏ phiếu không có kết quả (đã hủy): {shown}." in file.text
     assert "Không có kết quả." in file.lines
     assert "2. Lấy ý kiến các thành viên, không họp. Chủ trì:" in file.text

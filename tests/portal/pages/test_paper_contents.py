@@ -63,7 +63,7 @@ async def test_the_clusters_report_gathers_movement_ranking_and_proposals(
     )
     assert "Mọi hộ đều có thu nhập. Số hộ: 64" in report
     assert "Cao Bằng: Hồ sơ chưa xếp theo tiêu chí. Đã khắc phục" in report
-    assert "Hạng 1: Sở VHTTDL Lào Cai, 98,5 điểm" in report
+    assert "1 Sở VHTTDL Lào Cai 98,0 97,0 1,5 0,0 98,5" in report
     assert "Cờ thi đua của Bộ: Sở VHTTDL Lào Cai, Sở VHTTDL Lai Châu, Sở VHTTDL Lạng Sơn" in report
 
 

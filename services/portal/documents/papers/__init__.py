@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import takewhile
 from typing import TYPE_CHECKING, Final
 
+from services.portal.documents.blocks import Annex
 from services.portal.documents.papers import (
+    cluster_report,
     commendation,
     conference,
+    decision,
     inspection,
     launch,
+    minutes,
     proposal,
     recognition,
+    recorded,
     reports,
     scoring,
     subjects,
@@ -19,6 +25,13 @@ from services.portal.documents.papers import (
 from services.portal.documents.papers.counting import counting_minutes_paper
 from services.portal.documents.papers.facts import DocumentData
 from services.portal.rendering.formatting import Formatter
+from services.reporting.projections.commendations import commendations
+from services.reporting.projections.conferences import conferences
+from services.reporting.projections.cycles import steps
+from services.reporting.projections.inspections import inspections
+from services.reporting.projections.pledges import launches
+from services.reporting.projections.scores import reports as report_rows
+from services.reporting.projections.scores import sheets, teams
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -35,7 +48,9 @@ class Kind:
 
     The function ``write`` builds a document, and the function ``subjects`` lists what it can be about: units,
     inspections, conferences, ballots, titles, offices or the whole year (:data:`subjects.YEAR`). If
-    ``is_list`` is true, the document is also offered as an Excel workbook.
+    ``is_list`` is true, the document is also offered as an Excel workbook. ``label`` names a subject that has
+    no display name of its own, and ``alias`` resolves a subject from an address of an earlier release.
+    ``sources`` returns the log entries on which the document rests, so that it can say who recorded them.
     """
 
     code: str
@@ -44,36 +59,39 @@ class Kind:
     subjects: Callable[[DocumentData], list[str]]
     write: Callable[[DocumentData], Paper | None]
     is_list: bool = False
+    label: Callable[[DocumentData, str], str] | None = None
+    alias: Callable[[DocumentData], str | None] | None = None
+    sources: recorded.Sources | None = None
 
 
 DOCUMENT_KINDS: Final = {
     kind.code: kind
     for kind in (
         Kind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.year_if_officers, recognition.recognition_decision),
-        Kind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", subjects.year_if_launched, launch.movement_plan),
-        Kind("dang-ky", "Bản đăng ký thi đua", "Registration", subjects.registered_units, launch.registration, is_list=True),
-        Kind("giao-uoc", "Giao ước thi đua", "Pledge", subjects.year_if_pledged, launch.pledge_paper),
-        Kind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.members, reports.half_year_report),
-        Kind("ke-hoach-kiem-tra-phong-trao", "Kế hoạch kiểm tra phong trào", "Plan of an inspection", inspection.inspection_codes, inspection.inspection_plan),
-        Kind("bien-ban-kiem-tra-phong-trao", "Biên bản kiểm tra phong trào", "Minutes of an inspection", inspection.inspection_codes, inspection.inspection_minutes),
-        Kind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.members, reports.yearly_report),
-        Kind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", subjects.scoring_units, scoring.self_score_sheet, is_list=True),
-        Kind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", subjects.year_if_checks_planned, scoring.cross_check_plan, is_list=True),
-        Kind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", subjects.checked_units, scoring.cross_check_minutes, is_list=True),
-        Kind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", subjects.year_if_ranked, scoring.consolidated_ranking, is_list=True),
-        Kind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", subjects.year_if_scored, reports.cluster_report),
-        Kind("giay-moi", "Giấy mời hội nghị", "Invitation", subjects.convened_conferences, conference.invitation),
+        Kind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", subjects.year_if_launched, launch.movement_plan, sources=recorded.rows(launches)),
+        Kind("dang-ky", "Bản đăng ký thi đua", "Registration", subjects.registered_units, launch.registration, is_list=True, sources=recorded.rows(steps, about="unit", step="registration")),
+        Kind("giao-uoc", "Giao ước thi đua", "Pledge", subjects.year_if_pledged, launch.pledge_paper, sources=recorded.pledge_answers),
+        Kind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.members, reports.half_year_report, sources=recorded.rows(report_rows, about="unit", kind="half-year")),
+        Kind("ke-hoach-kiem-tra-phong-trao", "Kế hoạch kiểm tra phong trào", "Plan of an inspection", inspection.inspection_codes, inspection.inspection_plan, sources=recorded.rows(inspections, "planned_at", about="inspection")),
+        Kind("bien-ban-kiem-tra-phong-trao", "Biên bản kiểm tra phong trào", "Minutes of an inspection", inspection.inspection_codes, inspection.inspection_minutes, sources=recorded.rows(inspections, "recorded_at", about="inspection")),
+        Kind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.members, reports.yearly_report, sources=recorded.rows(report_rows, about="unit", kind="yearly")),
+        Kind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", subjects.scoring_units, scoring.self_score_sheet, is_list=True, sources=recorded.rows(sheets, about="unit")),
+        Kind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", subjects.year_if_checks_planned, scoring.cross_check_plan, is_list=True, sources=recorded.rows(teams)),
+        Kind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", subjects.checked_units, scoring.cross_check_minutes, is_list=True, sources=recorded.unit_scores),
+        Kind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", subjects.year_if_ranked, scoring.consolidated_ranking, is_list=True, sources=recorded.unit_scores),
+        Kind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", subjects.year_if_scored, cluster_report.cluster_report, sources=recorded.yearly_results),
+        Kind("giay-moi", "Giấy mời hội nghị", "Invitation", subjects.convened_conferences, conference.invitation, sources=recorded.rows(conferences, about="conference")),
         Kind("phieu-bau", "Phiếu bầu để in", "Ballot slip", subjects.nominated_titles, conference.ballot_slip),
-        Kind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", subjects.finished_ballots, counting_minutes_paper),
-        Kind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", subjects.opened_conferences, conference.conference_minutes),
-        Kind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", subjects.year_if_proposed, proposal.submission, is_list=True),
-        Kind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", subjects.proposed_units, proposal.achievement_report),
+        Kind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", subjects.finished_ballots, counting_minutes_paper, sources=recorded.ballot_results),
+        Kind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", subjects.opened_conferences, minutes.conference_minutes, sources=recorded.conference_results),
+        Kind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", subjects.year_if_proposed, proposal.submission, is_list=True, sources=recorded.conference_results),
+        Kind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", subjects.proposed_units, proposal.achievement_report, sources=recorded.unit_scores),
         Kind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", subjects.proposed_units, proposal.council_minutes),
         Kind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", subjects.units_with_returned_dossier, proposal.return_letter),
         Kind("thong-bao", "Thông báo kết quả", "Notice of results", subjects.year_if_decided, proposal.notice, is_list=True),
-        Kind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", subjects.awarded_titles, proposal.decision, is_list=True),
-        Kind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposing_units, commendation.commendation_submission, is_list=True),
-        Kind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposing_units, commendation.commendation_decision),
+        Kind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.award_decision, is_list=True, label=decision.decision_label),
+        Kind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.commendation_submission, is_list=True, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit, sources=recorded.rows(commendations, about="commendation")),
+        Kind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.commendation_decision, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit),
     )
 }  # fmt: skip
 """The kinds of document by URL code, in the order of the year."""
@@ -84,7 +102,20 @@ def build_document(
 ) -> Paper | None:
     """Build a document of *cycle*, or return ``None`` if the log does not have its data yet."""
     facts = DocumentData(read, cycle, about, Formatter("vi", read, cycle), boxes)
-    return kind.write(facts) if about in kind.subjects(facts) else None
+    if about not in kind.subjects(facts):
+        subject = kind.alias(facts) if kind.alias else None
+        if subject is None:
+            return None
+        facts = replace(facts, about=subject)
+    paper = kind.write(facts)
+    if paper is None or kind.sources is None:
+        return paper
+    note = recorded.recording_note(facts.as_on(paper.day), kind.sources(facts))
+    if note is None:
+        return paper
+    # The note follows the signatures, ahead of any annex.
+    body = list(takewhile(lambda block: not isinstance(block, Annex), paper.blocks))
+    return replace(paper, blocks=(*body, note, *paper.blocks[len(body) :]))
 
 
 def subjects_of(read: ReadSnapshot, boxes: BallotArchiveCache, kind: Kind, cycle: str) -> list[str]:
@@ -107,3 +138,16 @@ def available_documents(
         available = kind.subjects(facts)
         if available:
             yield kind, available
+
+
+def subject_labels(
+    read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, language: str
+) -> dict[tuple[str, str], str]:
+    """Return the names of the subjects that have no display name of their own, by kind of document and subject."""
+    facts = DocumentData(read, cycle, subjects.YEAR, Formatter(language, read, cycle), boxes)
+    return {
+        (kind.code, subject): kind.label(facts, subject)
+        for kind in DOCUMENT_KINDS.values()
+        if kind.label
+        for subject in kind.subjects(facts)
+    }

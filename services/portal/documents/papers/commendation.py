@@ -1,20 +1,11 @@
-"""The documents for ad hoc and thematic commendations: a unit's submission and the authority's draft decision."""
+"""The documents of one ad hoc or thematic commendation: the unit's submission and the authority's draft decision."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.portal.documents.blocks import (
-    PERSON,
-    SHORT_BLANK,
-    Column,
-    Heading,
-    Items,
-    Line,
-    Signature,
-    Table,
-)
-from services.portal.documents.papers.facts import signature_block
+from services.portal.documents.blocks import PERSON, SHORT_BLANK, Line, Signature
+from services.portal.documents.papers.facts import paragraphs, sentence, signature_block
 from services.reporting.projections.commendations import commendations_of
 
 if TYPE_CHECKING:
@@ -22,98 +13,78 @@ if TYPE_CHECKING:
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.commendations import Commendation
 
-_KINDS: Final = {"sudden": "đột xuất", "thematic": "theo chuyên đề"}
+_KINDS: Final = {"sudden": "khen thưởng đột xuất", "thematic": "khen thưởng theo chuyên đề"}
 _ACTIVE_STATES: Final = ("proposed", "decided")
 
 
-def proposing_units(facts: DocumentData) -> list[str]:
-    """Return the units that have proposed a commendation, ignoring proposals that were refused or revoked."""
-    proposals = commendations_of(facts.read, facts.cycle)
-    return sorted({proposal.unit for proposal in proposals if proposal.state in _ACTIVE_STATES})
+def proposal_codes(facts: DocumentData) -> list[str]:
+    """Return the codes of the proposals that were neither refused nor revoked, oldest first."""
+    return list(_active_proposals(facts))
 
 
-def commendation_submission(facts: DocumentData) -> Paper | None:
-    """Build a unit's request for ad hoc or thematic commendations, with the achievements."""
-    proposed = _active_proposals(facts)
-    if not proposed:
-        return None
-    authority, unit, asked = (
-        facts.formatter.full_name(facts.authority),
-        facts.unit(facts.about),
-        _commendation_type_name(proposed),
-    )
-    rows = tuple(
-        (
-            f"{place}",
-            _recipient_text(proposal),
-            facts.formatter.title(proposal.proposed),
-            proposal.achieved,
-        )
-        for place, proposal in enumerate(proposed, 1)
-    )
-    columns = (
-        Column("TT", 10, figures=True),
-        Column("Tập thể, cá nhân", 42),
-        Column("Hình thức đề nghị", 36),
-        Column("Tóm tắt thành tích", 72),
-    )
+def latest_proposal_of_unit(facts: DocumentData) -> str | None:
+    """Return the latest proposal of the unit in ``facts.about``: earlier releases addressed these documents by unit."""
+    proposals = reversed(_active_proposals(facts).values())
+    return next((item.commendation for item in proposals if item.unit == facts.about), None)
+
+
+def proposal_label(facts: DocumentData, code: str) -> str:
+    """Return the recipient and the proposing unit, which tell one proposal's documents from another's."""
+    proposal = _active_proposals(facts)[code]
+    return f"{proposal.name_vi} ({facts.formatter.name(proposal.unit)}, {facts.formatter.day(proposal.rx)})"
+
+
+def commendation_submission(facts: DocumentData) -> Paper:
+    """Build a unit's request for one commendation, with the achievement."""
+    proposal = _active_proposals(facts)[facts.about]
+    facts = facts.as_on(proposal.rx)
+    authority, kind = facts.authority_name, _KINDS[proposal.kind]
     return facts.paper(
-        f"Tờ trình đề nghị {asked} của {facts.about}",
-        *facts.by_unit("TTr", "TỜ TRÌNH", f"Đề nghị {asked}", to=authority),
-        Line(f"{unit} kính trình {authority} xem xét, {asked} cho:"),
-        Table("Danh sách đề nghị", columns, rows),
-        Line(f"Kính trình {authority} xem xét, quyết định."),
-        *signature_block(Signature((facts.head,)), recipients=("Như trên",)),
-    )
-
-
-def commendation_decision(facts: DocumentData) -> Paper | None:
-    """Build the draft decision on a unit's commendation proposals."""
-    proposed = _active_proposals(facts)
-    if not proposed:
-        return None
-    grants = tuple(
-        f"Tặng {facts.formatter.title(proposal.award or proposal.proposed)} cho {_recipient_text(proposal)}, tiền thưởng "
-        f"{facts.formatter.number(proposal.reward) if proposal.reward is not None else SHORT_BLANK} đồng"
-        for proposal in proposed
-    )
-    unit, decided = facts.unit(facts.about), _commendation_type_name(proposed)
-    return facts.paper(
-        f"Quyết định {decided} theo đề nghị của {facts.about}",
-        *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc {decided}"),
-        Line(f"Xét đề nghị của {unit},"),
-        Heading("QUYẾT ĐỊNH:", centred=True),
-        Line(f"Điều 1. {decided[:1].upper()}{decided[1:]} như sau:"),
-        Items(grants),
-        Line("Điều 2. Tiền thưởng được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."),
+        f"Tờ trình đề nghị {kind}",
+        *facts.by_unit("TTr", "TỜ TRÌNH", f"Về việc đề nghị {kind}", to=authority, unit=proposal.unit),
         Line(
-            "Điều 3. Quyết định này có hiệu lực từ ngày ký và được công bố trong ngày. "
-            f"{unit} và tập thể, cá nhân có tên tại Điều 1 chịu trách nhiệm thi hành."
+            f"{facts.unit(proposal.unit)} kính trình {authority} xem xét, tặng "
+            f"{facts.formatter.title(proposal.proposed)} cho {_recipient(proposal)}, đã có thành tích:"
         ),
-        *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 3",)),
+        *paragraphs(sentence(proposal.achieved)),
+        Line(f"Kính trình {authority} xem xét, quyết định./."),
+        *signature_block(Signature((facts.head,)), recipients=("Như trên",)),
+    )  # fmt: skip
+
+
+def commendation_decision(facts: DocumentData) -> Paper:
+    """Build the draft decision on one commendation."""
+    proposal = _active_proposals(facts)[facts.about]
+    facts = facts.as_on(proposal.decided_on or proposal.rx)
+    unit, kind = facts.unit(proposal.unit), _KINDS[proposal.kind]
+    award = facts.formatter.title(proposal.award or proposal.proposed)
+    amount = SHORT_BLANK if proposal.reward is None else facts.formatter.number(proposal.reward)
+    reward = (
+        f"{award} không kèm theo tiền thưởng."
+        if proposal.reward == 0
+        else f"Tiền thưởng kèm theo là {amount} đồng, chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
+    )
+    recipient = "cá nhân" if proposal.who == "individual" else "tập thể"
+    return facts.paper(
+        f"Quyết định {kind}",
+        *facts.decision_opening(f"Về việc {kind}", unit),
+        Line(f"Tặng {award} cho {_recipient(proposal)}, đã có thành tích:", "Điều 1."),
+        *paragraphs(sentence(proposal.achieved)),
+        Line(reward, "Điều 2."),
+        Line(
+            f"Quyết định này có hiệu lực kể từ ngày ký. {unit} và {recipient} có tên tại Điều 1 "
+            "chịu trách nhiệm thi hành Quyết định này./.",
+            "Điều 3.",
+        ),
+        *facts.signed_by_authority("Như Điều 3"),
     )
 
 
-def _commendation_type_name(proposed: list[Commendation]) -> str:
-    """Return the Vietnamese name of the type of commendation proposed: ad hoc, thematic or both."""
-    kinds = {proposal.kind for proposal in proposed}
-    return f"khen thưởng {', '.join(word for kind, word in _KINDS.items() if kind in kinds)}"
-
-
-def _recipient_text(proposal: Commendation) -> str:
-    """
-    Return the text that names a commendation's recipient.
-
-    For a person the name is left blank, because the log records only the person's role.
-    """
+def _recipient(proposal: Commendation) -> str:
+    """Name a commendation's recipient. A person's name is left blank, because the log has only the role."""
     return f"{PERSON}, {proposal.name_vi}" if proposal.who == "individual" else proposal.name_vi
 
 
-def _active_proposals(facts: DocumentData) -> list[Commendation]:
-    """Return the unit's proposals that were neither refused nor revoked, oldest first."""
-    proposals = commendations_of(facts.read, facts.cycle)
-    return [
-        proposal
-        for proposal in reversed(proposals)
-        if proposal.unit == facts.about and proposal.state in _ACTIVE_STATES
-    ]
+def _active_proposals(facts: DocumentData) -> dict[str, Commendation]:
+    proposals = reversed(commendations_of(facts.read, facts.cycle))
+    return {item.commendation: item for item in proposals if item.state in _ACTIVE_STATES}

@@ -66,7 +66,8 @@ def _opening_blocks(facts: DocumentData, minutes: CountingMinutes) -> tuple[Bloc
     about = f"{_voting_procedure_name(minutes)}: {facts.formatter.title(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
     if ballot.round and ballot.round > 1:
         about += f", vòng {ballot.round}"
-    return facts.by_cluster("BB", "BIÊN BẢN", about)
+    counted = facts.as_on(ballot.decided or ballot.closed or ballot.opened, minutes.rulebook)
+    return counted.by_cluster("BB", "BIÊN BẢN", about)
 
 
 def _voting_procedure_name(minutes: CountingMinutes) -> str:

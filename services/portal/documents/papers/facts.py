@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
@@ -24,15 +24,21 @@ from services.portal.documents.blocks import (
     Title,
     place_and_date,
 )
+from services.portal.documents.papers.signers import head_of
+from services.reporting.name_order import name_key
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.ballot_queries import nominations_of
+from services.reporting.projections.conferences import cluster_report
 from services.reporting.projections.cycles import steps
 from services.reporting.projections.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.letterheads import letterhead
-from services.reporting.projections.rules import cycle_regulation, rulebook
+from services.reporting.projections.ranking import Ranking, ranking, rankings
+from services.reporting.projections.rules import cycle_regulation, rulebook, rulebooks
 from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.unit_queries import members, names
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
+from thidua.contracts.base import next_year
+from thidua.text import document_date
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -41,6 +47,7 @@ if TYPE_CHECKING:
     from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.rendering.formatting import Formatter
     from services.reporting.projections.awards import Award
+    from services.reporting.projections.pledge_queries import PledgeTarget
     from services.reporting.projections.rules import Rulebook
     from services.reporting.projections.unit_queries import Names
     from services.reporting.rows import Row
@@ -48,7 +55,6 @@ if TYPE_CHECKING:
     from thidua.contracts import units as u
 
 _DRAFT_NOTICE: Final = Notice("BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này.")
-_TWO_DIGITS: Final = 2
 _LEGAL_DOCUMENT_TYPES: Final = {
     "CT": "Chỉ thị",
     "HD": "Hướng dẫn",
@@ -68,6 +74,9 @@ class DocumentData:
 
     The field ``about`` names the document's subject: a unit, a ballot, a title or the whole year. The field
     ``formatter`` formats values in Vietnamese.
+
+    A document shows what was true when it was signed, so a builder first calls :meth:`as_on` with the date of
+    the act that the document records.
     """
 
     read: ReadSnapshot
@@ -75,11 +84,45 @@ class DocumentData:
     about: str
     formatter: Formatter
     boxes: BallotArchiveCache
+    signed_on: date | None = None
+    rulebook_version: int | None = None
+
+    def as_on(self, moment: date | str | None, rulebook: int | None = None) -> DocumentData:
+        """
+        Return the data with the names, members, officers, targets and rulebook of a date or timestamp.
+
+        ``None`` means that the act has not happened yet. Pass *rulebook* if the act cites a version of it.
+        """
+        return replace(
+            self, signed_on=to_day(moment) if moment else None, rulebook_version=rulebook
+        )
+
+    def knows(self, moment: date | str | None) -> bool:
+        """Return whether something that is dated *moment* had happened when the document was signed."""
+        return moment is not None and (self.signed_on is None or to_day(moment) <= self.signed_on)
+
+    @cached_property
+    def day(self) -> date:
+        """The date that the document describes: its signing date, or else today, but within the cycle's year."""
+        return self.signed_on or self._within_year(local_day(self.now))
+
+    def _within_year(self, day: date) -> date:
+        terms = self.formatter.terms
+        return min(max(day, date(self.year, terms.first_month, 1)), terms.last_day(self.year))
+
+    def other_year(self, offset: int) -> str:
+        """Return the same cluster's cycle *offset* years later."""
+        return next_year(self.cycle, self.year + offset)
 
     @cached_property
     def authority(self) -> str:
         """The code of the authority."""
         return self.cycle.split("/")[0]
+
+    @cached_property
+    def authority_name(self) -> str:
+        """The name of the authority."""
+        return self.formatter.full_name(self.authority)
 
     @cached_property
     def cluster(self) -> str:
@@ -126,25 +169,34 @@ class DocumentData:
 
     @cached_property
     def rulebook(self) -> Rulebook | None:
-        """The cluster's rulebook for the year."""
-        return rulebook(self.read, self.cycle)
+        """The version of the cluster's rulebook that applies to the document."""
+        if self.rulebook_version is not None:
+            return rulebook(self.read, self.cycle, self.rulebook_version)
+        versions = reversed(self.read.rows(rulebooks, cycle=self.cycle))
+        adopted = (rulebook(self.read, self.cycle, row["version"]) for row in versions)
+        return next((book for book in adopted if book and self.knows(book.rules.adopted_on)), None)
 
     @cached_property
-    def leading(self) -> ActingOfficers:
-        """The cluster's current chair and deputy."""
-        return acting_officers(self.read, self.cycle)
+    def officers(self) -> ActingOfficers:
+        """The cluster's chair and deputy on the document's date."""
+        officers = acting_officers(self.read, self.cycle, self.day)
+        # The first chair of a year that was entered afterwards may be dated later than its documents.
+        return officers if officers.chair else acting_officers(self.read, self.cycle)
 
     @cached_property
     def units(self) -> list[str]:
-        """
-        The cluster's member units on the date of the latest log entry.
+        """The cluster's members on the document's date, or on the nearest day of the year, sorted by name."""
+        day = self._within_year(self.day)
+        return self.in_order(members(self.read, self.authority, self.cycle.split("/")[1], day))
 
-        If that date is outside the cycle's year, the nearest day of that year is used.
-        """
-        terms = self.formatter.terms
-        first, last = date(self.year, terms.first_month, 1), terms.last_day(self.year)
-        day = min(max(local_day(self.now), first), last)
-        return members(self.read, self.authority, self.cycle.split("/")[1], day)
+    @cached_property
+    def ranking(self) -> Ranking | None:
+        """The ranking that the cluster reported, or else the latest that it approved, or else the latest."""
+        if report := cluster_report(self.read, self.cycle):
+            return ranking(self.read, self.cycle, report["ranking"])
+        rows = self.read.rows(rankings, cycle=self.cycle)
+        approved = max((row["version"] for row in rows if row["approved"]), default=None)
+        return ranking(self.read, self.cycle, approved)
 
     @cached_property
     def awards(self) -> list[Award]:
@@ -165,13 +217,30 @@ class DocumentData:
     def _display_names(self) -> Names:
         return names(self.read)
 
-    def unit(self, code: str, on: date | None = None) -> str:
-        """Return a unit's full name, optionally as of a given date."""
-        return self._display_names.full(code, on)
+    def unit(self, code: str) -> str:
+        """Return a unit's full name on the document's date."""
+        return self._display_names.full(code, self.day)
 
-    def list(self, codes: Iterable[str]) -> str:
+    def short_name(self, code: str) -> str:
+        """Return a unit's short name on the document's date."""
+        return self._display_names.short(code, self.day)
+
+    def in_order(self, codes: Iterable[str]) -> list[str]:
+        """Return the codes of units, sorted by their short names on the document's date."""
+        return sorted(codes, key=lambda code: (name_key(self.short_name(code)), code))
+
+    def names(self, codes: Iterable[str]) -> str:
         """Return the short names of units, separated by commas."""
-        return ", ".join(self._display_names.short(code) for code in codes)
+        return ", ".join(map(self.short_name, codes))
+
+    def target(self, target: PledgeTarget) -> str:
+        """Format a pledge target as it was on the document's date."""
+        return self.formatter.target(target.sense, self.target_value(target), target.measure)
+
+    def target_value(self, target: PledgeTarget) -> str:
+        """Return the value of a pledge target on the document's date."""
+        revised = [revision["value"] for revision in target.revisions if self.knows(revision["rx"])]
+        return str(revised[-1]) if revised else target.first_value
 
     def step(self, unit: str, step: str) -> Row | None:
         """Return the record that a unit completed a step of the year, such as its registration, or ``None``."""
@@ -183,58 +252,75 @@ class DocumentData:
 
         The document's creation time is the time of the latest log entry.
         """
-        return Paper(f"{title}, {self.cycle}", self.now, blocks, source)
+        return Paper(f"{title}, {self.cycle}", self.now, blocks, source, self.signed_on)
 
     def by_cluster(
-        self, sign: str, kind: str, subject: str, *, to: str | None = None
+        self, sign: str, kind: str, subject: str, *, to: str | None = None, dated: bool = False
     ) -> tuple[Block, ...]:
-        """Return the opening of a document issued by the cluster: letterhead, title and legal bases."""
+        """
+        Return the opening of a document issued by the cluster: letterhead, title and legal bases.
+
+        If *dated* is true, the letterhead shows the date of the act instead of a blank for the day of issue.
+        """
         number = f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}"
-        place = place_and_date(letterhead(self.read, self.leading.chair).place)
-        head = Letterhead(
-            self.formatter.full_name(self.authority), self.cluster, number, place=place
+        place = place_and_date(
+            letterhead(self.read, self.officers.chair).place, self.signed_on if dated else None
         )
+        head = Letterhead(self.authority_name, self.cluster, number, place=place)
         return self._opening_blocks(head, kind, subject, to)
 
     def by_unit(
-        self, sign: str, kind: str, subject: str, *, to: str | None = None
+        self, sign: str, kind: str, subject: str, *, to: str | None = None, unit: str | None = None
     ) -> tuple[Block, ...]:
         """
-        Return the letterhead, title and legal bases that start a document issued by a unit.
+        Return the letterhead, title and legal bases that start a document issued by *unit*, by default its subject.
 
         If the unit has not set its letterhead details, they are left blank.
         """
-        details = letterhead(self.read, self.about)
+        unit = unit or self.about
+        details = letterhead(self.read, unit)
         parent, number = (
             details.parent or SHORT_BLANK * 5,
             f"Số: {SHORT_BLANK}/{sign}-{details.symbol or SHORT_BLANK}",
         )
-        head = Letterhead(
-            parent, self.unit(self.about), number, place=place_and_date(details.place)
-        )
+        head = Letterhead(parent, self.unit(unit), number, place=place_and_date(details.place))
         return self._opening_blocks(head, kind, subject, to)
 
-    def by_authority(
-        self, sign: str, kind: str, subject: str, *, issuer: str | None = None
-    ) -> tuple[Block, ...]:
-        """
-        Return the letterhead, title and legal bases that start a document issued by the authority.
+    def by_authority(self, sign: str, kind: str, subject: str) -> tuple[Block, ...]:
+        """Return the letterhead, title and legal bases that start a document issued by the authority."""
+        head = Letterhead("", self.authority_name, f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}")
+        return head, _DRAFT_NOTICE, Title(kind, subject), LegalBases(self._authority_bases)
 
-        The argument *issuer* replaces the authority's name in the letterhead.
-        """
-        head = Letterhead(
-            "",
-            issuer or self.formatter.full_name(self.authority),
-            f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}",
+    def decision_opening(
+        self, subject: str, proposer: str, issuer: str | None = None
+    ) -> tuple[Block, ...]:
+        """Return the part of a decision before its first article. *issuer* is the deciding body, if not the authority."""
+        issuer = issuer or self.authority_name
+        number = f"Số: {SHORT_BLANK}/QĐ-{SHORT_BLANK}"
+        powers = f"{DOTS} quy định chức năng, nhiệm vụ, quyền hạn của {issuer}"
+        return (
+            Letterhead("", issuer, number),
+            _DRAFT_NOTICE,
+            Title("QUYẾT ĐỊNH", subject),
+            Heading(head_of(issuer).in_full.upper(), centred=True),
+            LegalBases((powers, "Luật Thi đua, khen thưởng", *self._authority_bases), proposer),
+            Heading("QUYẾT ĐỊNH:", centred=True),
         )
-        bases = (expand_reference(self.regulation.basis), DOTS) if self.regulation else (DOTS,)
-        return head, _DRAFT_NOTICE, Title(kind, subject), LegalBases(bases)
+
+    @cached_property
+    def _authority_bases(self) -> tuple[str, ...]:
+        return (expand_reference(self.regulation.basis) if self.regulation else DOTS,)
+
+    def signed_by_authority(self, *recipients: str, issuer: str | None = None) -> tuple[Block, ...]:
+        """Return the signature area of a document that the head of the authority, or of *issuer*, signs."""
+        title = head_of(issuer or self.authority_name).title
+        return signature_block(Signature((title,)), recipients=recipients)
 
     def letter(self, about: str, to: str) -> tuple[Block, ...]:
         """Return the letterhead and addressee that start a letter from the authority."""
         number = f"Số: {SHORT_BLANK}/{SHORT_BLANK}-{SHORT_BLANK}"
         return (
-            Letterhead("", self.formatter.full_name(self.authority), number, about),
+            Letterhead("", self.authority_name, number, about),
             _DRAFT_NOTICE,
             Addressees((to,)),
         )
@@ -257,7 +343,7 @@ class DocumentData:
 
     def signed_by_chair(self, *recipients: str) -> tuple[Block, ...]:
         """Return the signature area of a document that the chair signs for the cluster."""
-        chair = self.leading.chair
+        chair = self.officers.chair
         ours = map(self.own, ("TM. Cụm thi đua", "Cụm trưởng"))
         roles = (*ours, *([self.unit(chair)] if chair else []))
         return signature_block(Signature(roles), recipients=recipients)
@@ -281,6 +367,12 @@ def paragraphs(written: str | None) -> tuple[Line, ...]:
     return tuple(Line(line) for line in lines if line) or (Line(DOTS),)
 
 
+def sentence(text: str) -> str:
+    """Add a full stop unless the text already ends a sentence."""
+    text = text.rstrip()
+    return text if text.endswith((".", "!", "?", "…")) else f"{text}."
+
+
 def expand_reference(basis: str) -> str:
     """Expand the document type in a legal reference, such as ``TT 07/2019`` to ``Thông tư số 07/2019``."""
     kind, _, number = basis.partition(" ")
@@ -301,10 +393,14 @@ def format_date(day: date | str | None) -> str:
     """Format a date or timestamp as ``ngày 05 tháng 02 năm 2021``, with blanks for ``None``."""
     if day is None:
         return f"ngày {SHORT_BLANK} tháng {SHORT_BLANK} năm {SHORT_BLANK}"
-    if isinstance(day, str):
-        day = local_day(parse_instant(day)) if "T" in day else date.fromisoformat(day)
-    month = f"{day.month:02}" if day.month <= _TWO_DIGITS else f"{day.month}"
-    return f"ngày {day.day:02} tháng {month} năm {day.year}"
+    return document_date(to_day(day))
+
+
+def to_day(moment: date | str) -> date:
+    """Return the local date of an ISO date or a log timestamp."""
+    if not isinstance(moment, str):
+        return moment
+    return local_day(parse_instant(moment)) if "T" in moment else date.fromisoformat(moment)
 
 
 def format_time(moment: str | None) -> str:

@@ -32,6 +32,7 @@ def inspection_codes(facts: DocumentData) -> list[str]:
 def inspection_plan(facts: DocumentData) -> Paper:
     """Build an inspection plan: team, inspected units, date and scope."""
     inspection = _find_inspection(facts)
+    facts = facts.as_on(inspection.starts)
     return facts.paper(
         "Kế hoạch kiểm tra phong trào",
         *facts.by_cluster("KH", "KẾ HOẠCH", f"Kiểm tra phong trào thi đua năm {facts.year_named}"),
@@ -48,6 +49,7 @@ def inspection_plan(facts: DocumentData) -> Paper:
 def inspection_minutes(facts: DocumentData) -> Paper:
     """Build the minutes with the team's findings and recommendations, or a blank form if none are recorded."""
     inspection = _find_inspection(facts)
+    facts = facts.as_on(inspection.held_on)
     visited = (Signature(("Đại diện", facts.unit(unit))) for unit in inspection.inspected)
     return facts.paper(
         "Biên bản kiểm tra phong trào",
@@ -74,7 +76,7 @@ def _find_inspection(facts: DocumentData) -> Inspection:
 
 def _details_and_scope(facts: DocumentData, inspection: Inspection, when: str) -> tuple[Block, ...]:
     others = (
-        f"{PERSON}, {facts.formatter.name(unit)}, thành viên"
+        f"{PERSON}, {facts.short_name(unit)}, thành viên"
         for unit in inspection.members
         if unit != inspection.lead
     )
@@ -82,7 +84,7 @@ def _details_and_scope(facts: DocumentData, inspection: Inspection, when: str) -
         Heading("I. Thời gian, địa điểm, thành phần"),
         Line(f"1. Thời gian: {when}. Địa điểm: {inspection.place}."),
         Line("2. Đoàn kiểm tra:"),
-        Items((f"{PERSON}, {facts.formatter.name(inspection.lead)}, Trưởng đoàn", *others)),
+        Items((f"{PERSON}, {facts.short_name(inspection.lead)}, Trưởng đoàn", *others)),
         Line(f"3. Đơn vị được kiểm tra: {'; '.join(map(facts.unit, inspection.inspected))}."),
         Heading("II. Nội dung kiểm tra"),
         Items(tuple(inspection.contents)) if inspection.contents else Line(DOTS),
@@ -102,7 +104,7 @@ def _shortcomings_block(facts: DocumentData, inspection: Inspection) -> Block:
     )
     rows = tuple(
         (
-            facts.formatter.name(shortcoming.of),
+            facts.short_name(shortcoming.of),
             shortcoming.found,
             shortcoming.recommended,
             facts.formatter.day(shortcoming.until),

@@ -2,27 +2,35 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from services.portal.documents.blocks import DOTS, Line
+from services.portal.documents.papers.facts import list_with_lead, sentence
 from services.reporting.projections.commendations import commendations_of
 from services.reporting.projections.examples import examples_of
 from services.reporting.projections.inspections import inspections_of
 
 if TYPE_CHECKING:
+    from services.portal.documents.blocks import Block
     from services.portal.documents.papers.facts import DocumentData
 
 
 def describe_examples(facts: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the good practices that a unit reported and who adopted them, then those that it adopted from others."""
-    every = examples_of(facts.read, facts.cycle)
+    every = [
+        replace(example, adopted=[item for item in example.adopted if facts.knows(item["rx"])])
+        for example in examples_of(facts.read, facts.cycle)
+        if facts.knows(example.rx)
+    ]
     own = tuple(
-        f"{example.name_vi} ({example.who}, {example.place}): {_as_sentence(example.result)}"
+        f"{example.name_vi} ({example.who}, {example.place}): {sentence(example.result)}"
         + "".join(
             f" {each['name_vi']}: {facts.formatter.number(each['value'])}."
             for each in example.figures
         )
         + (
-            f" Đơn vị khác đã học tập: {facts.list(each['unit'] for each in example.adopted)}."
+            f" Đơn vị khác đã học tập: {facts.names(each['unit'] for each in example.adopted)}."
             if example.adopted
             else ""
         )
@@ -30,8 +38,8 @@ def describe_examples(facts: DocumentData, unit: str) -> tuple[str, ...]:
         if example.unit == unit
     )
     learned = tuple(
-        f"Học tập {facts.formatter.name(example.unit)}, “{example.name_vi}”: {_as_sentence(each['done'])}"
-        + (f" Kết quả: {_as_sentence(each['result'])}" if each["result"] else "")
+        f"Học tập {facts.short_name(example.unit)}, “{example.name_vi}”: {sentence(each['done'])}"
+        + (f" Kết quả: {sentence(each['result'])}" if each["result"] else "")
         for example in every
         for each in example.adopted
         if each["unit"] == unit
@@ -42,15 +50,15 @@ def describe_examples(facts: DocumentData, unit: str) -> tuple[str, ...]:
 def describe_shortcomings(facts: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the shortcomings that inspections found in the unit, and whether it corrected them."""
     return tuple(
-        f"{_as_sentence(shortcoming.found)} "
+        f"{sentence(shortcoming.found)} "
         + (
-            f"Đã khắc phục: {_as_sentence(shortcoming.mended['done'])}"
-            if shortcoming.mended
-            else f"Chưa khắc phục; đoàn kiểm tra kiến nghị: {_as_sentence(shortcoming.recommended)}"
+            f"Đã khắc phục: {sentence(shortcoming.mended['done'])}"
+            if shortcoming.mended and facts.knows(shortcoming.mended["rx"])
+            else f"Chưa khắc phục; đoàn kiểm tra kiến nghị: {sentence(shortcoming.recommended)}"
         )
         for inspection in inspections_of(facts.read, facts.cycle)
         for shortcoming in inspection.shortcomings
-        if shortcoming.of == unit
+        if shortcoming.of == unit and facts.knows(inspection.held_on)
     )
 
 
@@ -60,10 +68,12 @@ def describe_commendations(facts: DocumentData, unit: str) -> tuple[str, ...]:
         f"{commendation.name_vi}: {facts.formatter.title(commendation.award or commendation.proposed)}, "
         f"{facts.formatter.decision(commendation.decision, commendation.decided_on).striptags()}"
         for commendation in commendations_of(facts.read, facts.cycle)
-        if commendation.unit == unit and commendation.state == "decided"
+        if commendation.unit == unit
+        and commendation.state == "decided"
+        and facts.knows(commendation.decided_on)
     )
 
 
-def _as_sentence(text: str) -> str:
-    """Add a full stop unless the text already ends a sentence."""
-    return text if text.endswith((".", "!", "?", "…")) else f"{text}."
+def list_or_blank(lead: str, lines: tuple[str, ...], *, empty: str = "") -> tuple[Block, ...]:
+    """Return *lines* as a list with an introductory line, or a blank to fill in if there are no lines."""
+    return list_with_lead(Line(f"{lead}:"), lines) or (Line(empty or f"{lead}: {DOTS}"),)

@@ -1,7 +1,8 @@
-"""The documents of the award process, from the cluster's submission to the authority's decision."""
+"""The documents of the award process, from the cluster's submission to the authority's notice of its decisions."""
 
 from __future__ import annotations
 
+from collections import Counter
 from typing import TYPE_CHECKING, Final
 
 from services.portal.documents.blocks import (
@@ -16,11 +17,10 @@ from services.portal.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import format_date, signature_block
+from services.portal.documents.papers.facts import format_date, sentence, signature_block
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.dossiers import dossiers_of
-from services.reporting.projections.ranking import ranking
 from services.reporting.projections.rules import conferring_bodies
 
 if TYPE_CHECKING:
@@ -36,15 +36,14 @@ def submission(facts: DocumentData) -> Paper | None:
     proposed = facts.proposed
     if not proposed:
         return None
-    counted: dict[str, int] = {}
-    for item in proposed:
-        counted[item.award] = counted.get(item.award, 0) + 1
+    facts = _as_proposed(facts)
+    counted = Counter(item.award for item in proposed)
     others = conferring_bodies(facts.read, facts.cycle)
     asked = tuple(
-        f"{facts.formatter.title(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number} đơn vị"
+        f"{facts.formatter.title(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number:02} đơn vị"
         for title, number in counted.items()
     )
-    authority = facts.formatter.full_name(facts.authority)
+    authority = facts.authority_name
     balloted = {item.ballot is not None for item in proposed}
     how = ", ".join(
         word for voted, word in ((True, "bỏ phiếu"), (False, "thống nhất")) if voted in balloted
@@ -53,22 +52,29 @@ def submission(facts: DocumentData) -> Paper | None:
     return facts.paper(
         "Tờ trình đề nghị khen thưởng",
         *facts.by_cluster(
-            "TTr", "TỜ TRÌNH", f"Đề nghị khen thưởng năm {facts.year_named}", to=authority
+            "TTr", "TỜ TRÌNH", f"Về việc đề nghị khen thưởng năm {facts.year_named}", to=authority
         ),
         Line(
-            f"{facts.cluster} đã họp bình xét và {how} suy tôn. Kính trình {authority} xem xét, "
-            f"tặng thưởng {len({item.unit for item in proposed})} đơn vị có thành tích xuất sắc năm {facts.year_named}:"
+            f"{facts.cluster} đã họp bình xét và {how} suy tôn, trân trọng đề nghị {authority} "
+            f"khen thưởng {len({item.unit for item in proposed}):02} đơn vị có thành tích xuất sắc năm {facts.year_named}:"
         ),
         Items(asked),
         Line(f"(Danh sách, biên bản hội nghị{counting} kèm theo)."),
+        Line(f"Kính trình {authority} xem xét, quyết định./."),
         *facts.signed_by_chair("Như trên", facts.members),
         Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {facts.year_named}", "Tờ trình"),
         _proposal_table(facts, proposed),
     )
 
 
+def _as_proposed(facts: DocumentData) -> DocumentData:
+    """Return the data on the day of the cluster's last proposal, with the rulebook of its ranking."""
+    last = max(award.proposed or "" for award in facts.proposed)
+    return facts.as_on(last, facts.ranking.rulebook if facts.ranking else None)
+
+
 def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
-    ranked = ranking(facts.read, facts.cycle)
+    ranked = facts.ranking
     ranks = {line.unit: line for line in ranked.rows} if ranked else {}
     rows = []
     for place, item in enumerate(proposed, 1):
@@ -86,7 +92,7 @@ def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
         Column("Hạng", 16, figures=True),
         Column("Số phiếu", 18, figures=True),
     )
-    return Table("Danh sách đề nghị", columns, tuple(rows))
+    return Table("Danh sách đề nghị", columns, tuple(rows), is_introduced=True)
 
 
 def _unit_proposals(facts: DocumentData) -> list[Award]:
@@ -98,8 +104,9 @@ def achievement_report(facts: DocumentData) -> Paper | None:
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
+    facts = _as_proposed(facts)
     titles = ", ".join(facts.formatter.title(item.award) for item in proposed)
-    ranked = ranking(facts.read, facts.cycle)
+    ranked = facts.ranking
     line = (
         next((item for item in ranked.rows if item.unit == facts.about), None) if ranked else None
     )
@@ -108,14 +115,14 @@ def achievement_report(facts: DocumentData) -> Paper | None:
         + ("" if item.votes is None else f", {item.votes} phiếu")
         for item in proposed
     ]
-    classes = classes_of(facts.read, facts.cycle)
+    classes = classes_of(facts.read, facts.cycle, ranked.version if ranked else None)
     if classes and (classed := classes.of(facts.about)):
         achievements.insert(0, f"Xếp loại năm {facts.year_named}: {classed.unit_class}")
     if line is not None:
         achievements.insert(0, f"Điểm thi đua năm {facts.year_named}: {facts.formatter.points(line.total)}, xếp hạng {line.rank} {facts.own('trong Cụm')}")  # fmt: skip
     return facts.paper(
         f"Báo cáo thành tích của {facts.about}",
-        *facts.by_unit("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=facts.formatter.full_name(facts.authority)),
+        *facts.by_unit("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=facts.authority_name),
         Heading("I. Sơ lược đặc điểm, tình hình"),
         Items((f"Tên đơn vị: {facts.unit(facts.about)}", f"Địa điểm trụ sở: {DOTS}", f"Quá trình thành lập, tổ chức bộ máy: {DOTS}", f"Chức năng, nhiệm vụ: {DOTS}")),
         Heading("II. Thành tích đạt được"),
@@ -151,6 +158,7 @@ def council_minutes(facts: DocumentData) -> Paper | None:
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
+    facts = _as_proposed(facts)
     rows = tuple(
         (f"{place}", facts.formatter.title(item.award), SHORT_BLANK, SHORT_BLANK)
         for place, item in enumerate(proposed, 1)
@@ -181,7 +189,7 @@ def return_letter(facts: DocumentData) -> Paper | None:
     dossier = next((candidate for candidate in dossiers_of(facts.read, facts.cycle) if candidate.unit == facts.about), None)  # fmt: skip
     if dossier is None or dossier.returned is None:
         return None
-    rules = facts.regulation
+    facts, rules = facts.as_on(dossier.returned), facts.regulation
     within = (
         f"{rules.working_days.complete_within} ngày làm việc" if rules else f"{SHORT_BLANK} ngày"
     )
@@ -189,18 +197,18 @@ def return_letter(facts: DocumentData) -> Paper | None:
     about = f"bổ sung hồ sơ đề nghị khen thưởng năm {facts.year_named}"
     blocks: list[Block] = [
         *facts.letter(about, unit),
-        Line(f"{facts.formatter.full_name(facts.authority)} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
+        Line(f"{facts.authority_name} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
         Items(tuple(dossier.missing)) if dossier.missing else Line(DOTS),
     ]  # fmt: skip
     if dossier.return_reason:
-        blocks.append(Line(f"Lý do: {dossier.return_reason}."))
+        blocks.append(Line(sentence(f"Lý do: {dossier.return_reason}")))
     return facts.paper(
         f"Công văn đề nghị bổ sung hồ sơ {facts.about}",
         *blocks,
         Line(
             f"Đề nghị {unit} bổ sung và gửi lại trong {within}, kể từ {format_date(dossier.returned)}."
         ),
-        *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=("Như trên",)),
+        *facts.signed_by_authority("Như trên"),
     )
 
 
@@ -209,6 +217,7 @@ def notice(facts: DocumentData) -> Paper | None:
     decided = [item for item in facts.awards if item.state != "proposed"]
     if not decided:
         return None
+    facts = facts.as_on(max(item.notified_on or item.decided_on or "" for item in decided))
     rows = tuple(
         (
             f"{place}",
@@ -230,49 +239,6 @@ def notice(facts: DocumentData) -> Paper | None:
         "Thông báo kết quả khen thưởng",
         *facts.by_authority("TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {facts.year_named}, {facts.cluster}"),
         Table("Kết quả xét khen thưởng", columns, rows),
-        Line(f"{facts.formatter.full_name(facts.authority)} thông báo để các đơn vị biết và thực hiện."),
-        *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=(facts.members,)),
-    )  # fmt: skip
-
-
-def decision(facts: DocumentData) -> Paper | None:
-    """Build the draft decision for one title, listing the recipients and their rewards."""
-    awards = [
-        item
-        for item in facts.awards
-        if item.award == facts.about and item.state in ("proposed", "decided")
-    ]
-    if not awards:
-        return None
-    title = facts.formatter.title(facts.about)
-    rows = tuple(
-        (
-            f"{place}",
-            facts.unit(item.unit),
-            facts.formatter.number(item.reward) if item.reward is not None else SHORT_BLANK,
-        )
-        for place, item in enumerate(awards, 1)
-    )
-    columns = (
-        Column("TT", 12, figures=True),
-        Column("Đơn vị", 98),
-        Column("Tiền thưởng (đồng)", 50, figures=True),
-    )
-    authority = facts.formatter.full_name(facts.authority)
-    issuer = conferring_bodies(facts.read, facts.cycle).get(facts.about)
-    titles = facts.regulation.titles if facts.regulation else ()
-    money = "Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
-    if any(item.code == facts.about and not item.multiple for item in titles):
-        money = f"{title} không kèm theo tiền thưởng."
-    return facts.paper(
-        f"Quyết định tặng {facts.about}",
-        *facts.by_authority("QĐ", "QUYẾT ĐỊNH", f"Về việc tặng {title} năm {facts.year_named}", issuer=issuer),
-        Line(f"Xét đề nghị của {facts.cluster} và của Hội đồng Thi đua - Khen thưởng,"),
-        Heading("QUYẾT ĐỊNH:", centred=True),
-        Line(f"Điều 1. Tặng {title} cho {len(awards)} đơn vị thuộc {facts.cluster}, có danh sách kèm theo."),
-        Line(f"Điều 2. {money}"),
-        Line("Điều 3. Quyết định này có hiệu lực từ ngày ký. Các đơn vị có tên trong danh sách chịu trách nhiệm thi hành."),
-        *signature_block(Signature((issuer or "Thủ trưởng cơ quan",)), recipients=("Như Điều 3", authority)),
-        Annex("DANH SÁCH", f"Các đơn vị được tặng {title} năm {facts.year_named}", "Quyết định"),
-        Table("Danh sách được tặng", columns, rows),
+        Line(f"{facts.authority_name} thông báo để các đơn vị biết và thực hiện."),
+        *facts.signed_by_authority(facts.members),
     )  # fmt: skip

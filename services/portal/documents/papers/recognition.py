@@ -4,8 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.documents.blocks import Heading, Items, Line, Signature
-from services.portal.documents.papers.facts import signature_block
+from services.portal.documents.blocks import Items, Line
 from services.portal.documents.papers.subjects import YEAR
 from services.reporting.projections.officers import officers_of
 
@@ -26,24 +25,25 @@ def year_if_officers(facts: DocumentData) -> list[str]:
 
 def recognition_decision(facts: DocumentData) -> Paper:
     """Build the draft decision that recognises the year's chair and deputies."""
+    officers = _officers_to_recognise(facts)
+    facts = facts.as_on(max(officer.on or "" for officer in officers))
     named = [
         (facts.formatter.label("office", officer.office), facts.unit(officer.unit))
-        for officer in _officers_to_recognise(facts)
+        for officer in officers
     ]
     offices = ", ".join(dict.fromkeys(office for office, _ in named))
     return facts.paper(
         "Quyết định công nhận",
-        *facts.by_authority(
-            "QĐ", "QUYẾT ĐỊNH", f"Về việc công nhận {offices} năm {facts.year_named}"
+        *facts.decision_opening(
+            f"Về việc công nhận {offices} năm {facts.year_named}", facts.cluster
         ),
-        Line(f"Xét đề nghị của {facts.cluster},"),
-        Heading("QUYẾT ĐỊNH:", centred=True),
-        Line(f"Điều 1. Công nhận {offices} của {facts.cluster} năm {facts.year_named}:"),
+        Line(f"Công nhận {offices} của {facts.cluster} năm {facts.year_named}:", "Điều 1."),
         Items(tuple(f"{office}: {unit}" for office, unit in named)),
         Line(
-            f"Điều 2. Quyết định này có hiệu lực từ ngày ký. {facts.members} chịu trách nhiệm thi hành."
+            f"Quyết định này có hiệu lực kể từ ngày ký. {facts.members} chịu trách nhiệm thi hành Quyết định này./.",
+            "Điều 2.",
         ),
-        *signature_block(Signature(("Thủ trưởng cơ quan",)), recipients=("Như Điều 2",)),
+        *facts.signed_by_authority("Như Điều 2"),
     )
 
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import sys
 from decimal import Decimal
-from typing import TYPE_CHECKING
+from itertools import groupby
+from typing import TYPE_CHECKING, Final
 
 from services.portal.documents.blocks import (
     DOTS,
@@ -16,22 +18,28 @@ from services.portal.documents.blocks import (
     Table,
 )
 from services.portal.documents.papers.facts import format_date, list_with_lead, signature_block
+from services.portal.rendering.formatting import NOTHING
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.ranking import ranking
 from services.reporting.projections.score_queries import scores
-from services.reporting.projections.scores import teams
+from services.reporting.projections.scores import point_changes, sheets, teams
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Paper
     from services.portal.documents.papers.facts import DocumentData
+    from services.reporting.projections.ranking import Ranking
     from services.reporting.rows import Row
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV3
+
+_UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
 
 
 def self_score_sheet(facts: DocumentData) -> Paper | None:
     """Build a unit's self-score sheet, which is blank until the unit submits its scores."""
+    sheet = facts.read.first(sheets, cycle=facts.cycle, unit=facts.about)
+    facts = facts.as_on(sheet["rx"], sheet["rulebook"]) if sheet else facts
     rules = facts.rulebook
-    if rules is None or facts.about not in facts.units:
+    if rules is None:
         return None
     own = scores(facts.read, facts.cycle, facts.about)
     by_criterion = {line.criterion: line for line in own.criteria}
@@ -55,13 +63,12 @@ def self_score_sheet(facts: DocumentData) -> Paper | None:
         Column("Tự chấm", 20, figures=True),
         Column("Ghi chú, minh chứng", 40),
     )
-    sent = f"Đã gửi vào sổ thi đua {format_date(own.submitted)}." if own.submitted else ""
     return facts.paper(
         f"Bảng tự chấm điểm của {facts.about}",
         *facts.by_unit("BC", "BẢNG TỰ CHẤM ĐIỂM", f"Thi đua năm {facts.year_named}"),
-        Table("Điểm từng tiêu chí", columns, tuple(rows)),
+        Table("Điểm từng tiêu chí", columns, tuple(rows), has_total=True),
         *_scaling_note(facts, rules.rules.scoring, facts.about),
-        Line(f"Trên đây là kết quả tự chấm điểm của đơn vị. {sent}".rstrip()),
+        Line("Trên đây là kết quả tự chấm điểm của đơn vị./."),
         *signature_block(Signature(("Người lập biểu",)), Signature((facts.head,)), recipients=(facts.cluster,)),
     )  # fmt: skip
 
@@ -90,12 +97,13 @@ def cross_check_plan(facts: DocumentData) -> Paper | None:
     if not planned:
         return None
     first = planned[0]
+    facts = facts.as_on(first["starts"])
     rows = tuple(
         (
             f"{place}",
-            facts.formatter.name(team["lead"]),
-            facts.list(unit for unit in team["members"] if unit != team["lead"]),
-            facts.list(team["checks"]),
+            facts.short_name(team["lead"]),
+            facts.names(unit for unit in team["members"] if unit != team["lead"]),
+            facts.names(team["checks"]),
         )
         for place, team in enumerate(planned, 1)
     )
@@ -124,22 +132,32 @@ def cross_check_minutes(facts: DocumentData) -> Paper | None:
     """Build the minutes of a unit's cross-check, with points per criterion and both sides' signature fields."""
     planned = facts.read.rows(teams, cycle=facts.cycle)
     team = next((each for each in planned if facts.about in each["checks"]), None)
+    sheet = facts.read.first(sheets, cycle=facts.cycle, unit=facts.about)
+    if team is None or sheet is None:
+        return None
+    facts = facts.as_on(team["ends"], sheet["rulebook"])
     rules, own = facts.rulebook, scores(facts.read, facts.cycle, facts.about)
-    if team is None or rules is None or own.self_total is None:
+    if rules is None:
         return None
     criterion_names = {each.code: each.name_vi for each in rules.rules.scoring.criteria}
-    rows = []
+    # Protests and reviews come after the team has signed, so only its own findings count here.
+    changes = facts.read.rows(
+        point_changes, cycle=facts.cycle, unit=facts.about, ground="cross-check"
+    )
+    findings = {change["criterion"]: change for change in changes}
+    rows, total = [], Decimal(0)
     for line in own.criteria:
-        checked = line.points if line.ground != "self" else line.self_points
-        reason = line.reason or ""
-        points = (facts.formatter.points(line.self_points), facts.formatter.points(checked))
-        rows.append(
-            (line.criterion, criterion_names.get(line.criterion, line.criterion), *points, reason)
+        finding = findings.get(line.criterion, {"points": line.self_points, "reason": ""})
+        total += Decimal(finding["points"] or 0)
+        points = (
+            facts.formatter.points(line.self_points),
+            facts.formatter.points(finding["points"]),
         )
-    total = sum((Decimal(line.points or 0) for line in own.criteria), Decimal(0))
+        name = criterion_names.get(line.criterion, line.criterion)
+        rows.append((line.criterion, name, *points, finding["reason"] or ""))
     totals = (facts.formatter.points(own.self_total), facts.formatter.points(str(total)))
     rows.append(("", "Tổng cộng", *totals, ""))
-    others = facts.list(each for each in team["members"] if each != team["lead"])
+    others = facts.names(each for each in team["members"] if each != team["lead"])
     columns = (
         Column("Mục", 14),
         Column("Tiêu chí", 56),
@@ -155,7 +173,7 @@ def cross_check_minutes(facts: DocumentData) -> Paper | None:
         Line(f"2. Đoàn kiểm tra: {PERSON}, {facts.unit(team['lead'])}, Trưởng đoàn; thành viên: {others or DOTS}."),
         Line(f"3. Đơn vị được kiểm tra: {PERSON}, {facts.unit(facts.about)}."),
         Heading("II. Kết quả chấm chéo"),
-        Table("Điểm tự chấm và điểm chấm chéo", columns, tuple(rows)),
+        Table("Điểm tự chấm và điểm chấm chéo", columns, tuple(rows), has_total=True),
         *_scaling_note(facts, rules.rules.scoring, facts.about),
         Heading("III. Ý kiến của đơn vị được kiểm tra"),
         Line(DOTS),
@@ -169,36 +187,69 @@ def _time_and_place(team: Row) -> str:
     return f"1. Thời gian: {days}. Địa điểm: {team['place'] or DOTS}."
 
 
+def ranking_table(
+    facts: DocumentData,
+    ranked: Ranking,
+    *,
+    previous: Ranking | None = None,
+    before: int = sys.maxsize,
+) -> Table:
+    """
+    Build the table of points and ranks, optionally with the ranks of the *previous* year.
+
+    It shows the classes that were assigned *before* a log position.
+    """
+    classes = classes_of(facts.read, facts.cycle, ranked.version)
+    classed = {
+        c.unit: c.unit_class for c in (classes.units if classes else ()) if c.position < before
+    }
+    old_ranks = {line.unit: f"{line.rank}" for line in previous.rows} if previous else {}
+    rows = tuple(
+        (
+            f"{line.rank}",
+            facts.short_name(line.unit),
+            *map(facts.formatter.points, (line.self_score, line.base, line.bonus, line.minus, line.total)),
+            *([old_ranks.get(line.unit, NOTHING)] if old_ranks else []),
+            *([classed.get(line.unit, "")] if classed else []),
+        )
+        for line in ranked.rows
+    )  # fmt: skip
+    widths = (("Tự chấm", 16), ("Chấm chéo", 16), ("Điểm thưởng", 19), ("Điểm trừ", 15), ("Tổng điểm", 16))  # fmt: skip
+    figures = [Column(heading, width, figures=True) for heading, width in widths]
+    figures += [Column("Hạng năm trước", 15, figures=True)] if old_ranks else []
+    figures += [Column("Xếp loại", 24)] if classed else []
+    rank = Column("Hạng", 15, figures=True)
+    unit = Column("Đơn vị", 160 - sum(column.width for column in (rank, *figures)))
+    return Table("Điểm và xếp hạng", (rank, unit, *figures), rows, is_introduced=True)
+
+
+def tie_notes(facts: DocumentData, ranked: Ranking) -> list[Line]:
+    """Explain why units with equal points have different ranks."""
+    notes = []
+    for _, group in groupby(ranked.rows, key=lambda line: line.total):
+        tied = list(group)
+        rules = dict.fromkeys(line.tie for line in tied if line.tie not in _UNBROKEN_TIES)
+        if rules:
+            grounds = ", ".join(facts.formatter.label("tie", rule) for rule in rules)
+            notes.append(
+                Line(
+                    f"{facts.names(line.unit for line in tied)} bằng điểm; thứ hạng phân định theo {grounds}."
+                )
+            )
+    return notes
+
+
 def consolidated_ranking(facts: DocumentData) -> Paper | None:
     """Build the table of all units' points and ranks."""
     ranked = ranking(facts.read, facts.cycle)
     if ranked is None:
         return None
-    formatter, classes = facts.formatter, classes_of(facts.read, facts.cycle)
-    classed = {item.unit: item.unit_class for item in classes.units} if classes else {}
-    rows = tuple(
-        (
-            f"{line.rank}",
-            facts.unit(line.unit),
-            *(formatter.points(each) for each in (line.self_score, line.base, line.bonus, line.minus, line.total)),
-            *([classed.get(line.unit, "")] if classes else []),
-        )
-        for line in ranked.rows
-    )  # fmt: skip
-    columns = (
-        Column("Hạng", 15, figures=True),
-        Column("Đơn vị", 34 if classes else 45),
-        *(
-            Column(each, width if classes else 20, figures=True)
-            for each, width in (("Tự chấm", 16), ("Chấm chéo", 17), ("Thưởng", 19), ("Trừ", 12), ("Tổng", 15))
-        ),
-        *([Column("Xếp loại", 32)] if classes else []),
-    )  # fmt: skip
+    facts, formatter = facts.as_on(ranked.rx, ranked.rulebook), facts.formatter
     reasons = tuple(
-        f"{facts.formatter.name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
+        f"{facts.short_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
         for line in ranked.rows
         for each in line.reasons
-        if each["criterion"] is None
+        if each["criterion"] is None and each["position"] < ranked.position
     )
     out, rules = ranked.left_out, facts.rulebook
     notes = [
@@ -224,11 +275,12 @@ def consolidated_ranking(facts: DocumentData) -> Paper | None:
         *facts.by_cluster(
             "BC", "BẢNG TỔNG HỢP", f"Điểm thi đua và xếp hạng năm {facts.year_named}"
         ),
-        Table("Điểm và xếp hạng", columns, rows),
+        ranking_table(facts, ranked),
+        *tie_notes(facts, ranked),
         *notes,
-        *([Line(f"Không xếp hạng: {facts.list(out)}.")] if out else []),
+        *([Line(f"Không xếp hạng: {facts.names(out)}.")] if out else []),
         *list_with_lead(Heading("Điểm thưởng, điểm trừ"), reasons),
-        Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(rows)} đơn vị."),
-        *facts.signed_by_chair(facts.formatter.full_name(facts.authority), facts.members),
+        Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(ranked.rows)} đơn vị."),
+        *facts.signed_by_chair(facts.authority_name, facts.members),
         source=f"bảng xếp hạng ở mục {ranked.position}",
     )

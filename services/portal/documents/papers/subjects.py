@@ -45,7 +45,8 @@ def year_if_launched(facts: DocumentData) -> list[str]:
 
 def registered_units(facts: DocumentData) -> list[str]:
     """Return the units that have registered for the cycle."""
-    return [row["unit"] for row in facts.read.rows(steps, cycle=facts.cycle, step="registration")]
+    rows = facts.read.rows(steps, cycle=facts.cycle, step="registration")
+    return facts.in_order(row["unit"] for row in rows)
 
 
 def year_if_pledged(facts: DocumentData) -> list[str]:
@@ -58,13 +59,14 @@ def year_if_pledged(facts: DocumentData) -> list[str]:
 
 
 def members(facts: DocumentData) -> list[str]:
-    """Return all member units."""
-    return facts.units
+    """Return the members, including those that took part in the year and have since left."""
+    took_part = (row["unit"] for row in facts.read.rows(steps, cycle=facts.cycle))
+    return facts.in_order({*facts.units, *took_part})
 
 
 def scoring_units(facts: DocumentData) -> list[str]:
     """Return all member units if the cycle has a scoring table."""
-    return facts.units if facts.rulebook else []
+    return members(facts) if facts.rulebook else []
 
 
 def year_if_scored(facts: DocumentData) -> list[str]:
@@ -89,7 +91,7 @@ def checked_units(facts: DocumentData) -> list[str]:
     """Return the units that have a cross-check team and have submitted their self-score."""
     scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
     checks = (team["checks"] for team in facts.read.rows(teams, cycle=facts.cycle))
-    return sorted({unit for units in checks for unit in units} & scored)
+    return facts.in_order({unit for units in checks for unit in units} & scored)
 
 
 def year_if_ranked(facts: DocumentData) -> list[str]:
@@ -137,7 +139,7 @@ def year_if_proposed(facts: DocumentData) -> list[str]:
 
 def proposed_units(facts: DocumentData) -> list[str]:
     """Return the units that the cluster proposed for an award."""
-    return sorted({award.unit for award in facts.proposed})
+    return facts.in_order({award.unit for award in facts.proposed})
 
 
 def units_with_returned_dossier(facts: DocumentData) -> list[str]:
@@ -153,10 +155,3 @@ def year_if_decided(facts: DocumentData) -> list[str]:
     The result is the whole year once the authority has decided on an award, and is empty before that.
     """
     return _year_subject_if([award for award in facts.awards if award.state != "proposed"])
-
-
-def awarded_titles(facts: DocumentData) -> list[str]:
-    """Return the titles that have a proposed or decided award."""
-    return _without_duplicates(
-        award.award for award in facts.awards if award.state in ("proposed", "decided")
-    )

@@ -1,0 +1,150 @@
+"""The cluster's yearly report, assembled from its members' reports and figures."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.portal.documents.blocks import DOTS, Annex, Heading, Line, Subheading
+from services.portal.documents.papers.facts import format_date, list_with_lead, sentence
+from services.portal.documents.papers.figures import detail_table, figures_of, summary_table
+from services.portal.documents.papers.movement import (
+    describe_commendations,
+    describe_examples,
+    describe_shortcomings,
+    list_or_blank,
+)
+from services.portal.documents.papers.scoring import ranking_table, tie_notes
+from services.reporting.projections import conferences
+from services.reporting.projections.inspections import inspections_of
+from services.reporting.projections.pledge_queries import movement_launch, pledge
+from services.reporting.projections.ranking import ranking
+from services.reporting.projections.score_queries import reports_of
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from services.portal.documents.blocks import Block, Paper
+    from services.portal.documents.papers.facts import DocumentData
+
+
+def cluster_report(facts: DocumentData) -> Paper:
+    """Build the cluster's yearly report. Only the chair's own assessment is left blank."""
+    submitted = conferences.cluster_report(facts.read, facts.cycle)
+    facts = facts.as_on(submitted["rx"] if submitted else None)
+    figures = figures_of(facts)
+    details = [detail_table(facts, figure) for figure in figures if figure.values]
+    annex = Annex("PHỤ LỤC", f"Số liệu của từng đơn vị năm {facts.year_named}", "Báo cáo")
+    subject = f"Tổng kết công tác thi đua, khen thưởng năm {facts.year_named}"
+    return facts.paper(
+        facts.own("Báo cáo tổng kết của Cụm"),
+        *facts.by_cluster("BC", "BÁO CÁO", subject, to=facts.authority_name),
+        Line(f"{facts.cluster} báo cáo kết quả công tác thi đua, khen thưởng năm {facts.year_named} như sau:"),
+        Heading("I. Đặc điểm tình hình"),
+        *_membership(facts),
+        Line(f"Thuận lợi, khó khăn: {DOTS}"),
+        Heading("II. Kết quả thực hiện nhiệm vụ"),
+        Subheading("1. Kết quả thực hiện các chỉ tiêu thi đua"),
+        *(summary_table(facts, figures) if figures else [Line(DOTS)]),
+        *([Line("Số liệu của từng đơn vị có trong Phụ lục kèm theo.")] if details else []),
+        Subheading("2. Kết quả của từng đơn vị"),
+        *_member_summaries(facts),
+        Heading("III. Công tác thi đua, khen thưởng"),
+        *list_or_blank("1. Tổ chức phong trào thi đua", _activities(facts)),
+        *list_or_blank("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", _of_all_units(facts, describe_examples)),
+        *list_with_lead(Line("3. Khen thưởng đột xuất, theo chuyên đề:"), _of_all_units(facts, describe_commendations)),
+        Heading("IV. Kết quả chấm điểm, bình xét"),
+        *_results(facts),
+        Heading("V. Tồn tại, hạn chế và nguyên nhân"),
+        *list_or_blank("Qua kiểm tra phong trào thi đua", _of_all_units(facts, describe_shortcomings), empty=DOTS),
+        Heading(f"VI. Phương hướng năm {facts.formatter.year(facts.year + 1)}"),
+        *_next_year(facts),
+        Heading("VII. Kiến nghị, đề xuất"),
+        Line(DOTS),
+        Line(f"{facts.cluster} trân trọng báo cáo {facts.authority_name}./."),
+        *facts.signed_by_chair("Như trên", facts.members),
+        *([annex, *details] if details else []),
+    )  # fmt: skip
+
+
+def _membership(facts: DocumentData) -> list[Line]:
+    offices = (("Cụm trưởng", facts.officers.chair), ("Cụm phó", facts.officers.deputy))
+    officers = "; ".join(
+        f"{facts.own(office)} là {facts.unit(unit)}" for office, unit in offices if unit
+    )
+    members = f"{facts.cluster} gồm {len(facts.units):02} đơn vị: {facts.names(facts.units)}."
+    return [Line(members), *([Line(f"{officers}.")] if officers else [])]
+
+
+def _member_summaries(facts: DocumentData) -> list[Line]:
+    reports = {
+        report["unit"]: report
+        for report in reports_of(facts.read, facts.cycle)
+        if (report["kind"], report["state"]) == ("yearly", "submitted")
+        and facts.knows(report["rx"])
+    }
+    missing = [unit for unit in facts.units if unit not in reports]
+    received = f"Có {len(reports)}/{len(reports) + len(missing)} đơn vị đã gửi báo cáo năm."
+    summaries = {unit: reports[unit]["summary"] for unit in facts.in_order(reports)}
+    return [
+        Line(f"{received} Chưa gửi: {facts.names(missing)}." if missing else received),
+        *(
+            Line(sentence(text), f"{facts.short_name(unit)}:")
+            for unit, text in summaries.items()
+            if text
+        ),
+    ]
+
+
+def _activities(facts: DocumentData) -> tuple[str, ...]:
+    lines = []
+    if launch := movement_launch(facts.read, facts.cycle):
+        lines.append(f"Phát động phong trào thi đua với chủ đề “{launch['theme']}”")
+    if (agreed := pledge(facts.read, facts.cycle)) and agreed.signed:
+        signed = f"{len(agreed.signed)}/{len(agreed.members)}"
+        lines.append(f"Tổ chức ký kết giao ước thi đua, có {signed} đơn vị ký")
+    lines += [
+        f"Tổ chức hội nghị sơ kết {format_date(review['held_on'])} tại {review['place']}"
+        for review in facts.read.rows(conferences.reviews, cycle=facts.cycle)
+    ]
+    lines += [
+        f"Kiểm tra phong trào thi đua tại {facts.names(inspection.inspected)} {format_date(inspection.held_on)}"
+        for inspection in inspections_of(facts.read, facts.cycle)
+        if facts.knows(inspection.held_on)
+    ]
+    return tuple(lines)
+
+
+def _of_all_units(
+    facts: DocumentData, describe: Callable[[DocumentData, str], tuple[str, ...]]
+) -> tuple[str, ...]:
+    return tuple(
+        f"{facts.short_name(unit)}: {text}"
+        for unit in facts.units
+        for text in describe(facts, unit)
+    )
+
+
+def _results(facts: DocumentData) -> list[Block]:
+    blocks: list[Block] = [Line(f"1. Xếp hạng: {DOTS}")]
+    if facts.ranking is not None:
+        previous = ranking(facts.read, facts.other_year(-1))
+        blocks = [
+            Line("1. Xếp hạng:"),
+            ranking_table(facts, facts.ranking, previous=previous),
+            *tie_notes(facts, facts.ranking),
+        ]
+    proposals = tuple(
+        f"{facts.formatter.title(title)}: {facts.names(award.unit for award in facts.proposed if award.award == title)}"
+        for title in dict.fromkeys(award.award for award in facts.proposed)
+    )
+    return [*blocks, *list_or_blank("2. Đề nghị khen thưởng", proposals)]
+
+
+def _next_year(facts: DocumentData) -> list[Block]:
+    launch = movement_launch(facts.read, facts.other_year(1))
+    if launch is None or not facts.knows(launch["rx"]):
+        return [Line(DOTS)]
+    return [
+        Line(f"Tiếp tục tổ chức phong trào thi đua với chủ đề “{launch['theme']}”."),
+        *list_with_lead(Line("Nội dung trọng tâm:"), launch["contents"]),
+    ]

@@ -1,0 +1,106 @@
+"""The authority's draft decisions on the yearly awards. Each decision on a title has its own document."""
+
+from __future__ import annotations
+
+import sys
+from typing import TYPE_CHECKING
+
+from services.portal.documents.blocks import SHORT_BLANK, Annex, Column, Line, Table
+from services.portal.documents.papers.facts import list_with_lead
+from services.reporting.projections.rules import conferring_bodies
+
+if TYPE_CHECKING:
+    from services.portal.documents.blocks import Paper
+    from services.portal.documents.papers.facts import DocumentData
+    from services.reporting.projections.awards import Award
+
+
+def decision_codes(facts: DocumentData) -> list[str]:
+    """Return the subjects of the decisions: a title's code for its first decision, then ``<title>-lan-2`` and so on."""
+    return list(_awards_by_decision(facts))
+
+
+def decision_label(facts: DocumentData, code: str) -> str:
+    """Return the title that a decision confers, with its number or the fact that it is still open."""
+    award = _awards_by_decision(facts)[code][0]
+    return f"{facts.formatter.title(award.award)} ({award.decision or facts.formatter.t('chưa quyết định', 'not decided yet')})"
+
+
+def _awards_by_decision(facts: DocumentData) -> dict[str, list[Award]]:
+    """Group the awards by title and decision, so that no draft pays an earlier decision's awards again."""
+    titles: dict[str, dict[str | None, list[Award]]] = {}
+    for award in sorted(facts.awards, key=lambda award: award.decision_position or sys.maxsize):
+        if award.state != "refused":
+            titles.setdefault(award.award, {}).setdefault(award.decision, []).append(award)
+    return {
+        title if number == 1 else f"{title}-lan-{number}": awards
+        for title, decisions in titles.items()
+        for number, awards in enumerate(decisions.values(), 1)
+        if any(award.state in ("proposed", "decided") for award in awards)
+    }
+
+
+def award_decision(facts: DocumentData) -> Paper:
+    """Build a draft decision on one title, with the recipients and their rewards in an annex."""
+    awards = _awards_by_decision(facts)[facts.about]
+    code = awards[0].award
+    facts = facts.as_on(awards[0].decided_on or awards[-1].proposed)
+    title, issuer = (
+        facts.formatter.title(code),
+        conferring_bodies(facts.read, facts.cycle).get(code),
+    )
+    titles = facts.regulation.titles if facts.regulation else ()
+    is_paid = not any(item.code == code and not item.multiple for item in titles)
+    reward = (
+        "Tiền thưởng kèm theo được chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
+        if is_paid
+        else f"{title} không kèm theo tiền thưởng."
+    )
+    proposer = (
+        facts.authority_name if issuer else f"{facts.cluster} và Hội đồng Thi đua - Khen thưởng"
+    )
+    ended = (
+        f"{facts.short_name(award.unit)}: {facts.formatter.label('award state', award.state)} ({award.ended_by})"
+        for award in awards
+        if award.ended_by
+    )
+    return facts.paper(
+        f"Quyết định tặng {title}",
+        *facts.decision_opening(f"Về việc tặng {title} năm {facts.year_named}", proposer, issuer),
+        Line(
+            f"Tặng {title} cho {len(awards):02} tập thể thuộc {facts.cluster} (có danh sách kèm theo), "
+            f"đã có thành tích xuất sắc trong phong trào thi đua năm {facts.year_named}.",
+            "Điều 1.",
+        ),
+        Line(reward, "Điều 2."),
+        Line(
+            "Quyết định này có hiệu lực kể từ ngày ký. Thủ trưởng các đơn vị có liên quan và các tập thể "
+            "có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
+            "Điều 3.",
+        ),
+        *facts.signed_by_authority(
+            "Như Điều 3", *([facts.authority_name] if issuer else []), facts.cluster, issuer=issuer
+        ),
+        Annex("DANH SÁCH", f"Các tập thể được tặng {title} năm {facts.year_named}", "Quyết định"),
+        _recipient_table(facts, awards),
+        *list_with_lead(Line("Thay đổi sau ngày ký:"), ended),
+    )
+
+
+def _recipient_table(facts: DocumentData, awards: list[Award]) -> Table:
+    rewards = [award.reward for award in awards if award.reward is not None]
+    rows = [
+        (
+            f"{number}",
+            facts.unit(award.unit),
+            SHORT_BLANK if award.reward is None else facts.formatter.number(award.reward),
+        )
+        for number, award in enumerate(awards, 1)
+    ]
+    rows.append(("", "Tổng cộng", facts.formatter.number(sum(rewards)) if rewards else SHORT_BLANK))
+    columns = (
+        Column("TT", 12, figures=True),
+        Column("Đơn vị", 104),
+        Column("Tiền thưởng (đồng)", 44, figures=True),
+    )
+    return Table("Danh sách được tặng", columns, tuple(rows), has_total=True, is_introduced=True)

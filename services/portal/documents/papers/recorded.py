@@ -1,0 +1,106 @@
+"""
+The note that says which of a document's contents were entered from paper, and by whom.
+
+The functions named after a subject return the log positions on which one kind of document rests.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import TYPE_CHECKING, TypeAlias
+
+from services.portal.documents.blocks import Note
+from services.portal.documents.papers.facts import DocumentData, format_date
+from services.reporting.projections.ballot_queries import ballots_of
+from services.reporting.projections.conferences import conferences
+from services.reporting.projections.cycles import steps
+from services.reporting.projections.pledge_queries import pledge
+from services.reporting.projections.records import records_of
+from services.reporting.projections.scores import reports
+
+if TYPE_CHECKING:
+    from sqlalchemy import Table
+
+    from services.reporting.projections.records import Record
+
+Sources: TypeAlias = Callable[[DocumentData], Iterable[int | None]]
+
+
+def recording_note(facts: DocumentData, positions: Iterable[int | None]) -> Note | None:
+    """Return the note on the records among *positions*, or ``None`` if the units signed everything themselves."""
+    wanted = set(positions)
+    records = [
+        record
+        for record in records_of(facts.read, facts.cycle).values()
+        if record.position in wanted and record.unit
+    ]
+    if not records:
+        return None
+    sentences = [
+        _describe(facts, [record for record in records if record.recorder == recorder])
+        for recorder in dict.fromkeys(record.recorder for record in records)
+    ]
+    if disputed := _unit_names(facts, (r for r in records if r.state == "disputed")):
+        sentences.append(f"{disputed} đã kiến nghị về nội dung nhập thay và chưa được trả lời.")
+    if upheld := _unit_names(facts, (r for r in records if r.state == "upheld")):
+        sentences.append(f"Kiến nghị của {upheld} về nội dung nhập thay đã được chấp nhận.")
+    return Note(f"Ghi chú: {' '.join(sentences)}")
+
+
+def _describe(facts: DocumentData, records: list[Record]) -> str:
+    first, source = records[0], "văn bản giấy"
+    if len({(record.document, record.stated) for record in records}) == 1:
+        cited = "bản chụp lưu trong hệ thống" if first.is_file else first.document
+        source += f" ({cited}; theo bên nhập, nhận {format_date(first.stated)})"
+    return (
+        f"Nội dung của {_unit_names(facts, records)} do {facts.short_name(first.recorder)} nhập thay "
+        f"từ {source}, không phải chữ ký của đơn vị."
+    )
+
+
+def _unit_names(facts: DocumentData, records: Iterable[Record]) -> str:
+    return facts.names(facts.in_order({record.unit for record in records if record.unit}))
+
+
+def rows(table: Table, *columns: str, about: str | None = None, **equals: str) -> Sources:
+    """Return the positions in some *columns* of the cycle's rows. *about* is the column of the document's subject."""
+
+    def positions(facts: DocumentData) -> list[int | None]:
+        subject = {about: facts.about} if about else {}
+        found = facts.read.rows(table, cycle=facts.cycle, **subject, **equals)
+        return [row[column] for row in found for column in columns or ("position",)]
+
+    return positions
+
+
+def unit_scores(facts: DocumentData) -> list[int | None]:
+    """Return the positions of the self-score and cross-check of the document's unit, or else of all units."""
+    found = facts.read.rows(steps, cycle=facts.cycle)
+    scored = [row for row in found if row["step"] in ("self-score", "cross-check")]
+    own = [row for row in scored if row["unit"] == facts.about]
+    return [row["position"] for row in own or scored]
+
+
+def yearly_results(facts: DocumentData) -> list[int | None]:
+    """Return the positions of all yearly reports and scores."""
+    return [*rows(reports, kind="yearly")(facts), *unit_scores(facts)]
+
+
+def pledge_answers(facts: DocumentData) -> list[int | None]:
+    """Return the positions of the pledge's text and of the members' answers."""
+    agreed = pledge(facts.read, facts.cycle)
+    return [agreed.position, *(item.position for item in agreed.signatures)] if agreed else []
+
+
+def ballot_results(facts: DocumentData) -> list[int | None]:
+    """Return the positions that opened or recorded the document's ballot, or the ballots of its conference."""
+    return [
+        ballot.recorded.position if ballot.recorded else ballot.position
+        for ballot in ballots_of(facts.read, facts.cycle)
+        if facts.about in (ballot.ballot, ballot.conference)
+    ]
+
+
+def conference_results(facts: DocumentData) -> list[int | None]:
+    """Return the positions of the conferences' openings, the document's ballots and the scores."""
+    return [*rows(conferences, "opened_at")(facts), *ballot_results(facts), *unit_scores(facts)]

@@ -1,0 +1,42 @@
+"""The title of the official who signs for a public body, derived from the body's name."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+_TITLE_BY_KIND: Final = {
+    "Chính phủ": "Thủ tướng",
+    "Bộ Tư lệnh": "Tư lệnh",
+    "Bộ Chỉ huy": "Chỉ huy trưởng",
+    "Bộ": "Bộ trưởng",
+    "Ủy ban": "Chủ tịch",
+    "Uỷ ban": "Chủ tịch",
+    "UBND": "Chủ tịch",
+    "Hội": "Chủ tịch",
+    "Sở": "Giám đốc",
+    "Cục": "Cục trưởng",
+    "Ban": "Trưởng ban",
+    "Phòng": "Trưởng phòng",
+}
+"""The title of a body's head, by the words that begin its name. A longer beginning precedes a shorter one."""
+
+
+class Head(NamedTuple):
+    """The head of a body: the *title* above the signature, and the title with the body's name."""
+
+    title: str
+    in_full: str
+
+
+def head_of(body: str) -> Head:
+    """Return the head of a body. A name that already denotes the official, such as ``Thủ tướng Chính phủ``, is kept."""
+    name = f"{body.casefold()} "
+    for title in _TITLE_BY_KIND.values():
+        if name.startswith(f"{title.casefold()} "):
+            return Head(title, body)
+    for kind, title in _TITLE_BY_KIND.items():
+        if name.startswith(f"{kind.casefold()} "):
+            # "Trưởng phòng" and "Phòng Giáo dục" share a word, which is written once.
+            prefix = title.removesuffix(f" {kind.casefold()}")
+            return Head(title, f"{prefix} {body}")
+    return Head("Thủ trưởng cơ quan", f"Thủ trưởng {body}")
