@@ -33,7 +33,7 @@ from services.reporting.projections.records import RECORDS
 from services.reporting.projections.refused import REFUSED
 from services.reporting.projections.requirements import REQUIREMENTS
 from services.reporting.projections.rules import RULES, WORKED_DAYS
-from services.reporting.projections.scores import SCORES
+from services.reporting.projections.score_projection import SCORES
 from services.reporting.projections.search_index import SEARCH
 from services.reporting.projections.secret_ballots import SECRET_BALLOTS
 from services.reporting.projections.sent_reports import SENT_REPORTS

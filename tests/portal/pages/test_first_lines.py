@@ -24,7 +24,10 @@ LATE = "Báo cáo năm nộp muộn: Sở VHTTDL Điện Biên, Sở VHTTDL Sơn
         (YEAR, f"Theo dõi năm thi đua 2020 {FLAG}"),
         (YEAR, LATE),
         (f"{YEAR}/xep-hang", "Xếp hạng năm 2020 Sở VHTTDL Lào Cai đứng đầu với 98,5 điểm"),
-        (f"{YEAR}/bo-phieu", "Cờ thi đua của Bộ Sở VHTTDL Lào Cai 7 phiếu Sở VHTTDL Lai Châu 7 phiếu"),
+        (
+            f"{YEAR}/bo-phieu",
+            "Cờ thi đua của Bộ Sở VHTTDL Lào Cai 7 phiếu Sở VHTTDL Lai Châu 7 phiếu",
+        ),
         (f"{YEAR}/giao-uoc", "Giao ước thi đua năm 2020 7/7 đơn vị đã ký giao ước."),
         (f"{YEAR}/khen-thuong", "Cờ thi đua của Bộ Đã tặng Sở VHTTDL Lào Cai Sở VHTTDL Lai Châu"),
         (f"{YEAR}/ho-so", "2020 Các đơn vị được đề nghị đã gửi hồ sơ"),
