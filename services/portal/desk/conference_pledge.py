@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from services.portal.desk.forms import Field
 
 _DRAFT_FIELDS: Final = frozenset({"theme", "text", "targets"})
-_RARE_FIELDS: Final = frozenset({"targets/of", "targets/years"})
+_MULTI_YEAR_FIELDS: Final = frozenset({"targets/years"})
 
 
 class NextPledge:
@@ -57,6 +57,8 @@ class NextPledge:
                 form.typed |= to_form_input(
                     input_shapes(self._task), current.model_dump(mode="json")
                 )
+            terms = form.formatter.terms
+            form.typed["theme"] = (f"Giao ước thi đua năm {terms.year(self.year)}",)
 
     @property
     def drafter(self) -> str | None:
@@ -77,7 +79,8 @@ class NextPledge:
             names.heading,
             form.typed,
             form.errors,
-            _RARE_FIELDS,
+            _MULTI_YEAR_FIELDS,
+            spare=1,
             more=form.raw(EDIT_FIELD),
             own=names.own,
         )

@@ -82,14 +82,14 @@ class VoteEntry:
 
     @property
     def unreached_input(self) -> list[tuple[str, str]]:
-        """The input of later rounds that an error kept from being shown, which the form must not lose."""
+        """The input of later rounds that an error or an unfinished step kept from being shown, which must not be lost."""
+        if not (self._form.errors or self.has_new_step):
+            return []
         shown = tuple(f"{step.field}/" for section in self.sections for step in section.steps)
         return [
             (name, text)
             for name, texts in self._form.typed.items()
-            if self._form.errors
-            and name.startswith(("vote/", "tie/"))
-            and not name.startswith(shown)
+            if name.startswith(("vote/", "tie/")) and not name.startswith(shown)
             for text in texts
         ]
 
@@ -190,6 +190,9 @@ class VoteEntry:
             return None
         form.prefill(f"{field}/method", "hands" if about in rulebook.by_hands else "paper")
         by_hands = form.raw(f"{field}/method") == "hands"
+        if self.has_new_step and item.for_year is None:
+            # The unfinished question may still free units for this title.
+            return None
         if not any(form.raw(f"{field}/yes/{unit}") for unit, _ in vote.candidates):
             return None
         year = form.year_end

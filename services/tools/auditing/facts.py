@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar, cast
 from services.reporting.projections.corrections import TRACKED, is_self_superseding, item_name
 from thidua.contracts import ballots as b
 from thidua.contracts.remedies import withdrawn
-from thidua.contracts.units import RegulationIssuedV3
+from thidua.contracts.units import DatedName, RegulationIssuedV3, UnitReferenced, UnitRegisteredV2
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.log_index import recorded_event
 from thidua.deciding.state import registry_of, touched
@@ -100,6 +100,13 @@ class CycleEvents:
         own = (item for item in of_year if cluster in item.data.clusters)
         general = (item for item in of_year if item.data.group is None)
         return next(own, None) or next(general, None)
+
+    def unit_name(self, unit: str) -> UnitRegisteredV2 | DatedName | None:
+        """Return the names of a unit of this authority or of another, or ``None`` if the registry does not have it."""
+        if registered := self.last(UnitRegisteredV2, lambda data: data.unit == unit):
+            return registered.data
+        referenced = self.last(UnitReferenced, lambda data: data.unit == unit)
+        return None if referenced is None else referenced.data.names[-1]
 
     def by_hash(self, event_hash: str | None) -> RecordedEvent[EventData] | None:
         """Return the event with the given hash, or ``None``."""

@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import BilingualText, Chain
 from thidua.contracts import ballots as b
-from thidua.contracts import units as u
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -23,8 +22,8 @@ def explain_no_award(facts: CycleEvents, chain: Chain, unit: str, title: str) ->
     problem in the explanation.
     """
     titles = _titles_by_code(facts)
-    registered = facts.last(u.UnitRegisteredV2, lambda data: data.unit == unit)
-    if registered is None:
+    name = facts.unit_name(unit)
+    if name is None:
         chain.add_finding(None, f"không có đơn vị {unit}", f"there is no unit {unit}")
         return
     if title not in titles:
@@ -41,10 +40,10 @@ def explain_no_award(facts: CycleEvents, chain: Chain, unit: str, title: str) ->
         or _nomination_reason(facts, chain, unit, title)
     )
     award = titles[title]
-    short = registered.data.short_vi
+    short = name.short_vi
     chain.conclusion = BilingualText(
         f"{short} không được đề nghị tặng {award.name_vi}: {reason.vi}",
-        f"{registered.data.name_en or short} was not proposed for {award.name_en}: {reason.en}",
+        f"{name.name_en or short} was not proposed for {award.name_en}: {reason.en}",
     )
 
 

@@ -127,8 +127,7 @@ def _explain_continued_pledge(
 
 def explain_unit(facts: CycleEvents, chain: Chain, unit: str) -> None:
     """Add to the explanation the events about a unit: its registration, names, mergers, memberships and keys."""
-    registered = facts.last(u.UnitRegisteredV2, lambda data: data.unit == unit)
-    if registered is None:
+    if facts.unit_name(unit) is None:
         chain.add_finding(None, f"không có đơn vị {unit}", f"there is no unit {unit}")
         return
     for event in facts.all(u.RegistryEvent, lambda data: _mentions_unit(data, unit)):

@@ -350,12 +350,18 @@ def _find_regulation(
 
 def _member_units(events: list[tuple[str, EventData]], subject: str) -> tuple[Named, ...]:
     """Return the units that are members of the cluster in the cycle's year, with their latest names."""
-    _, cluster, year = subject.split("/")
+    authority, cluster, year = subject.split("/")
     names: dict[str, tuple[str, str]] = {}
     members: dict[str, None] = {}
-    for _, data in events:
+    for where, data in events:
         if isinstance(data, (u.UnitRegisteredV2, u.UnitRenamedV2)):
             names[data.unit] = data.short_vi, data.name_vi
+        elif where != authority:
+            continue
+        elif isinstance(data, u.UnitReferenced):
+            names[data.unit] = data.names[-1].short_vi, data.names[-1].name_vi
+        elif isinstance(data, u.UnitReferenceEnded) and data.last_day.year < int(year):
+            members.pop(data.unit, None)
         elif isinstance(data, u.MembershipStarted):
             if data.cluster == cluster and data.valid_from.year <= int(year):
                 members[data.unit] = None

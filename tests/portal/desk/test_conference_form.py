@@ -91,12 +91,12 @@ async def test_the_authority_records_last_years_conference_corrects_it_and_sends
         "targets/0/sense": "at-least",
         "signers": MEMBERS,
     }
+    assert "Cần ghi thêm" in await user.post("ghi-hoi-nghi", fields)
+    fields |= votes("co-bo", {"LSN": "5", "SLA": "2"}, 1)
     refused = await user.post("ghi-hoi-nghi", fields)
     assert "Hãy để trống ô này" in refused
     assert "cần ghi số, ngày của biên bản kiểm phiếu" in refused
     fields |= {"vote/bang-khen-bo/0/yes/LCA": "", "record": "BB 02 ngày 21/11/2020"}
-    assert "Cần ghi thêm" in await user.post("ghi-hoi-nghi", fields)
-    fields |= votes("co-bo", {"LSN": "5", "SLA": "2"}, 1)
     mistyped = await user.post("ghi-hoi-nghi", {**fields, "day": "21/11/2030"})
     assert 'name="vote/co-bo/1/yes/LSN" value="5"' in mistyped
 
