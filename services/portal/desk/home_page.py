@@ -1,118 +1,185 @@
-"""The desk's entrance and the home screen of each unit and authority."""
+"""The desk's entrance, the home screen of each unit and authority, and the page of one cycle."""
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from datetime import date
+from typing import TYPE_CHECKING, Annotated, Final
 
-from fastapi import APIRouter, Response
+from fastapi import APIRouter, Query, Response
 
-from services.portal.desk.batches import find_batches
-from services.portal.desk.blocked_steps import blocked_steps, unregistered_members
-from services.portal.desk.chair_dashboard_page import CHAIR_EVENTS
-from services.portal.desk.conference import cycle_in_conference
+from services.portal.desk.cluster_overview import StateFilter, cluster_overview
+from services.portal.desk.cycle_view import CycleView, most_urgent
 from services.portal.desk.display_names import task_title
-from services.portal.desk.dossiers import SECTION_BY_EVENT
+from services.portal.desk.judge_upgrade import pending_changes
 from services.portal.desk.next_year_setup import next_year_checklist
-from services.portal.desk.protests import (
-    contestable_scores,
-    point_adjustments,
-    unanswered_protests,
-)
-from services.portal.desk.request_context import (
-    ROOT,
-    DeskPages,
-)
-from services.portal.desk.unit_files import unit_files
+from services.portal.desk.registry_tables import SearchText, cluster_members
+from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.documents.dossier import MAX_DOSSIER_BYTES
+from services.portal.pages.paging import PageNumber, paginate
 from services.portal.rendering import parameters as given
-from services.reporting.projections.ranking import ranking
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.timeline import timeline_entries
 from thidua.clock import local_day
+from thidua.deciding.duties import YEARS, subjects_of
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from typing import Any
+
     from services.portal.desk.ledger import LiveLedger
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.desk.tasks import Task
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
-_RECENT_EVENTS_SHOWN: Final = 20
+_RECENT_EVENTS_SHOWN: Final = 10
+_CLUSTERS_PER_PAGE: Final = 12
+
+YearFilter = Annotated[int | None, Query(alias="nam", ge=1900, le=9998)]
 
 
 def home_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """Return the routes of the entrance and the home screens."""
-    routes = APIRouter()
+    """Return the routes of the entrance, the home screens and the cycle pages."""
+    routes = APIRouter(route_class=PageRoute)
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _HomePages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}", pages.select_unit)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}", pages.desk)
+        routes.add_api_route(f"{prefix}{ROOT}", pages.entrance)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}", pages.home)
+        routes.add_api_route(
+            f"{prefix}{ROOT}/{{code}}/dieu-hanh/{{authority}}/{{cluster}}/{{year}}", pages.cycle
+        )
     return routes
 
 
 class _HomePages(DeskPages):
     """The handlers for one language."""
 
-    def select_unit(self) -> Response:
+    def entrance(self, search: SearchText = "", page: PageNumber = 1) -> Response:
         """Render the page on which users select their unit or authority."""
         ledger = self.live.newest()
         with self.moments.reading() as read:
-            day = ledger.now(self.clock.now()).date()
-            clusters = [
-                (f"{registry.authority}/{cluster}", registry.members(cluster, day))
-                for registry in map(ledger.registry, ledger.authorities())
-                for cluster in registry.clusters
-            ]
-            context = {"clusters": clusters, "authorities": ledger.authorities()}
-            return self.page("everybody.html", ROOT, read, ledger, **context)
-
-    def desk(self, code: given.Code) -> Response:
-        """Render the task list of a unit or authority."""
-        with self.moments.reading() as read:
-            visit = self.visit(code, read)
-            open_tasks = visit.tasks(visit.now)
-            titles = {item.name: task_title(item, visit.names(item)) for item in open_tasks}
-            points = contestable_scores(read, code, open_tasks)
-            shown = {item.task.name for item in points}
-            years = sorted({item.offer.subject for item in open_tasks if "/" in item.offer.subject})
+            day = local_day(ledger.now(self.clock.now()))
+            registries = map(ledger.registry, ledger.authorities())
+            clusters = cluster_members(registries, day, search)
             return self.page(
-                "desk.html",
-                f"{ROOT}/{code}",
+                "entrance.html",
+                ROOT,
                 read,
-                visit.ledger,
-                code=code,
-                speaker=visit.source,
-                now=visit.now,
-                tasks=[(item, titles[item.name]) for item in open_tasks if item.name not in shown],
-                titles=titles,
-                reopened=[
-                    latest for year in years if (latest := ranking(read, year)) and latest.reopened
-                ],
-                points=points,
-                adjusted=point_adjustments(read, code, points),
-                unanswered=unanswered_protests(read, code, years),
-                meetings=sorted(
-                    {
-                        cycle
-                        for subject in {item.offer.subject for item in open_tasks}
-                        if (cycle := cycle_in_conference(read, subject))
-                    }
-                ),
-                awarding=sorted(
-                    {
-                        item.offer.subject
-                        for item in open_tasks
-                        if item.event in SECTION_BY_EVENT
-                        and SECTION_BY_EVENT[item.event] != "rules"
-                    },
-                    reverse=True,
-                ),
-                led=sorted(
-                    {item.offer.subject for item in open_tasks if item.event in CHAIR_EVENTS}
-                ),
-                years=[item for item in years if visit.ledger.frame(item).opened],
-                together={item.tasks[0].event: item for item in reversed(find_batches(open_tasks))},
-                files=list(unit_files(visit, years)),
-                most_bytes=MAX_DOSSIER_BYTES,
-                waiting=list(blocked_steps(read, code, open_tasks)),
-                unregistered=unregistered_members(read, open_tasks),
-                ahead=next_year_checklist(visit.ledger, code, open_tasks, local_day(visit.now)),
-                done=timeline_entries(read, most=_RECENT_EVENTS_SHOWN, source=visit.source),
+                ledger,
+                clusters=paginate(clusters, page, _CLUSTERS_PER_PAGE),
+                search=search,
+                authorities=ledger.authorities(),
             )
+
+    def home(
+        self,
+        code: given.Code,
+        year: YearFilter = None,
+        state: Annotated[StateFilter, Query(alias="loc")] = "",
+        page: PageNumber = 1,
+    ) -> Response:
+        """Render a home screen; the query parameters filter an authority's clusters."""
+        with self.moments.reading() as read:
+            request = self.visit(code, read)
+            if request.source.startswith("/authorities/"):
+                return self._authority_home(request, year, state, page)
+            return self._unit_home(request, f"{ROOT}/{code}", _current_views(request))
+
+    def cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
+        """Render one cycle: the authority's tasks in it, or a unit's home screen limited to it."""
+        with self.moments.reading() as read:
+            request = self.visit(code, read)
+            view, path = CycleView(request, cycle), f"{ROOT}/{code}/dieu-hanh/{cycle}"
+            registry = request.ledger.registry(view.record.authority)
+            is_known = view.record.cluster in registry.clusters and view.record.year in range(1900, 9999)
+            require_found(is_known or None, cycle)
+            if not view.is_authority:
+                return self._unit_home(request, path, [view], is_single=True)
+            return self._render(
+                "authority_cycle.html",
+                path,
+                request,
+                cycle=cycle,
+                view=view,
+                registry_tasks=_titled(request, request.tasks(request.now, code)),
+            )
+
+    def _authority_home(
+        self, request: DeskRequest, year: int | None, state: StateFilter, page: int
+    ) -> Response:
+        code, registry_tasks = request.code, request.tasks(request.now, request.code)
+        return self._render(
+            "authority_home.html",
+            f"{ROOT}/{code}",
+            request,
+            registry=request.ledger.registry(code),
+            overview=cluster_overview(request, year, state, page),
+            state=state,
+            registry_tasks=_titled(request, registry_tasks),
+            checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now),
+            changes=pending_changes(request.ledger),
+            recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
+        )
+
+    def _unit_home(
+        self, request: DeskRequest, path: str, views: Sequence[CycleView], *, is_single: bool = False
+    ) -> Response:
+        subjects = _subjects(request)
+        shown = {view.cycle for view in views}
+        registry_tasks = [
+            task
+            for authority in subjects
+            if "/" not in authority and not is_single
+            for task in request.tasks(request.now, authority)
+        ]
+        return self._render(
+            "unit_home.html",
+            path,
+            request,
+            **({"cluster": views[0].cycle} if len({cycle[:-5] for cycle in shown}) == 1 else {}),
+            views=views,
+            is_single=is_single,
+            urgent=most_urgent(views),
+            other_cycles=[cycle for cycle in subjects if "/" in cycle and cycle not in shown],
+            registry_tasks=_titled(request, registry_tasks),
+            most_bytes=MAX_DOSSIER_BYTES,
+            recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
+        )
+
+    def _render(self, template: str, path: str, request: DeskRequest, **context: Any) -> Response:
+        return self.page(
+            template,
+            path,
+            request.read,
+            request.ledger,
+            code=request.code,
+            signer=request.source,
+            now=request.now,
+            **context,
+        )
+
+
+def _titled(request: DeskRequest, tasks: Sequence[Task]) -> list[tuple[Task, str]]:
+    return [(task, task_title(task, request.names(task))) for task in tasks]
+
+
+def _subjects(request: DeskRequest) -> list[str]:
+    """Return the registries and the cycles of all years that concern a unit."""
+    fold = next(iter(request.ledger.folds.values()))
+    return list(subjects_of(fold, request.source, date.min))
+
+
+def _current_views(request: DeskRequest) -> list[CycleView]:
+    """
+    Return the cycles for a unit's home screen: those in which it has tasks, or else its latest one.
+
+    Years that are still under way come first, the earliest first.
+    """
+    earliest = local_day(request.now).year - YEARS
+    cycles = sorted((name for name in _subjects(request) if "/" in name), key=lambda name: name[-4:])
+    views = [CycleView(request, cycle) for cycle in cycles]
+    active = [view for view in views if view.record.year >= earliest and request.tasks(request.now, view.cycle)]
+    if not active:
+        return [view for view in views if view.record.opened][-1:]
+    return sorted(active, key=lambda view: "notified" in view.milestones)

@@ -5,13 +5,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.desk.batches import find_batches
+from services.portal.desk.tasks import tasks
+from thidua.clock import local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
     from collections.abc import Collection
-    from datetime import date
+    from datetime import datetime
 
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
@@ -28,7 +30,7 @@ _STEPS: Final[dict[type[EventData], Word]] = {
 class SetupStep(NamedTuple):
     """A setup step for the next year; ``address`` is its form's URL, or ``None`` if it is not available yet."""
 
-    called: Word
+    label: Word
     done: bool
     address: str | None
 
@@ -41,30 +43,38 @@ class NextYearChecklist(NamedTuple):
 
 
 def next_year_checklist(
-    ledger: Ledger, authority: str, open_tasks: Collection[Task], today: date
+    ledger: Ledger, authority: str, registry_tasks: Collection[Task], now: datetime
 ) -> NextYearChecklist | None:
     """
     Return the authority's checklist for setting up next year.
 
     Return ``None`` if every step is done, or if it is too early because this year's reports are not due yet.
     """
+    today = local_day(now)
     registry, year = ledger.registry(authority), today.year + 1
     this_year = registry.regulations.get(today.year)
     due = None if this_year is None else this_year.deadlines.yearly_report
     if this_year is None or (due is not None and today < due.date):
         return None
     cycles = [f"{authority}/{cluster}/{year}" for cluster in registry.clusters]
+    unopened = [cycle for cycle in cycles if not ledger.frame(cycle).opened]
     done = (
         year in registry.calendars,
         year in registry.regulations,
-        all(ledger.frame(cycle).opened for cycle in cycles),
+        not unopened,
         year in registry.movements,
     )
     if all(done):
         return None
+    # Two cycles are enough to tell a single form from the batch for all clusters.
+    source = f"/authorities/{authority}"
+    open_tasks = [
+        *registry_tasks,
+        *(task for cycle in unopened[:2] for task in tasks(ledger, source, now, cycle)),
+    ]
     steps = (
-        SetupStep(called, is_done, None if is_done else _form_url(open_tasks, event.word(), year))
-        for (event, called), is_done in zip(_STEPS.items(), done, strict=True)
+        SetupStep(label, is_done, None if is_done else _form_url(open_tasks, event.word(), year))
+        for (event, label), is_done in zip(_STEPS.items(), done, strict=True)
     )
     return NextYearChecklist(year, tuple(steps))
 

@@ -8,7 +8,8 @@ from fastapi import FastAPI
 from fastapi.responses import HTMLResponse
 
 from services.portal.desk.batch_page import batch_pages
-from services.portal.desk.chair_dashboard_page import chair_dashboard_pages
+from services.portal.desk.judge_upgrade import judge_upgrade_pages
+from services.portal.desk.registry_pages import registry_pages
 from services.portal.desk.conference_page import conference_pages
 from services.portal.desk.dossiers_page import dossier_pages
 from services.portal.desk.form_page import form_pages
@@ -43,7 +44,8 @@ def add_desk(
         guide_pages(read_models, renderer, live),
         conference_pages(read_models, renderer, live),
         year_end_pages(read_models, renderer, live),
-        chair_dashboard_pages(read_models, renderer, live),
+        registry_pages(read_models, renderer, live),
+        judge_upgrade_pages(read_models, renderer, live),
         batch_pages(read_models, renderer, live),
         workbook_pages(read_models, renderer, live),
         dossier_pages(read_models, renderer, live),

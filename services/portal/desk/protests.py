@@ -48,14 +48,6 @@ def contestable_scores(
     return result
 
 
-def unanswered_protests(
-    read: ReadSnapshot, unit: str, cycles: Iterable[str]
-) -> list[dict[str, Any]]:
-    """Return a unit's protests against its scores that have not been answered yet."""
-    sent = (row for cycle in cycles for row in read.rows(protests, cycle=cycle, unit=unit))
-    return [dict(row) for row in sent if row["outcome"] is None]
-
-
 def point_adjustments(
     read: ReadSnapshot, unit: str, points: Iterable[ContestableScore]
 ) -> list[dict[str, Any]]:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import Response
 
-from services.portal.desk.chair_dashboard import last_ranking
+from services.portal.desk.closing_preview import last_ranking
 from services.portal.desk.display_names import task_title
 from services.portal.desk.draft_changes import changed_fields
 from services.portal.desk.field_specs import FieldSpec, field_specs

@@ -64,6 +64,8 @@ class Task:
     until: datetime | None
     original: Original | None = None
     """The recorded event that the task corrects or withdraws."""
+    is_due: bool = False
+    """Whether the progress board expects the task now, even if it has no deadline."""
 
     @property
     def is_correction(self) -> bool:
@@ -130,13 +132,12 @@ def tasks(ledger: Ledger, source: str, at: datetime, scope: str | None = None) -
 
 
 def by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
-    """Return the tasks with the required ones first, each group ordered by deadline."""
-    return tuple(
-        sorted(
-            unordered,
-            key=lambda task: (not task.offer.owed, task.until.timestamp() if task.until else inf),
-        )
-    )
+    """Return the tasks with the required ones first, each group starting with those that are due and ordered by deadline."""
+
+    def urgency(task: Task) -> tuple[bool, bool, float]:
+        return not task.offer.owed, not task.is_due, task.until.timestamp() if task.until else inf
+
+    return tuple(sorted(unordered, key=urgency))
 
 
 def known_scope(name: str) -> str | None:

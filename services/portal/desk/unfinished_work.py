@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.desk.blocked_steps import blocked_steps
+from services.portal.desk.step_tasks import task_for_step
+from services.reporting.progress import OUTSTANDING
 from services.portal.desk.display_names import task_title
 from services.portal.desk.tasks import source_of, tasks
 from services.reporting.projections.awards import proposals
@@ -46,11 +47,14 @@ def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | No
             for item in of_year
             if item.offer.owed and item.event != task.event
         ]
-        # The closing task makes the year count even for a unit that has no task in it.
         titles += (
             word("step", cell.step)
-            for _, cell in blocked_steps(visit.read, code, [*of_year, task])
-            if cell.step != "dossier" or code in proposed
+            for row in progress.rows
+            if row.unit == code
+            for cell in row.cells
+            if cell.state in OUTSTANDING
+            and task_for_step(of_year, code, cell) is None
+            and (cell.step != "dossier" or code in proposed)
         )
         work[code] = list(dict.fromkeys([*titles, *work.get(code, ())]))
     return {code: titles for code, titles in work.items() if titles}

@@ -34,26 +34,16 @@ class UnitFiles(NamedTuple):
     signatures: Mapping[str, list[str] | None]
 
 
-def unit_files(visit: DeskRequest, years: Iterable[str]) -> Iterator[UnitFiles]:
-    """
-    Yield a unit's award files for each of the given years, newest first.
-
-    The last year in which the unit was proposed for an award is included as well.
-    """
-    read, code = visit.read, visit.code
-    proposed = {row["cycle"] for row in read.rows(proposals, unit=code)}
-    last = max(proposed, key=_year_of_cycle, default=None)
-    for cycle in sorted({*years, *([last] if last else [])}, key=_year_of_cycle, reverse=True):
-        authority = cycle.partition("/")[0]
-        required = visit.ledger.registry(authority).papers.get(int(_year_of_cycle(cycle)))
-        files = proposed_units(read, cycle, visit.now, required) if cycle in proposed else ()
-        dossier = next((item for item in files if item.unit == code), None)
-        signed = [item for item in signed_papers_of(read, cycle) if item.unit == code]
-        if dossier or signed:
-            sent = [item._asdict() for item in uploaded_files(read, cycle, code)]
-            signatures = signatures_of(read, cycle)
-            yield UnitFiles(cycle, required is not None, dossier, sent, signed, signatures)
-
-
-def _year_of_cycle(cycle: str) -> str:
-    return cycle.rpartition("/")[2]
+def unit_files(request: DeskRequest, cycle: str) -> UnitFiles | None:
+    """Return the requesting unit's award files in a cycle, or ``None`` if it has none."""
+    read, code = request.read, request.code
+    authority, _, year = cycle.split("/")
+    required = request.ledger.registry(authority).papers.get(int(year))
+    is_proposed = any(row["unit"] == code for row in read.rows(proposals, cycle=cycle))
+    files = proposed_units(read, cycle, request.now, required) if is_proposed else ()
+    dossier = next((item for item in files if item.unit == code), None)
+    signed = [item for item in signed_papers_of(read, cycle) if item.unit == code]
+    if not dossier and not signed:
+        return None
+    sent = [item._asdict() for item in uploaded_files(read, cycle, code)]
+    return UnitFiles(cycle, required is not None, dossier, sent, signed, signatures_of(read, cycle))

@@ -1,13 +1,14 @@
-/** The task list page: key status, drafts awaiting a signature, and signed events without a response yet. */
+/** The home screens: key status, drafts awaiting a signature, and signed events without a response yet. */
 
 import { draftOf, tidyDrafts } from "./drafts.js";
 import { tellKey } from "./key_state.js";
 import { tellPending } from "./pending.js";
+import "./reminders.js";
 import { tellWaitingDrafts } from "./waiting_drafts.js";
 import { remember } from "./who.js";
 
 const { code } = document.getElementById("key").dataset;
-remember(code, document.querySelector("h1").textContent);
+remember(code, document.getElementById("pending").dataset.name);
 tellKey();
 tellPending();
 tellWaitingDrafts();

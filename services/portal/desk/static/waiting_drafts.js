@@ -57,7 +57,7 @@ function line(signer, one) {
     duty.textContent = at.dataset.there;
     duty.hidden = false;
   }
-  if (duty !== null || REMEDY.test(one.task)) {
+  if (duty !== null || "partial" in at.dataset || REMEDY.test(one.task)) {
     const see = node("button", { type: "button", className: "main", textContent: at.dataset[one.reason ? "mend" : "see"] });
     doing(see, () => open(signer, one));
     item.append(see);

@@ -1,0 +1,35 @@
+"""The ranking that closing the scores would produce."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.portal.desk.dry_run import try_event
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from datetime import datetime
+
+    from services.portal.desk.ledger import Ledger
+    from thidua.contracts import Event
+    from thidua.deciding import Refused
+
+
+class ClosingPreview(NamedTuple):
+    """A preview of closing the scores now: the resulting ranking, or the judge's refusal."""
+
+    ranking: u.RankingConsolidatedV2 | None
+    refused: Refused | None
+
+
+def preview_closing(ledger: Ledger, source: str, cycle: str, now: datetime) -> ClosingPreview:
+    """Simulate the chair's closing of the scoring period and return the result, without writing to the log."""
+    tried = try_event(ledger, source, cycle, u.ScoringClosed(), now)
+    return ClosingPreview(last_ranking(tried.follows), tried.refused)
+
+
+def last_ranking(follows: Iterable[Event]) -> u.RankingConsolidatedV2 | None:
+    """Return the last ranking of units among the events that a simulated submission (dry run) produced, if any."""
+    rankings = [event.data for event in follows if isinstance(event.data, u.RankingConsolidatedV2)]
+    return rankings[-1] if rankings else None

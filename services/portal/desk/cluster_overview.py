@@ -1,0 +1,158 @@
+"""The authority's overview of one year: a row for each cluster, with its stage and the work that waits."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import dataclass
+from datetime import date, timedelta
+from typing import TYPE_CHECKING, Final, Literal
+
+from services.portal.pages.paging import ListPage, paginate
+from services.reporting.authority_work import waiting_work
+from services.reporting.name_order import name_key
+from services.reporting.projections.board import boards, reached_milestones
+from services.reporting.projections.cycles import Cycle, cycles
+from services.reporting.projections.units import clusters
+from services.reporting.stages import cycle_stages
+from thidua.clock import local_day
+from thidua.deciding.duties import YEARS
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from services.portal.desk.request_context import DeskRequest
+    from services.reporting.progress import Board
+
+StateFilter = Literal["", "can-xu-ly", "qua-han", "dang-thuc-hien", "chua-mo", "da-ket-thuc"]
+_PAGE_SIZE: Final = 15
+_OPENING_NOTICE: Final = timedelta(days=31)
+"""Opening a cycle is the authority's task from this long before the cluster's year begins."""
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterRow:
+    """A cluster in the selected year; ``work`` counts what waits for the authority, by kind."""
+
+    cycle: str
+    name: str
+    is_open: bool
+    is_closed: bool
+    work: Mapping[str, int]
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterProgress:
+    """A cluster's row with its progress; ``stage`` is ``None`` once all stages have passed."""
+
+    row: ClusterRow
+    board: Board
+    stage: str | None
+
+    @property
+    def overdue_units(self) -> int:
+        """The number of units that have something overdue."""
+        return len({unit for step in self.board.next if step.overdue for unit in step.units})
+
+    @property
+    def is_overdue(self) -> bool:
+        """Whether a unit or the chair has something overdue in a running year."""
+        return self.row.is_open and any(step.overdue for step in self.board.next)
+
+
+@dataclass(frozen=True, slots=True)
+class Overview:
+    """
+    One page of the clusters of a year that match a filter.
+
+    ``waiting_by_year`` gives the number of clusters that wait for the authority in each year that can be
+    selected. ``work`` sums the selected year's work by kind.
+    """
+
+    year: int
+    clusters: int
+    waiting_by_year: Mapping[int, int]
+    work: Mapping[str, int]
+    page: ListPage[ClusterProgress]
+
+
+def cluster_overview(
+    request: DeskRequest, year: int | None, state: StateFilter, page_number: int
+) -> Overview:
+    """Return the overview of a year, by default the current one. Clusters that wait for the authority come first."""
+    today, read = local_day(request.now), request.read
+    known = [Cycle(*row) for row in read.values(cycles, *Cycle.__slots__, authority=request.code)]
+    work = waiting_work(read, [cycle for cycle in known if cycle.year >= today.year - YEARS])
+    waiting = Counter(cycle.year for cycle in known if cycle.cycle in work)
+    year = year or _default_year(known, waiting, today.year)
+    rows = _cluster_rows(request, year, known, work)
+    waiting[year] = sum(bool(row.work) for row in rows)
+    selected = [row for row in rows if _matches(row, state)]
+    if state == "qua-han":
+        overdue = [item for item in _with_progress(request, selected) if item.is_overdue]
+        page = paginate(overdue, page_number, _PAGE_SIZE)
+    else:
+        part = paginate(selected, page_number, _PAGE_SIZE)
+        page = ListPage(_with_progress(request, part.items), part.number, part.pages, part.total)
+    years = sorted({year, today.year, *(cycle.year for cycle in known)}, reverse=True)
+    total: Counter[str] = Counter()
+    for row in rows:
+        total.update(row.work)
+    return Overview(year, len(rows), {number: waiting[number] for number in years}, total, page)
+
+
+def _default_year(known: Sequence[Cycle], waiting: Mapping[int, int], this_year: int) -> int:
+    """Return the latest year that has begun, preferring one in which work waits, such as last year's dossiers."""
+    begun = {cycle.year for cycle in known if cycle.opened and cycle.year <= this_year}
+    if all(cycle.closed for cycle in known if cycle.year in begun):
+        return this_year
+    return max(begun, key=lambda year: (waiting.get(year, 0) > 0, year))
+
+
+def _cluster_rows(
+    request: DeskRequest, year: int, known: Sequence[Cycle], work: Mapping[str, Mapping[str, int]]
+) -> list[ClusterRow]:
+    registry, today = request.ledger.registry(request.code), local_day(request.now)
+    of_year = {cycle.cluster: cycle for cycle in known if cycle.year == year}
+    with_members = {membership.cluster for membership in registry.memberships}
+    rows = []
+    for cluster, name, formed in request.read.values(
+        clusters, "cluster", "name_vi", "valid_from", authority=request.code
+    ):
+        cycle, subject = of_year.get(cluster), f"{request.code}/{cluster}/{year}"
+        if cycle is None and int(formed[:4]) > max(year, today.year):
+            continue
+        is_closed = bool(cycle and cycle.closed)
+        is_open = bool(cycle and cycle.opened) and not is_closed
+        waiting = dict(work.get(subject, {}))
+        if cluster not in with_members:
+            waiting = {"members": 1}
+        elif not is_open and not is_closed and year >= today.year:
+            begins = date(year, registry.organised(cluster, year).first_month, 1)
+            if today >= begins - _OPENING_NOTICE:
+                waiting["open"] = 1
+        rows.append(ClusterRow(subject, name, is_open, is_closed, waiting))
+    return sorted(rows, key=lambda row: (not row.work, name_key(row.name)))
+
+
+def _matches(row: ClusterRow, state: StateFilter) -> bool:
+    match state:
+        case "can-xu-ly":
+            return bool(row.work)
+        case "qua-han" | "dang-thuc-hien":
+            return row.is_open
+        case "chua-mo":
+            return not row.is_open and not row.is_closed
+        case "da-ket-thuc":
+            return row.is_closed
+        case _:
+            return True
+
+
+def _with_progress(request: DeskRequest, rows: Sequence[ClusterRow]) -> list[ClusterProgress]:
+    found = boards(request.read, [row.cycle for row in rows], request.now)
+    results = []
+    for row, board in zip(rows, found, strict=True):
+        stages = cycle_stages(board, reached_milestones(request.read, row.cycle))
+        current = next((stage.code for stage in stages if stage.state == "now"), None)
+        results.append(ClusterProgress(row, board, current))
+    return results

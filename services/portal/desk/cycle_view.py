@@ -1,0 +1,241 @@
+"""What a home screen shows of one cycle, for a member, a checker, the cluster's officers or the authority."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from datetime import date
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from services.portal.desk.batches import find_batches
+from services.portal.desk.closing_preview import ClosingPreview, preview_closing
+from services.portal.desk.conference import cycle_in_conference
+from services.portal.desk.display_names import Names, task_title
+from services.portal.desk.protests import contestable_scores, point_adjustments
+from services.portal.desk.step_tasks import task_for_step, with_due_steps_required
+from services.portal.desk.tasks import by_urgency
+from services.portal.desk.unit_files import unit_files
+from services.reporting.progress import REMINDER_PERIOD
+from services.reporting.projections.board import board, reached_milestones
+from services.reporting.projections.cycles import Cycle, cycle_of
+from services.reporting.projections.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.ranking import ranking
+from services.reporting.projections.scores import protests, reports, sheets, teams
+from services.reporting.stages import Stage, cycle_stages
+from thidua.contracts import CONTRACTS
+from thidua.contracts.base import Role
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+
+    from services.portal.desk.batches import Batch
+    from services.portal.desk.protests import ContestableScore
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.desk.tasks import Task
+    from services.portal.desk.unit_files import UnitFiles
+    from services.reporting.progress import Board, BoardRow, Cell, PendingStep
+    from services.reporting.projections.ranking import Ranking
+    from services.reporting.rows import Row
+
+_OFFICER_EVENTS: Final = frozenset(
+    contract.data.word()
+    for contract in CONTRACTS.values()
+    if contract.data.ROLES == (Role.CHAIR, Role.DEPUTY)
+)
+
+
+class Check(NamedTuple):
+    """A unit that the user's team checks, with the task that records the findings if it is available."""
+
+    row: BoardRow
+    task: Task | None
+
+
+@dataclass(frozen=True)
+class CycleView:
+    """One cycle as the requesting unit or authority sees it. Each part is read when a template first uses it."""
+
+    request: DeskRequest
+    cycle: str
+
+    @cached_property
+    def record(self) -> Cycle:
+        """The cycle's row, or a blank one if the year is not opened and has no elected officers."""
+        authority, cluster, year = self.cycle.split("/")
+        blank = Cycle(self.cycle, authority, cluster, int(year), None, None, None)
+        return cycle_of(self.request.read, self.cycle) or blank
+
+    @property
+    def is_running(self) -> bool:
+        """Whether the year is opened and not closed."""
+        return bool(self.record.opened) and not self.record.closed
+
+    @property
+    def is_authority(self) -> bool:
+        """Whether the user is the cycle's authority."""
+        return self.request.source == f"/authorities/{self.record.authority}"
+
+    @cached_property
+    def board(self) -> Board:
+        """The progress of all members."""
+        return board(self.request.read, self.cycle, self.request.now)
+
+    @cached_property
+    def milestones(self) -> dict[str, str]:
+        """The milestones that the cluster has reached."""
+        return reached_milestones(self.request.read, self.cycle)
+
+    @property
+    def stages(self) -> list[Stage]:
+        """The stages of the year."""
+        return cycle_stages(self.board, self.milestones, closed=bool(self.record.closed))
+
+    @cached_property
+    def own_row(self) -> BoardRow | None:
+        """The user's row of the board, or ``None`` if the user is not a member."""
+        return next((row for row in self.board.rows if row.unit == self.request.code), None)
+
+    @cached_property
+    def officers(self) -> ActingOfficers:
+        """The acting chair and deputy."""
+        return acting_officers(self.request.read, self.cycle)
+
+    @cached_property
+    def leads(self) -> bool:
+        """Whether the user is an officer of the cluster in this year."""
+        frame = self.request.ledger.frame(self.cycle)
+        holders = {officer.unit for officer in (frame.chair, frame.deputy) if officer}
+        return not self.is_authority and (
+            any(task.event in _OFFICER_EVENTS for task in self.tasks)
+            or (not self.is_running and self.request.code in holders)
+        )
+
+    @cached_property
+    def tasks(self) -> tuple[Task, ...]:
+        """The user's tasks in this cycle, most urgent first."""
+        available: Iterable[Task] = self.request.tasks(self.request.now, self.cycle)
+        if self.own_row is not None:
+            available = with_due_steps_required(available, self.own_row)
+        now = self.request.now
+        return by_urgency(
+            replace(task, is_due=True) if task.until and task.until - REMINDER_PERIOD <= now else task
+            for task in available
+        )
+
+    @property
+    def required(self) -> list[Task]:
+        """The tasks that the user has to do."""
+        return [task for task in self.tasks if task.offer.owed]
+
+    @property
+    def optional(self) -> list[Task]:
+        """The other available actions, except protests, which are listed beside the points."""
+        contested = {score.task.name for score in self.points}
+        return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
+
+    @property
+    def batches(self) -> tuple[Batch, ...]:
+        """The groups of required tasks that can be signed together."""
+        return find_batches(self.required)
+
+    def title(self, task: Task) -> str:
+        """Return a task's title in the cluster's terminology."""
+        return task_title(task, self.names)
+
+    @cached_property
+    def names(self) -> Names:
+        """The display names of the cycle's criteria, titles and so on."""
+        request = self.request
+        formatter = request.formatter.for_cycle(self.cycle)
+        return Names(request.ledger, request.read, formatter, self.cycle, request.now)
+
+    def task_for(self, cell: Cell) -> Task | None:
+        """Return the task that completes one of the user's own steps."""
+        return task_for_step(self.tasks, self.request.code, cell)
+
+    @cached_property
+    def due(self) -> list[PendingStep]:
+        """The steps that are due or overdue; none unless the year is running."""
+        return [step for step in self.board.next if step.due and self.is_running]
+
+    def due_of(self, unit: str) -> list[PendingStep]:
+        """Return the steps of which to remind a unit. Its cross-check is another unit's task."""
+        return [step for step in self.due if unit in step.units and step.step != "cross-check"]
+
+    def days_overdue(self, until: str) -> int:
+        """Return the number of days since a last day."""
+        return (date.fromisoformat(self.board.today) - date.fromisoformat(until)).days
+
+    @cached_property
+    def file_counts(self) -> dict[int, int]:
+        """The number of files attached to each current report, by log position."""
+        rows = self.request.read.values(reports, "position", "evidence", cycle=self.cycle)
+        return {position: len(files or ()) for position, files in rows}
+
+    @cached_property
+    def self_scores(self) -> dict[str, str]:
+        """The total of each unit's score sheet."""
+        return dict(self.request.read.values(sheets, "unit", "total", cycle=self.cycle))
+
+    @property
+    def teams(self) -> list[Row]:
+        """The cross-check teams."""
+        return self.request.read.rows(teams, cycle=self.cycle)
+
+    @cached_property
+    def checks(self) -> list[Check]:
+        """The units that the user's team checks."""
+        code = self.request.code
+        units = {unit for team in self.teams if code in team["members"] for unit in team["checks"]}
+        return [
+            Check(row, task_for_step(self.tasks, row.unit, row.cell("cross-check")))
+            for row in self.board.rows
+            if row.unit in units
+        ]
+
+    @property
+    def open_protests(self) -> list[Row]:
+        """The protests of all units that have not been answered."""
+        rows = self.request.read.rows(protests, cycle=self.cycle)
+        return [row for row in rows if row["outcome"] is None]
+
+    @cached_property
+    def points(self) -> list[ContestableScore]:
+        """The user's scores that it can still protest."""
+        return contestable_scores(self.request.read, self.request.code, self.tasks)
+
+    @property
+    def adjustments(self) -> list[dict[str, Any]]:
+        """The user's bonus and minus points, while it can protest."""
+        return point_adjustments(self.request.read, self.request.code, self.points)
+
+    @cached_property
+    def reopened(self) -> Ranking | None:
+        """The latest ranking if the authority has reopened scoring after it."""
+        latest = ranking(self.request.read, self.cycle)
+        return latest if latest and latest.reopened else None
+
+    @cached_property
+    def closing(self) -> ClosingPreview | None:
+        """The result of closing the scores now, or ``None`` if that is not the officers' next step."""
+        is_scoring = "ranking" not in self.milestones or self.reopened is not None
+        if not (self.leads and self.is_running and self.self_scores and is_scoring):
+            return None
+        request = self.request
+        return preview_closing(request.ledger, request.source, self.cycle, request.now)
+
+    @cached_property
+    def is_in_conference(self) -> bool:
+        """Whether the cycle has a conference that is convened and unfinished."""
+        return cycle_in_conference(self.request.read, self.cycle) == self.cycle
+
+    @property
+    def files(self) -> UnitFiles | None:
+        """The user's dossier and signed documents."""
+        return unit_files(self.request, self.cycle)
+
+
+def most_urgent(views: Sequence[CycleView]) -> tuple[CycleView, Task] | None:
+    """Return the most urgent required task in any of the cycles, with its cycle."""
+    ordered = by_urgency(task for view in views for task in view.required)
+    return next(((view, ordered[0]) for view in views if ordered and ordered[0] in view.required), None)

@@ -1,0 +1,90 @@
+"""The page that tells an authority what a newer judge version changes, and activates it."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter, Request, Response
+
+from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_review import render_batch_review
+from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.rendering import parameters as given
+from thidua.contracts import SERVICES
+from thidua.contracts.units import JudgeActivatedV2
+from thidua.deciding.judge_versions import CHANGES, NEWEST
+
+if TYPE_CHECKING:
+    from services.portal.desk.ledger import Ledger, LiveLedger
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from thidua.deciding.judge_versions import Change
+
+_PATH: Final = "phien-ban"
+
+
+def _pending_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
+    active = ledger.registry(ledger.founder).judges
+    return [
+        JudgeActivatedV2(service=service, version=version, at_once=True)
+        for service in SERVICES
+        for version in range(active.get(service, 1) + 1, NEWEST + 1)
+    ]
+
+
+def pending_changes(ledger: Ledger) -> list[Change]:
+    """Return the changes of the judge versions that are not active in every service, newest version first."""
+    versions = {activation.version for activation in _pending_activations(ledger)}
+    return [change for version in sorted(versions, reverse=True) for change in CHANGES[version]]
+
+
+def judge_upgrade_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the page that activates the newest judge version."""
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _UpgradePages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{_PATH}", pages.changes)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{_PATH}", pages.submit, methods=["POST"])
+    return routes
+
+
+class _UpgradePages(DeskPages):
+    """The handlers for one language."""
+
+    def changes(self, code: given.Code) -> Response:
+        """Render the list of changes."""
+        return self._render(code, review=False)
+
+    async def submit(self, request: Request, code: given.Code) -> Response:
+        """Render the review of the activations."""
+        typed = await read_form(request)
+        if typed is None:
+            return Response(status_code=413)
+        return await asyncio.to_thread(self._render, code, review=EDIT_FIELD not in typed)
+
+    def _render(self, code: str, *, review: bool) -> Response:
+        with self.moments.reading() as read:
+            request = self.visit(code, read)
+            ledger, problem = request.ledger, None
+            if review and (activations := _pending_activations(ledger)):
+                plan = BatchPlan(request)
+                refused = next(filter(None, (plan.add(code, data) for data in activations)), None)
+                if refused is None:
+                    title = request.formatter.t("Áp dụng quy tắc mới", "Activate the new rules")
+                    return render_batch_review(self, request, plan, title=title, back=_PATH, typed={})
+                problem = request.formatter.reason({"code": refused.code, "facts": refused.facts})
+            response = self.page(
+                "judge_upgrade.html",
+                f"{ROOT}/{code}/{_PATH}",
+                read,
+                ledger,
+                code=code,
+                founder=ledger.founder,
+                changes=pending_changes(ledger),
+                problem=problem,
+            )
+            response.status_code = 422 if problem else 200
+            return response

@@ -1,0 +1,86 @@
+"""The rows of the tables that list a registry's units, clusters and keys, in name order."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from functools import lru_cache
+from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+
+from fastapi import Query
+
+from services.reporting.name_order import name_key
+from thidua.text import search_form
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+    from datetime import date
+
+    from thidua.deciding.registry import Key, Registry, Unit
+
+SearchText = Annotated[str, Query(alias="tim", max_length=100)]
+_folded: Final = lru_cache(maxsize=8192)(search_form)
+
+
+class ClusterMembers(NamedTuple):
+    """A cluster, given as ``<authority>/<cluster>``, and the codes of its members."""
+
+    cluster: str
+    members: list[str]
+
+
+class UnitRow(NamedTuple):
+    """A unit with its current clusters and its active keys."""
+
+    unit: Unit
+    clusters: list[str]
+    keys: list[Key]
+
+
+def _matches(search: str, *texts: str) -> bool:
+    """Return whether the texts contain every word of *search*, ignoring case and diacritics."""
+    folded = " ".join(map(_folded, texts))
+    return all(word in folded for word in _folded(search).split())
+
+
+def _unit_matches(search: str, unit: Unit) -> bool:
+    return _matches(search, unit.code, unit.names[-1].name_vi, unit.names[-1].short_vi)
+
+
+def cluster_members(registries: Iterable[Registry], day: date, search: str) -> list[ClusterMembers]:
+    """Return the clusters with their current and future members; a search keeps matching clusters and members."""
+    found = []
+    for registry in registries:
+        members: dict[str, list[str]] = defaultdict(list)
+        for membership in registry.memberships:
+            if membership.last_day is None or day <= membership.last_day:
+                members[membership.cluster].append(membership.unit)
+        for cluster, name in registry.clusters.items():
+            units = [registry.units[code] for code in dict.fromkeys(members[cluster])]
+            if search and not _matches(search, cluster, name):
+                units = [unit for unit in units if _unit_matches(search, unit)]
+                if not units:
+                    continue
+            codes = [unit.code for unit in units if unit.ended is None or day < unit.ended]
+            found.append((name_key(name), ClusterMembers(f"{registry.authority}/{cluster}", codes)))
+    return [row for _, row in sorted(found)]
+
+
+def matching_units(units: Iterable[Unit], search: str) -> list[Unit]:
+    """Return the units that match a search, those that have ceased to exist last."""
+    return sorted(
+        (unit for unit in units if not search or _unit_matches(search, unit)),
+        key=lambda unit: (unit.ended is not None, name_key(unit.names[-1].short_vi)),
+    )
+
+
+def unit_rows(registry: Registry, units: Iterable[Unit], day: date) -> list[UnitRow]:
+    """Return the rows of the given units."""
+    rows = {unit.code: UnitRow(unit, [], []) for unit in units}
+    for membership in registry.memberships:
+        if membership.unit in rows and (membership.last_day is None or day <= membership.last_day):
+            rows[membership.unit].clusters.append(membership.cluster)
+    by_source = {f"/units/{code}": row for code, row in rows.items()}
+    for key in registry.keys.values():
+        if key.owner in by_source and key.status == "active":
+            by_source[key.owner].keys.append(key)
+    return list(rows.values())

@@ -1,0 +1,57 @@
+"""The link between the steps on the progress board and the tasks that complete them."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from services.reporting.progress import OUTSTANDING
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.portal.desk.tasks import Task
+    from services.reporting.progress import BoardRow, Cell
+
+_EVENT_BY_STEP: Final = {
+    "registration": ("participation-registered", None),
+    "pledge": ("pledge-signed", None),
+    "half-year-report": ("report-submitted", "half-year"),
+    "report": ("report-submitted", "yearly"),
+    "period-report": ("period-reported", None),
+    "self-score": ("score-sheet-submitted", None),
+    "cross-check": ("cross-check-recorded", None),
+    "dossier": ("dossier-submitted", None),
+}
+"""The event type that completes each step, and the kind of report if it is one."""
+
+
+def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | None:
+    """Return the task, among those of one cycle, that completes a unit's step; ``None`` if it is not available."""
+    event, kind = _EVENT_BY_STEP[cell.step]
+    for task in (task for task in cycle_tasks if task.event == event):
+        data = dict(task.offer.data)
+        if (data["unit"], data.get("kind"), data.get("period")) == (unit, kind, cell.period):
+            return task
+    return None
+
+
+def with_due_steps_required(cycle_tasks: Iterable[Task], row: BoardRow) -> list[Task]:
+    """
+    Return a unit's tasks in a cycle, marking as required those whose step is due.
+
+    The judges accept a half-year report without a deadline, or a report that replaces an empty one, but do
+    not require it.
+    """
+    listed = list(cycle_tasks)
+    due = [
+        task_for_step(listed, row.unit, cell)
+        for cell in row.cells
+        if cell.due and cell.state in OUTSTANDING
+    ]
+    return [
+        replace(task, offer=replace(task.offer, owed=True), is_due=True)
+        if any(task is other for other in due)
+        else task
+        for task in listed
+    ]
