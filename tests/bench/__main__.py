@@ -29,6 +29,7 @@ from tests.bench.measures import (
     visible_after,
 )
 from tests.bench.open_votes import open_votes_judged
+from tests.bench.page_costs import pages_measured
 from tests.bench.peers import peers_compared
 from tests.bench.sealing import WAYS, sealed
 from tests.bench.starting import started
@@ -41,7 +42,7 @@ from thidua.testing.servers import postgres_server
 T = TypeVar("T")
 
 PARTS: Final = ("start", "excel", "door", "log", "votes", "desk")
-LONG: Final = ("peers", "years", "archive")
+LONG: Final = ("peers", "years", "archive", "pages")
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
 SHORT: Final = (1, 3_000, 6_000, 4.0)
@@ -51,6 +52,8 @@ SHORT_VOTE: Final = ((7,), (10,))
 FULL_DESK: Final = Crowd(units=64, seconds=600, every=60)
 SHORT_DESK: Final = Crowd(units=8, seconds=20, every=10)
 FULL_YEARS: Final = 1_000_000
+FULL_PROVINCE: Final = (10, 100)
+SHORT_PROVINCE: Final = (1, 2)
 SHORT_YEARS: Final = 4_000
 FULL_ARCHIVE: Final = (100_000, 10_000_000)
 SHORT_ARCHIVE: Final = (3_000, 10_000)
@@ -77,6 +80,9 @@ def main() -> int:
     parser.add_argument(
         "--entries", type=int, metavar="N", help="so many for the parts peers, years and archive"
     )
+    parser.add_argument(
+        "--province", type=Path, metavar="FOLDER", help="keep the data of the part pages here and reuse it"
+    )
     parser.add_argument("--json", type=Path, help="write the figures into this file too")
     options = parser.parse_args()
     report = Report()
@@ -89,6 +95,9 @@ def main() -> int:
         else:
             parts = options.only or PARTS
             _run_parts(report, folder, parts, options.entries, short=options.short)
+            if "pages" in parts:
+                sizes = SHORT_PROVINCE if options.short else FULL_PROVINCE
+                pages_measured(report, options.province or folder, *sizes)
     print(report.table())
     runs, events, many, _ = SHORT if options.short else FULL
     document = report.document(runs=runs, events=events, most=many, short=options.short)

@@ -110,6 +110,11 @@ class CycleView:
             or (not self.is_running and self.request.code in holders)
         )
 
+    @property
+    def is_recorder(self) -> bool:
+        """Whether the user may record for other units in this year, as the cluster's secretary does."""
+        return bool(self.request.ledger.frame(self.cycle).recording.units_of(self.request.code))
+
     @cached_property
     def tasks(self) -> tuple[Task, ...]:
         """The user's tasks in this cycle, most urgent first."""

@@ -26,6 +26,7 @@ if TYPE_CHECKING:
     from services.tools.scenarios.format import Line
 
 JULY: Final = datetime.fromisoformat("2020-07-15T08:00:00+07:00")
+CLUSTER_PAGE: Final = "/ban-lam-viec/BVHTTDL/dieu-hanh/BVHTTDL/BGPB/2020"
 REGULATION: Final = "thidua.units.regulation-issued.v1"
 REGISTERED: Final = "thidua.units.participation-registered.v1"
 SENT: Final = "thidua.pledges.pledge-sent.v1"
@@ -89,7 +90,7 @@ async def test_with_passed_limits_left_empty_everything_up_to_the_sent_pledge_is
         desk = (await visitor.get("/ban-lam-viec/SLA")).text
         assert "Đã quá hạn" not in desk
         assert "ký giao ước thi đua" in desk.partition("Đã xong")[2]
-        assert "Quá hạn đăng ký" not in (await visitor.get("/ban-lam-viec/BVHTTDL")).text
+        assert "Quá hạn đăng ký" not in (await visitor.get(CLUSTER_PAGE)).text
 
 
 async def test_who_was_cut_off_by_a_limit_in_march_is_told_so_and_the_authority_how_to_mend_it(
@@ -100,9 +101,9 @@ async def test_who_was_cut_off_by_a_limit_in_march_is_told_so_and_the_authority_
 
     async with beginning.play(as_in_march) as visitor:
         unit = (await visitor.get("/ban-lam-viec/SLA")).text
-        late = unit.partition("Đã quá hạn, sổ không nhận nữa")[2].partition("</ul>")[0]
-        assert "Đăng ký 2020, hạn cuối 24/03/2020" in late
-        authority = (await visitor.get("/ban-lam-viec/BVHTTDL")).text
+        assert "Đã quá hạn và hiện không nộp được</strong>: Đăng ký." in unit
+        assert "hạn cuối 24/03/2020" in unit
+        authority = (await visitor.get(CLUSTER_PAGE)).text
         told = authority.partition("Quá hạn đăng ký, chưa đăng ký: 2020")[2].partition("</section>")
         assert "Sở VHTTDL Sơn La" in told[0]
         assert told[0].count('href="/ban-lam-viec/BVHTTDL/') == 2

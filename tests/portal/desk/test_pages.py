@@ -70,8 +70,7 @@ async def test_a_step_that_waits_for_others_is_named_and_has_no_form(
     visitor: httpx.AsyncClient,
 ) -> None:
     page = (await visitor.get(DESK)).text
-    later = page.partition("Chưa đến lượt")[2].partition("Đã xong")[0]
-    assert "Hồ sơ 2020" in later
+    assert "Hồ sơ Chưa đến lượt" in Page.read(page).text
     assert "dossier-submitted" not in page
 
 
@@ -80,7 +79,7 @@ async def test_done_is_what_an_office_signed_itself_and_not_what_others_said_of_
 ) -> None:
     registered = "đăng ký khóa"
     done = [
-        (await visitor.get(f"/ban-lam-viec/{code}")).text.partition("Đã xong")[2].casefold()
+        (await visitor.get(f"/ban-lam-viec/{code}")).text.partition("<h2>Đã xong")[2].casefold()
         for code in ("SLA", "BVHTTDL")
     ]
     assert registered not in done[0]

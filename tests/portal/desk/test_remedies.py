@@ -198,7 +198,7 @@ def test_only_the_authority_reopens_scoring_and_a_blocked_remedy_is_explained(sc
 def test_closing_a_year_lists_the_unfinished_work_first(scoring):
     desk, _ = scoring
     authority = Clerk(desk, "BVHTTDL")
-    [form] = html.fromstring(authority.get("/ban-lam-viec/BVHTTDL")).xpath(
+    [form] = html.fromstring(authority.get(f"/ban-lam-viec/BVHTTDL/dieu-hanh/{CYCLE}")).xpath(
         "//a[contains(@href, 'cycle-closed')]/@href"
     )
     [work] = html.fromstring(authority.get(form)).xpath("//section[@aria-labelledby='unfinished']")
@@ -219,7 +219,7 @@ def test_closing_a_year_lists_the_unfinished_work_first(scoring):
 def test_a_mistyped_unit_name_is_corrected_in_the_registry(scoring):
     desk, _ = scoring
     authority, home = Clerk(desk, "BVHTTDL"), "/ban-lam-viec/BVHTTDL"
-    rename = html.fromstring(authority.get(home)).xpath(
+    rename = html.fromstring(authority.get(f"{home}/danh-muc/don-vi")).xpath(
         "//a[contains(@href, 'unit-renamed')]/@href"
     )[0]
     for path in (f"{home}/sua-sai?nam={CYCLE}", rename):

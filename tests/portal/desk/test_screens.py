@@ -11,6 +11,7 @@ import httpx
 import pytest
 from playwright.sync_api import expect
 
+from tests.portal.desk.navigation import find_form
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
 from tests.portal.desk.test_browser import click_on
 from tests.shared.browser.axe import barriers
@@ -38,13 +39,15 @@ FORMS: Final = (
 """In the order in which the year comes to them."""
 BESIDE: Final = {
     "regulation-issued": ("/khoa", "/chu-ky", "/giua-nam"),
-    "score-sheet-submitted": ("/LCH", f"/LCH/dieu-hanh/{CYCLE}"),
+    "score-sheet-submitted": ("/LCH",),
     "protest-resolved": (f"/LCH/dieu-hanh/{CYCLE}",),
     "count-signed": (f"/DBN/hoi-nghi/{CYCLE}", "/DBN"),
     "vote-cast": (f"/LCH/hoi-nghi/{CYCLE}", f"/LCA/hoi-nghi/{CYCLE}"),
     "award-decided": (
         "",
         f"/{AUTHORITY}",
+        f"/{AUTHORITY}/dieu-hanh/{CYCLE}",
+        *(f"/{AUTHORITY}/danh-muc/{section}" for section in ("don-vi", "cum", "khoa", "quy-dinh")),
         f"/{AUTHORITY}/ho-so/{CYCLE}",
         f"/{AUTHORITY}/cung-luc/award-decided.2020",
     ),
@@ -154,10 +157,11 @@ class Visitor:
 
     def form_of(self, line: Line, kind: str) -> str:
         """Where the publisher of *line* says a *kind* of event."""
-        page = httpx.get(self.desk.url(f"{DESK}/{line.publisher}"), timeout=60).text
-        links = re.findall(rf'href="({DESK}/[^"]+/{kind}\.[^"]+)"', page)
-        assert links, (kind, line.publisher)
-        return str(links[0])
+
+        def get(path: str) -> str:
+            return httpx.get(self.desk.url(path), timeout=60).text
+
+        return find_form(get, line.publisher, kind, line.subject)
 
 
 @pytest.mark.usefixtures("allow_errors")

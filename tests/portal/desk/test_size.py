@@ -13,6 +13,7 @@ import pytest
 
 from services.portal.desk.field_specs import field_specs
 from services.portal.desk.form_parsing import to_form_input
+from tests.portal.desk.navigation import task_pages
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
 from tests.portal.desk.test_screens import CYCLE, DESK, says
 from tests.tools.scenarios.many_units import year_of
@@ -68,7 +69,8 @@ class Visitor:
     def looks_around(self, line: Line) -> str:
         """Open the desk of whoever says *line* and one screen of each kind from there; the address of its form."""
         home, kind = f"{DESK}/{line.publisher}", line.type.split(".")[2]
-        links = re.findall(rf'href="({home}/([^"/.]+)[^"#]*)"', self.opens(home))
+        lists = "".join(page for _, page in task_pages(self.opens, line.publisher, line.subject))
+        links = re.findall(rf'href="({home}/([^"/.?]+)[^"#&]*)"', lists)
         known = {name: path for path, name in reversed(links)}
         for name in BESIDE.get(kind, ()):
             known[name] = f"{home}/{name}/{CYCLE}"

@@ -188,9 +188,9 @@ def test_a_first_rulebook_names_what_is_voted_and_leaves_points_and_shares_to_th
 
 def next_year(ledger: Ledger, today: date = TODAY) -> NextYearChecklist | None:
     """What the authority sees of the next year on a day."""
-    return next_year_checklist(
-        ledger, MINISTRY, tasks(ledger, f"/authorities/{MINISTRY}", NOW), today
-    )
+    now = datetime.combine(today, NOW.timetz())
+    registry_tasks = tasks(ledger, f"/authorities/{MINISTRY}", now, MINISTRY)
+    return next_year_checklist(ledger, MINISTRY, registry_tasks, now)
 
 
 def test_the_steps_of_the_next_year_stand_in_order_with_their_forms(ledger: Ledger) -> None:

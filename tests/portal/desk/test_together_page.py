@@ -29,5 +29,5 @@ def test_all_awards_are_signed_after_one_review(page: Page, tmp_path: Path) -> N
         expect(page.locator("#outcome")).to_contain_text("tất cả")
         expect(page.locator("#review tbody tr")).to_have_count(7)
         expect(page.locator("#outcome")).to_contain_text("(7)")
-        page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
+        page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}/dieu-hanh/{AUTHORITY}/BGPB/2020"))
         assert "Tặng khen thưởng: làm một lần" not in page.locator("#noi-dung").inner_text()

@@ -10,6 +10,7 @@ from playwright.sync_api import expect
 
 from services.portal.desk.form_parsing import format_input, to_form_input
 from services.portal.desk.request_context import ROOT, SANDBOX_TIME
+from tests.portal.desk.navigation import task_pages
 from tests.shared.browser.actions import follow
 
 if TYPE_CHECKING:
@@ -63,8 +64,9 @@ class Person:
         page = self.page
         if not self._has_key:
             self._open_key()
-        page.goto(f"{self.site}{ROOT}/{self.code}")
-        link = page.locator(f"a[href$='{ROOT}/{self.code}/{task.name}']").first
+        form = f"{ROOT}/{self.code}/{task.name}"
+        next(path for path, text in task_pages(self._open, self.code, task.scope) if form in text)
+        link = page.locator(f"a[href^='{form}']").first
         self._unfold(link)
         follow(link)
         if not shapes:
@@ -88,6 +90,10 @@ class Person:
         page.locator("#sign").click()
         wait_for_outcome(page)
         assert "Đã ghi" in page.locator("#outcome").inner_text(), line
+
+    def _open(self, path: str) -> str:
+        self.page.goto(f"{self.site}{path}")
+        return self.page.content()
 
     def _open_key(self) -> None:
         self.page.goto(f"{self.site}{ROOT}/khoa")

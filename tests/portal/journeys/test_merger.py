@@ -75,6 +75,6 @@ def test_a_team_that_merged_away_is_planned_anew_and_its_heir_checks(
         ]
 
         heir.sits_at(f"{ROOT}/SOC")
-        heir.click("Kết quả chấm điểm chéo")
+        heir.click("Chấm chéo")
         heir.signs(back=DESK)
         assert [one.unit for one in desk.said(u.CrossCheckRecordedV2)] == ["SOA"]

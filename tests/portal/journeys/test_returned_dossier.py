@@ -37,6 +37,7 @@ def test_a_dossier_is_returned_completed_and_decided_with_all_others(
         desk.comes(year.lines[begun].time)
         officer = Seated(desk, new_page(), desk.authority)
         officer.sits_at(f"{ROOT}/{officer.code}")
+        officer.click("Cụm", "tbody")
         officer.click("Hồ sơ và khen thưởng")
         officer.click("Trả hồ sơ", LANG_SON)
         officer.types("missing", "Biên bản Hội đồng TĐKT của Sở")

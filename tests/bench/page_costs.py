@@ -1,0 +1,170 @@
+"""The CPU time and compressed size of every HTML page, in provinces of 10 and of 100 clusters."""
+
+from __future__ import annotations
+
+import asyncio
+import gc
+import gzip
+import html
+import re
+import sys
+import time
+from collections import deque
+from dataclasses import dataclass
+from http import HTTPStatus
+from statistics import median
+from typing import TYPE_CHECKING, Any, Final
+from urllib.parse import urljoin
+
+import httpx
+from fastapi import FastAPI
+from starlette.routing import compile_path
+
+from services.archive.store import SealedLog
+from services.portal.desk.request_context import ROOT
+from services.portal.site import add_site
+from tests.bench.province import AUTHORITY, build_province, unit_code
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+    from pathlib import Path
+
+    from tests.bench.figures import Report
+
+MOST_MS: Final = 200
+MOST_RATIO: Final = 2
+MOST_KB: Final = 100
+_RUNS: Final = 3
+_CYCLE: Final = f"{AUTHORITY}/C000/2024"
+_ROLES: Final = {AUTHORITY: "authority", unit_code(0, 1): "chair", unit_code(0, 3): "member"}
+_START_PAGES: Final = (
+    "/",
+    f"/nam/{_CYCLE}",
+    *(f"{ROOT}/{code}" for code in _ROLES),
+    f"{ROOT}/{AUTHORITY}/dieu-hanh/{_CYCLE}",
+    f"{ROOT}/{AUTHORITY}?loc=qua-han",
+    "/tim?q=báo cáo",
+)
+"""The pages from which links are followed. A start page with a query is measured separately from its route."""
+_UNLINKED_PAGES: Final = (
+    f"{ROOT}/{AUTHORITY}/phien-ban",
+    f"{ROOT}/{unit_code(0, 1)}/hoi-nghi/{_CYCLE}",
+    f"{ROOT}/mo-tep/{'0' * 64}",
+)
+"""Pages to which nothing links in the state of the test data."""
+_VARIANT_PARAMETERS: Final = ("task", "kind", "section", "group")
+"""The path parameters that select a different page, rather than the same page about something else."""
+_LINK: Final = re.compile(r'<a [^>]*?href="([^"#]+)')
+_OTHER_CLUSTER: Final = re.compile(r"/[CT](?!000)\d{3}\b")
+
+
+class UncoveredPagesError(Exception):
+    """Some page routes were not reached, so their cost is unknown."""
+
+    def __init__(self, routes: Iterable[str]) -> None:
+        super().__init__(f"link these pages or add them to _UNLINKED_PAGES: {sorted(routes)}")
+
+
+@dataclass(frozen=True, slots=True)
+class Cost:
+    """A page's median CPU time and its size with gzip."""
+
+    milliseconds: float
+    kilobytes: float
+
+
+def _get_routes(routes: Iterable[Any], prefix: str = "") -> Iterator[str]:
+    for route in routes:
+        if (router := getattr(route, "original_router", None)) is not None:
+            yield from _get_routes(router.routes, prefix + route.include_context.prefix)
+        elif "GET" in (getattr(route, "methods", None) or ()):
+            yield prefix + route.path
+
+
+def _is_page(route: str) -> bool:
+    """Return whether a route serves Vietnamese HTML; the English pages have the same handlers."""
+    is_other = re.match(rf"/(en|v1|static)(/|$)|{ROOT}/tep/", route)
+    return not is_other and "." not in route.rpartition("/")[2]
+
+
+class _Crawler:
+    """A reader who follows links and measures the first page of each kind."""
+
+    def __init__(self, site: FastAPI) -> None:
+        self._patterns = {route: compile_path(route)[0] for route in _get_routes(site.routes)}
+        self._client = httpx.AsyncClient(transport=httpx.ASGITransport(site), base_url="http://site")
+        self.uncovered = {route for route in self._patterns if _is_page(route)}
+
+    def _kind_of(self, url: str) -> tuple[str, str] | None:
+        """Return a URL's route and the name of its kind of page, or ``None`` if it is not to be measured."""
+        path, _, query = url.partition("?")
+        matches = ((route, pattern.match(path)) for route, pattern in self._patterns.items())
+        route, match = next((pair for pair in matches if pair[1]), ("", None))
+        if match is None or not _is_page(route) or _OTHER_CLUSTER.search(path) or "bang=" in query:
+            return None
+        name = route.replace("{authority}/{cluster}/{year}", "…")
+        for parameter, value in match.groupdict().items():
+            if parameter in _VARIANT_PARAMETERS:
+                name = name.replace(f"{{{parameter}}}", value.partition(".")[0])
+            elif parameter == "code" and route.startswith(ROOT):
+                if value not in _ROLES:
+                    return None
+                name = name.replace("{code}", _ROLES[value])
+        return route, f"{name}?{query}" if query and url in _START_PAGES else name
+
+    async def measure(self) -> dict[str, Cost]:
+        """Return the cost of each kind of page."""
+        costs: dict[str, Cost] = {}
+        waiting, seen = deque((*_START_PAGES, *_UNLINKED_PAGES)), set()
+        while waiting:
+            url = waiting.popleft()
+            kind = None if url in seen else self._kind_of(url)
+            seen.add(url)
+            if kind is None or kind[1] in costs:
+                continue
+            # The first request compiles the templates and is not measured.
+            response = await self._client.get(url)
+            if response.status_code not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} and not response.is_redirect:
+                response.raise_for_status()
+            if response.status_code == HTTPStatus.NOT_FOUND:
+                print(f"· dead link: {url}", file=sys.stderr)
+                continue
+            self.uncovered.discard(kind[0])
+            if "text/html" not in response.headers.get("content-type", "") and not response.is_redirect:
+                continue
+            costs[kind[1]] = Cost(
+                median([await self._cpu_ms(url) for _ in range(_RUNS)]),
+                len(gzip.compress(response.content, 6)) / 1000,
+            )
+            waiting += (urljoin(url, html.unescape(link)) for link in _LINK.findall(response.text))
+        return costs
+
+    async def _cpu_ms(self, url: str) -> float:
+        before = time.process_time()
+        await self._client.get(url)
+        return 1000 * (time.process_time() - before)
+
+
+def _measure_province(folder: Path, clusters: int) -> tuple[dict[str, Cost], set[str]]:
+    engine, archive = build_province(folder / str(clusters), clusters)
+    site = FastAPI(docs_url=None, redoc_url=None, openapi_url=None)
+    add_site(site, engine, SealedLog(archive), sandbox=True)
+    site.state.ledger.newest()
+    gc.collect()
+    crawler = _Crawler(site)
+    return asyncio.run(crawler.measure()), crawler.uncovered
+
+
+def pages_measured(report: Report, folder: Path, few: int, many: int) -> None:
+    """Add each page's cost to *report*; raise :class:`UncoveredPagesError` if a page route was not reached."""
+    small, _ = _measure_province(folder, few)
+    large, uncovered = _measure_province(folder, many)
+    for name, cost in sorted(large.items()):
+        report.add(f"{name}, {many} clusters", "ms CPU", [cost.milliseconds], at_most=MOST_MS)
+        if name in small:
+            ratio = cost.milliseconds / small[name].milliseconds
+            report.add(f"… compared with {few} clusters", "times", [ratio], at_most=MOST_RATIO)
+        report.add("… compressed", "kB", [cost.kilobytes], at_most=MOST_KB)
+    if uncovered:
+        print(report.table())
+        raise UncoveredPagesError(uncovered)
