@@ -81,7 +81,10 @@ def main() -> int:
         "--entries", type=int, metavar="N", help="so many for the parts peers, years and archive"
     )
     parser.add_argument(
-        "--province", type=Path, metavar="FOLDER", help="keep the data of the part pages here and reuse it"
+        "--province",
+        type=Path,
+        metavar="FOLDER",
+        help="keep the data of the part pages here and reuse it",
     )
     parser.add_argument("--json", type=Path, help="write the figures into this file too")
     options = parser.parse_args()

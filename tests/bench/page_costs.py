@@ -92,7 +92,9 @@ class _Crawler:
 
     def __init__(self, site: FastAPI) -> None:
         self._patterns = {route: compile_path(route)[0] for route in _get_routes(site.routes)}
-        self._client = httpx.AsyncClient(transport=httpx.ASGITransport(site), base_url="http://site")
+        self._client = httpx.AsyncClient(
+            transport=httpx.ASGITransport(site), base_url="http://site"
+        )
         self.uncovered = {route for route in self._patterns if _is_page(route)}
 
     def _kind_of(self, url: str) -> tuple[str, str] | None:
@@ -124,13 +126,19 @@ class _Crawler:
                 continue
             # The first request compiles the templates and is not measured.
             response = await self._client.get(url)
-            if response.status_code not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND} and not response.is_redirect:
+            if (
+                response.status_code not in {HTTPStatus.OK, HTTPStatus.NOT_FOUND}
+                and not response.is_redirect
+            ):
                 response.raise_for_status()
             if response.status_code == HTTPStatus.NOT_FOUND:
                 print(f"· dead link: {url}", file=sys.stderr)
                 continue
             self.uncovered.discard(kind[0])
-            if "text/html" not in response.headers.get("content-type", "") and not response.is_redirect:
+            if (
+                "text/html" not in response.headers.get("content-type", "")
+                and not response.is_redirect
+            ):
                 continue
             costs[kind[1]] = Cost(
                 median([await self._cpu_ms(url) for _ in range(_RUNS)]),

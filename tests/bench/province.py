@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.archive.store import SealedLog
 from services.reporting.database import open_engine
-from services.reporting.projector import Projector
 from services.reporting.fingerprint import is_built_by_this_release
+from services.reporting.projector import Projector
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
@@ -82,7 +82,9 @@ def province_scenario(clusters: int, last_day: str = _LAST_DAY) -> Scenario:
         if line.subject == AUTHORITY and not {"unit", "cluster"} & line.data.keys():
             lines.append(line)
         else:
-            lines += (copy for cluster in range(clusters) for copy in _lines_of_cluster(line, cluster))
+            lines += (
+                copy for cluster in range(clusters) for copy in _lines_of_cluster(line, cluster)
+            )
     publishers = {
         unit_code(cluster, number): "EdDSA"
         for cluster in range(clusters)

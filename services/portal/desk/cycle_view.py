@@ -49,6 +49,7 @@ class Check(NamedTuple):
 
     row: BoardRow
     task: Task | None
+    starts: str
 
 
 @dataclass(frozen=True)
@@ -123,7 +124,9 @@ class CycleView:
             available = with_due_steps_required(available, self.own_row)
         now = self.request.now
         return by_urgency(
-            replace(task, is_due=True) if task.until and task.until - REMINDER_PERIOD <= now else task
+            replace(task, is_due=True)
+            if task.until and task.until - REMINDER_PERIOD <= now
+            else task
             for task in available
         )
 
@@ -191,11 +194,14 @@ class CycleView:
     def checks(self) -> list[Check]:
         """The units that the user's team checks."""
         code = self.request.code
-        units = {unit for team in self.teams if code in team["members"] for unit in team["checks"]}
+        own_teams = (team for team in self.teams if code in team["members"])
+        starts = {unit: team["starts"] for team in own_teams for unit in team["checks"]}
         return [
-            Check(row, task_for_step(self.tasks, row.unit, row.cell("cross-check")))
+            Check(
+                row, task_for_step(self.tasks, row.unit, row.cell("cross-check")), starts[row.unit]
+            )
             for row in self.board.rows
-            if row.unit in units
+            if row.unit in starts
         ]
 
     @property
@@ -243,4 +249,6 @@ class CycleView:
 def most_urgent(views: Sequence[CycleView]) -> tuple[CycleView, Task] | None:
     """Return the most urgent required task in any of the cycles, with its cycle."""
     ordered = by_urgency(task for view in views for task in view.required)
-    return next(((view, ordered[0]) for view in views if ordered and ordered[0] in view.required), None)
+    return next(
+        ((view, ordered[0]) for view in views if ordered and ordered[0] in view.required), None
+    )

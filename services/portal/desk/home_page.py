@@ -92,7 +92,9 @@ class _HomePages(DeskPages):
             request = self.visit(code, read)
             view, path = CycleView(request, cycle), f"{ROOT}/{code}/dieu-hanh/{cycle}"
             registry = request.ledger.registry(view.record.authority)
-            is_known = view.record.cluster in registry.clusters and view.record.year in range(1900, 9999)
+            is_known = view.record.cluster in registry.clusters and view.record.year in range(
+                1900, 9999
+            )
             require_found(is_known or None, cycle)
             if not view.is_authority:
                 return self._unit_home(request, path, [view], is_single=True)
@@ -123,7 +125,12 @@ class _HomePages(DeskPages):
         )
 
     def _unit_home(
-        self, request: DeskRequest, path: str, views: Sequence[CycleView], *, is_single: bool = False
+        self,
+        request: DeskRequest,
+        path: str,
+        views: Sequence[CycleView],
+        *,
+        is_single: bool = False,
     ) -> Response:
         subjects = _subjects(request)
         shown = {view.cycle for view in views}
@@ -177,9 +184,15 @@ def _current_views(request: DeskRequest) -> list[CycleView]:
     Years that are still under way come first, the earliest first.
     """
     earliest = local_day(request.now).year - YEARS
-    cycles = sorted((name for name in _subjects(request) if "/" in name), key=lambda name: name[-4:])
+    cycles = sorted(
+        (name for name in _subjects(request) if "/" in name), key=lambda name: name[-4:]
+    )
     views = [CycleView(request, cycle) for cycle in cycles]
-    active = [view for view in views if view.record.year >= earliest and request.tasks(request.now, view.cycle)]
+    active = [
+        view
+        for view in views
+        if view.record.year >= earliest and request.tasks(request.now, view.cycle)
+    ]
     if not active:
         return [view for view in views if view.record.opened][-1:]
     return sorted(active, key=lambda view: "notified" in view.milestones)

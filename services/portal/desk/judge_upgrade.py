@@ -74,7 +74,9 @@ class _UpgradePages(DeskPages):
                 refused = next(filter(None, (plan.add(code, data) for data in activations)), None)
                 if refused is None:
                     title = request.formatter.t("Áp dụng quy tắc mới", "Activate the new rules")
-                    return render_batch_review(self, request, plan, title=title, back=_PATH, typed={})
+                    return render_batch_review(
+                        self, request, plan, title=title, back=_PATH, typed={}
+                    )
                 problem = request.formatter.reason({"code": refused.code, "facts": refused.facts})
             response = self.page(
                 "judge_upgrade.html",

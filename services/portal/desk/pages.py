@@ -8,14 +8,14 @@ from fastapi import FastAPI
 from fastapi.responses import HTMLResponse
 
 from services.portal.desk.batch_page import batch_pages
-from services.portal.desk.judge_upgrade import judge_upgrade_pages
-from services.portal.desk.registry_pages import registry_pages
 from services.portal.desk.conference_page import conference_pages
 from services.portal.desk.dossiers_page import dossier_pages
 from services.portal.desk.form_page import form_pages
 from services.portal.desk.guide_pages import guide_pages
 from services.portal.desk.home_page import home_pages
+from services.portal.desk.judge_upgrade import judge_upgrade_pages
 from services.portal.desk.keys import key_pages
+from services.portal.desk.registry_pages import registry_pages
 from services.portal.desk.remedies_page import remedy_pages
 from services.portal.desk.request_context import (
     POLICY,

@@ -6,7 +6,6 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.reporting.projections.score_queries import ScoredCriterion, scores
-from services.reporting.projections.scores import protests
 from thidua.contracts.base import format_points
 from thidua.contracts.units import ScoreProtestedV3
 

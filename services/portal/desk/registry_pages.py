@@ -93,6 +93,7 @@ class _RegistryPages(DeskPages):
                 section_tasks=[
                     (task, title)
                     for task, title in tasks
-                    if _SECTION_BY_FIRST_WORD.get(task.event.partition("-")[0], "quy-dinh") == section
+                    if _SECTION_BY_FIRST_WORD.get(task.event.partition("-")[0], "quy-dinh")
+                    == section
                 ],
             )

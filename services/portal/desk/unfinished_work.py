@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.desk.step_tasks import task_for_step
-from services.reporting.progress import OUTSTANDING
 from services.portal.desk.display_names import task_title
+from services.portal.desk.step_tasks import task_for_step
 from services.portal.desk.tasks import source_of, tasks
+from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.awards import proposals
 from services.reporting.projections.board import board
 from services.reporting.projections.cycles import milestones_of

@@ -11,7 +11,7 @@ from services.reporting.projections.file_signatures import signatures_of
 from services.reporting.projections.signed_papers import signed_papers_of
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping
+    from collections.abc import Mapping
 
     from services.portal.desk.dossiers import ProposedUnit
     from services.portal.desk.request_context import DeskRequest

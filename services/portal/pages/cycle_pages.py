@@ -138,7 +138,7 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
                 "board": of_units,
                 "steps": STEPS,
                 "milestones": passed,
-                "line": cycle_stages(
+                "year_stages": cycle_stages(
                     of_units, reached_milestones(read, cycle), closed=bool(year and year.closed)
                 ),
                 "ballots": ballots_of(read, cycle),

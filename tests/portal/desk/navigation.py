@@ -12,7 +12,9 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
 
-def task_pages(get: Callable[[str], str], code: str, subject: str = "") -> Iterator[tuple[str, str]]:
+def task_pages(
+    get: Callable[[str], str], code: str, subject: str = ""
+) -> Iterator[tuple[str, str]]:
     """
     Yield the address and HTML of each page that lists tasks of a unit or authority, starting with its home.
 

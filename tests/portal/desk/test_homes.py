@@ -18,8 +18,9 @@ from services.tools.scenarios.format import read_scenario
 from tests.bench.province import AUTHORITY as DEPARTMENT
 from tests.bench.province import province_scenario
 from tests.conftest import SEED
+from tests.portal.desk import open_desk
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
-from tests.portal.desk.stopped import stopped_before
+from tests.portal.desk.stopped import seed_year, stopped_before
 from tests.portal.journeys.played_desk import PlayedDesk
 from tests.portal.pages.html import Page
 from thidua.clock import LOCAL
@@ -41,7 +42,9 @@ class Screen:
         self.text, self.tree = page.text, html.fromstring(response.text)
 
     def links(self, label, within=""):
-        return self.tree.xpath(f"//main{within}//a[starts-with(normalize-space(), '{label}')]/@href")
+        return self.tree.xpath(
+            f"//main{within}//a[starts-with(normalize-space(), '{label}')]/@href"
+        )
 
     def row(self, name):
         [row, *_] = self.tree.xpath(f"//tr[contains(th, '{name}')]")
@@ -98,14 +101,22 @@ async def test_the_chair_opens_a_report_from_its_cell_and_previews_the_ranking(t
     ranking = home.text.partition("Nếu khóa chấm điểm lúc này")[2]
     assert ranking.index("Lào Cai") < ranking.index("Lai Châu") < ranking.index("Lạng Sơn")
     assert ALL_DONE in home.text
-    _, yearly = home.links("✓ Mở", "//table[contains(@class, 'progress')]//tr[contains(th, 'Sơn La')]")
+    _, yearly = home.links(
+        "✓ Mở", "//table[contains(@class, 'progress')]//tr[contains(th, 'Sơn La')]"
+    )
     report = await seed_screen(tmp_path_factory, chair_closes, yearly)
     assert "Báo cáo năm" in report.text
     assert "Sơn La" in report.text
 
 
-async def test_a_unit_reaches_the_correction_of_its_score_in_two_clicks(tmp_path_factory):
-    checking = before("cross-check-recorded")
+async def test_a_unit_reaches_the_correction_of_its_score_and_the_units_that_it_checks(
+    tmp_path_factory,
+):
+    checks = [line for line in seed_year()[0] if ".cross-check-recorded." in line.type]
+
+    def checking(line):
+        return line == checks[1]
+
     year = stopped_before(tmp_path_factory.mktemp("seed"), checking)
     home = await seed_screen(tmp_path_factory, checking, f"{DESK}/{year.line.publisher}")
     [choices] = home.links("Sửa Tự chấm điểm")
@@ -118,9 +129,13 @@ async def test_a_unit_reaches_the_correction_of_its_score_in_two_clicks(tmp_path
 def test_the_chair_is_not_told_that_all_is_done_while_something_is_due_or_empty(tmp_path):
     seed = read_scenario(SEED)
     lines = [
-        line for line in seed.lines if "participation-reg" not in line.type or line.publisher != "DBN"
+        line
+        for line in seed.lines
+        if "participation-reg" not in line.type or line.publisher != "DBN"
     ]
-    with PlayedDesk(tmp_path, replace(seed, lines=tuple(lines)), before("report-submitted")) as desk:
+    with PlayedDesk(
+        tmp_path, replace(seed, lines=tuple(lines)), before("report-submitted")
+    ) as desk:
         july = datetime(2020, 7, 1, 9, tzinfo=LOCAL)
         desk.comes(july)
         desk.decides(u.ReportSubmittedV3(unit="SLA", kind="yearly"), CYCLE, july, by="SLA")
@@ -129,7 +144,9 @@ def test_the_chair_is_not_told_that_all_is_done_while_something_is_due_or_empty(
         assert "Quá hạn 99 ngày" in chair.row("Điện Biên")
         assert "Đang chờ – Báo cáo sáu tháng" in chair.text
         assert "Báo cáo trống" in chair.row("Sơn La")
-        assert "1 đơn vị quá hạn 0/7" in screen(desk, f"{DESK}/{AUTHORITY}?loc=qua-han").text.replace("Báo cáo ", "")
+        assert "1 đơn vị quá hạn 0/7" in screen(
+            desk, f"{DESK}/{AUTHORITY}?loc=qua-han"
+        ).text.replace("Báo cáo ", "")
         [urgent] = screen(desk, f"{DESK}/CBG").tree.xpath("//section[@class='urgent']")
         assert "sáu tháng" in urgent.text_content()
         assert "không có nội dung" in screen(desk, f"{DESK}/SLA").row("Báo cáo năm")
@@ -160,7 +177,9 @@ def two_clusters(tmp_path_factory):
 
     with PlayedDesk(tmp_path_factory.mktemp("province"), scenario, second_submits) as desk:
         at = datetime(2025, 6, 11, 9, tzinfo=LOCAL)
-        joined = u.MembershipStarted(cluster="C001", unit="T000-04", valid_from=at.date(), basis="QĐ 1")
+        joined = u.MembershipStarted(
+            cluster="C001", unit="T000-04", valid_from=at.date(), basis="QĐ 1"
+        )
         desk.decides(joined, DEPARTMENT, at)
         yield desk
 
@@ -204,7 +223,9 @@ def test_the_authoritys_home_and_forms_ask_the_judges_about_one_subject(two_clus
     assert asked == {f"{DEPARTMENT}/C000/2024"}
 
 
-def test_the_registry_is_searched_without_diacritics_and_its_rows_preselect_their_unit(two_clusters):
+def test_the_registry_is_searched_without_diacritics_and_its_rows_preselect_their_unit(
+    two_clusters,
+):
     sections = f"{DESK}/{DEPARTMENT}/danh-muc"
     units = screen(two_clusters, f"{sections}/don-vi?tim=so+10+binh")
     assert len(units.tree.xpath("//tbody/tr")) == 1
@@ -230,15 +251,25 @@ def test_a_new_installation_is_led_from_units_to_members_without_a_guessed_clust
         [cluster] = screen(desk, home).links("Thêm thành viên", "//tr[contains(th, 'Cụm MOT')]")
         [form] = screen(desk, cluster).links("Thêm thành viên")
         assert screen(desk, form).tree.get_element_by_id("form").fields["cluster"] == "MOT"
-        assert not screen(desk, form.partition("?")[0]).tree.get_element_by_id("form").fields["cluster"]
+        assert (
+            not screen(desk, form.partition("?")[0])
+            .tree.get_element_by_id("form")
+            .fields["cluster"]
+        )
         desk.says(u.MembershipStarted(cluster="MOT", unit="AA", **since))
-        assert f"Mở năm thi đua: Cụm MOT, năm {datetime.now(UTC).astimezone(LOCAL).year}" in screen(desk, home).row("Cụm MOT")
+        assert f"Mở năm thi đua: Cụm MOT, năm {datetime.now(UTC).astimezone(LOCAL).year}" in screen(
+            desk, home
+        ).row("Cụm MOT")
 
 
-def test_an_authority_on_an_older_judge_version_is_shown_the_changes_and_activates_them(tmp_path):
-    seed = read_scenario(SEED)
-    older = replace(seed, setup=seed.setup.model_copy(update={"judges": 1}))
-    with PlayedDesk(tmp_path, older, before("cycle-opened")) as desk:
+def test_an_authority_on_an_older_judge_version_is_shown_the_changes_and_activates_them(
+    tmp_path, monkeypatch
+):
+    plan = open_desk.plan_sandbox_log
+    monkeypatch.setattr(
+        open_desk, "plan_sandbox_log", lambda *given: replace(plan(*given), judges=1)
+    )
+    with PlayedDesk(tmp_path, read_scenario(SEED), before("cycle-opened")) as desk:
         home = screen(desk, f"{DESK}/{AUTHORITY}")
         assert CHANGES[NEWEST][0].vi in home.text
         [page] = home.links("Xem cả")

@@ -71,7 +71,9 @@ async def test_number_and_day_of_a_decision_are_asked_once_for_all_units(
 
 async def test_everything_that_can_be_done_at_once_has_its_form(visitor: httpx.AsyncClient) -> None:
     home = f"/ban-lam-viec/{AUTHORITY}"
-    links = re.findall(rf'href="({home}/cung-luc/[^"]+)"', (await visitor.get(f"{home}?nam=2021")).text)
+    links = re.findall(
+        rf'href="({home}/cung-luc/[^"]+)"', (await visitor.get(f"{home}?nam=2021")).text
+    )
     assert f"{home}/cung-luc/officer-recognised.2021" in links
     for link in links:
         answer = await visitor.get(link)

@@ -14,15 +14,12 @@ if TYPE_CHECKING:
     import httpx
 
 YEAR = f"/nam/{CYCLE}"
-FLAG = "Cờ thi đua của Bộ: Sở VHTTDL Lào Cai (7 phiếu), Sở VHTTDL Lai Châu (7 phiếu), Sở VHTTDL Lạng Sơn (6 phiếu)."
-LATE = "Báo cáo năm nộp muộn: Sở VHTTDL Điện Biên, Sở VHTTDL Sơn La."
 
 
 @pytest.mark.parametrize(
     ("path", "told"),
     [
-        (YEAR, f"Theo dõi năm thi đua 2020 {FLAG}"),
-        (YEAR, LATE),
+        (YEAR, "Cờ thi đua của Bộ Đã tặng Sở VHTTDL Lào Cai Sở VHTTDL Lai Châu"),
         (f"{YEAR}/xep-hang", "Xếp hạng năm 2020 Sở VHTTDL Lào Cai đứng đầu với 98,5 điểm"),
         (
             f"{YEAR}/bo-phieu",

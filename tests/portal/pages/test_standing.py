@@ -68,12 +68,12 @@ async def test_a_flag_stays_with_its_holder_until_it_is_conferred_anew(
     assert text.count("theo kết quả") == 1
 
 
-async def test_the_first_line_names_a_winner_whose_flag_was_taken_back(
+async def test_the_board_marks_a_winner_whose_flag_was_taken_back(
     tmp_path: Path, visit: Visit
 ) -> None:
     events = (MINISTRY, given("LCH")), (MINISTRY, REVOKED)
     [page] = await told(tmp_path, visit, *events, under=("",), after=(spring, autumn, conference))
-    assert "thu hồi: Cờ thi đua của Bộ (Sở VHTTDL Lai Châu)." in page.replace("( ", "(")
+    assert "Sở VHTTDL Lai Châu Đã thu hồi" in page
 
 
 @pytest.mark.parametrize("closed", [False, True])
@@ -82,7 +82,7 @@ async def test_a_closed_year_asks_nobody_for_a_step_that_was_missed(
 ) -> None:
     events = [(MINISTRY, u.CycleClosed(reason="Giải thể"))] if closed else []
     year, own = await told(tmp_path, visit, *events, under=("", "/don-vi/LCA"))
-    asks = ["Làm những việc còn lại" in own, "đang ở đây" in year, "đến hết ngày" in year]
+    asks = ["Làm những việc còn lại" in own, "đang thực hiện" in year, "đến hết ngày" in year]
     assert asks == [not closed] * 3
     assert ("đã kết thúc ngày 21/11/2020" in year) == closed
 
