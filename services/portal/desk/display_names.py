@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final, get_args
 from services.portal.desk.criterion_sections import criterion_notes
 from services.portal.desk.remedies import FINAL_RESULTS, remedy_label
 from services.portal.desk.resubmission import RESUBMISSION_TITLES, replaced_position
+from services.reporting.name_order import sorted_by_name
 from services.reporting.projections.ballot_queries import ballots_of
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.commendations import commendations_of
@@ -31,7 +32,7 @@ from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
+    from collections.abc import Callable, Iterable, Mapping
     from datetime import datetime
 
     from services.portal.desk.forms import RowNote
@@ -78,12 +79,14 @@ class Names:
             case "unit":
                 return self.units
             case "cluster":
-                return self._ledger.registry(self._subject.partition("/")[0]).clusters
+                return sorted_by_name(
+                    self._ledger.registry(self._subject.partition("/")[0]).clusters
+                )
             case "authority":
                 others = set(self._ledger.authorities()) - {self._subject.partition("/")[0]}
-                return {code: self._formatter.name(code) for code in sorted(others)}
+                return self._unit_names(others)
             case "tied":
-                return {code: self._formatter.name(code) for code in sorted(self._tied_units)}
+                return self._unit_names(self._tied_units)
             case "title":
                 return self.titles
             case "about":
@@ -127,7 +130,10 @@ class Names:
         """The names of the cluster's members, or of all units in the registry."""
         registry = self._ledger.registry(self._subject.partition("/")[0])
         codes = self._ledger.members(self.cycle, self._day) if self.cycle else registry.units
-        return {code: self._formatter.name(code) for code in codes}
+        return self._unit_names(codes)
+
+    def _unit_names(self, codes: Iterable[str]) -> dict[str, str]:
+        return sorted_by_name({code: self._formatter.name(code) for code in sorted(codes)})
 
     @cached_property
     def _tied_units(self) -> frozenset[str]:

@@ -9,6 +9,7 @@ from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse, JSONResponse
 
 from services.portal.rendering.formatting import Formatter
+from services.reporting.name_order import name_key
 from thidua.clock import WallClock, format_instant, local_day
 
 if TYPE_CHECKING:
@@ -128,4 +129,4 @@ class _Pages:
             for code, unit in registry.units.items()
             if unit.ended is None or day < unit.ended
         ]
-        return [*authorities, *sorted(units, key=lambda owner: owner.name)]
+        return [*authorities, *sorted(units, key=lambda owner: name_key(owner.name))]

@@ -33,7 +33,10 @@ def cluster_report(facts: DocumentData) -> Paper:
     facts = facts.as_on(submitted["rx"] if submitted else None)
     figures = figures_of(facts)
     details = [detail_table(facts, figure) for figure in figures if figure.values]
-    annex = Annex("PHỤ LỤC", f"Số liệu của từng đơn vị năm {facts.year_named}", "Báo cáo")
+    annex: list[Block] = [
+        Annex("PHỤ LỤC", f"Số liệu của từng đơn vị năm {facts.year_named}", "Báo cáo"),
+        *details,
+    ]
     subject = f"Tổng kết công tác thi đua, khen thưởng năm {facts.year_named}"
     return facts.paper(
         facts.own("Báo cáo tổng kết của Cụm"),
@@ -62,7 +65,7 @@ def cluster_report(facts: DocumentData) -> Paper:
         Line(DOTS),
         Line(f"{facts.cluster} trân trọng báo cáo {facts.authority_name}./."),
         *facts.signed_by_chair("Như trên", facts.members),
-        *([annex, *details] if details else []),
+        *(annex if details else []),
     )  # fmt: skip
 
 

@@ -408,4 +408,7 @@ def format_time(moment: str | None) -> str:
     if moment is None:
         return f"{SHORT_BLANK} giờ {SHORT_BLANK}, {format_date(None)}"
     local = parse_instant(moment).astimezone(LOCAL)
+    if local == start_of_local_day(local.date()):
+        # An act that was recorded from paper has a date but no time.
+        return f"{SHORT_BLANK} giờ {SHORT_BLANK}, {format_date(local.date())}"
     return f"{local:%H} giờ {local:%M}, {format_date(local.date())}"

@@ -52,8 +52,9 @@ def _describe(facts: DocumentData, records: list[Record]) -> str:
     if len({(record.document, record.stated) for record in records}) == 1:
         cited = "bản chụp lưu trong hệ thống" if first.is_file else first.document
         source += f" ({cited}; theo bên nhập, nhận {format_date(first.stated)})"
+    is_everybody = {record.unit for record in records} >= set(facts.units)
     return (
-        f"Nội dung của {_unit_names(facts, records)} do {facts.short_name(first.recorder)} nhập thay "
+        f"Nội dung của {'các đơn vị' if is_everybody else _unit_names(facts, records)} do {facts.short_name(first.recorder)} nhập thay "
         f"từ {source}, không phải chữ ký của đơn vị."
     )
 
