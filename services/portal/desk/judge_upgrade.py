@@ -61,8 +61,6 @@ class _UpgradePages(DeskPages):
     async def submit(self, request: Request, code: given.Code) -> Response:
         """Render the review of the activations."""
         typed = await read_form(request)
-        if typed is None:
-            return Response(status_code=413)
         return await asyncio.to_thread(self._render, code, review=EDIT_FIELD not in typed)
 
     def _render(self, code: str, *, review: bool) -> Response:

@@ -62,8 +62,6 @@ class _Pages(DeskPages):
         respond: Callable[[EntryForm, FormInput], Response],
     ) -> Response:
         typed = await read_form(request) if request.method == "POST" else {}
-        if typed is None:
-            return Response(status_code=413)
 
         def run() -> Response:
             with self.moments.reading() as read:
