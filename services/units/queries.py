@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.units.domain import JUDGE
+from services.units.domain.invitations import needs_confirmation
 from services.units.domain.offers import scoped_offers
 
 if TYPE_CHECKING:
@@ -12,7 +13,7 @@ if TYPE_CHECKING:
     from thidua.contracts.units import CrossCheckPlanned
     from thidua.deciding.state import Folded
 
-__all__ = ["JUDGE", "checking_teams", "cross_check_plan", "scoped_offers"]
+__all__ = ["JUDGE", "checking_teams", "cross_check_plan", "needs_confirmation", "scoped_offers"]
 
 
 def cross_check_plan(state: Folded[Cycle], subject: str) -> CrossCheckPlanned | None:

@@ -119,7 +119,7 @@ class _Pages:
             Owner(
                 f"/authorities/{registry.authority}",
                 formatter.full_name(registry.authority),
-                registry.authority,
+                ledger.founder,
             )
             for registry in registries
         ]
@@ -127,6 +127,6 @@ class _Pages:
             Owner(f"/units/{code}", formatter.full_name(code), registry.authority)
             for registry in registries
             for code, unit in registry.units.items()
-            if unit.ended is None or day < unit.ended
+            if code not in registry.referenced and (unit.ended is None or day < unit.ended)
         ]
         return [*authorities, *sorted(units, key=lambda owner: name_key(owner.name))]

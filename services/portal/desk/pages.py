@@ -14,6 +14,7 @@ from services.portal.desk.form_page import form_pages
 from services.portal.desk.guide_pages import guide_pages
 from services.portal.desk.home_page import home_pages
 from services.portal.desk.judge_upgrade import judge_upgrade_pages
+from services.portal.desk.invitation_pages import invitation_pages
 from services.portal.desk.keys import key_pages
 from services.portal.desk.registry_pages import registry_pages
 from services.portal.desk.remedies_page import remedy_pages
@@ -41,6 +42,7 @@ def add_desk(
         script_routes(ROOT),
         key_pages(ROOT, POLICY, read_models, renderer, live),
         submission_pages(read_models, renderer, live),
+        invitation_pages(read_models, renderer, live),
         guide_pages(read_models, renderer, live),
         conference_pages(read_models, renderer, live),
         year_end_pages(read_models, renderer, live),

@@ -110,6 +110,7 @@ class Invitation:
     alg: str
     spki: str
     use: str
+    issued_with: str
     status: Status
     issued: str
     expires: str

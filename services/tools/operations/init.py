@@ -12,23 +12,25 @@ import typer
 from pydantic import ValidationError
 
 from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
+from thidua.client.door_client import Publisher
 from thidua.client.receipts import DOOR
-from thidua.clock import WallClock, parse_rfc3339, to_ms
+from thidua.clock import WallClock, from_ms, parse_rfc3339, to_ms
 from thidua.contracts import SERVICES
-from thidua.contracts.units import LogOpened
-from thidua.deciding.genesis import BY, Founding, first_entries
-from thidua.deciding.log_index import id_key, recorded_event
+from thidua.contracts.units import InvitationIssued, LogOpened
+from thidua.deciding.genesis import BY, FirstEntry, Founding, first_entries
+from thidua.deciding.log_index import ChainHead, id_key, recorded_event
 from thidua.errors import ThiduaError
-from thidua.log import FirstEntries, Names
+from thidua.log import FirstEntries, Names, write_recorded
 from thidua.log.redis_log import RedisLog
 from thidua.service.settings import Settings
 from thidua.service.store_faults import StoreRefusedError
 from thidua.service.stream_reader import new_client, wait_for_redis
-from thidua.signing import Algorithm, SigningKey
+from thidua.signing import Algorithm, SigningKey, parse_jws
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.writing import write_whole
 
 PRIVATE: Final = 0o600
+_FIRST_INVITATION_ID: Final = "first-invitation"
 SIGNING_SERVICES: Final = (*SERVICES, DOOR)
 """The services that sign log entries with their own key; the door signs to confirm stored evidence."""
 
@@ -106,12 +108,21 @@ def plan_new_log(
     )
 
 
-async def write_genesis_entries(founding: Founding, redis_url: str) -> int:
-    """Write a new log's first entries and return their number. Raise :class:`LogInUseError` if the log is not empty."""
+async def write_genesis_entries(
+    founding: Founding, redis_url: str, invitation: InvitationIssued | None = None
+) -> int:
+    """
+    Write a new log's first entries and return their number. Raise :class:`LogInUseError` if the log is not empty.
+
+    The *invitation* for the first user follows them in the same write, so it needs no running service.
+    """
     client = new_client(redis_url)
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
         entries, head = first_entries(founding)
+        if invitation is not None:
+            entries.append(_sign_first_invitation(founding, head, invitation))
+            head = ChainHead(head.seq + 1, entries[-1].hash)
         first = FirstEntries(
             origin=founding.origin,
             sandbox=founding.is_sandbox,
@@ -127,6 +138,23 @@ async def write_genesis_entries(founding: Founding, redis_url: str) -> int:
     finally:
         await client.aclose()
     return len(entries)
+
+
+def _sign_first_invitation(
+    founding: Founding, head: ChainHead, data: InvitationIssued
+) -> FirstEntry:
+    """Return the entry that the units service would record for *data*; verifiers judge it like any other."""
+    source = f"/authorities/{founding.authority}"
+    root = Publisher(founding.origin, source, founding.root_kid, founding.root, {"units": head})
+    jws = root.sign(
+        data.TYPE,
+        founding.authority,
+        data.model_dump(mode="json"),
+        time=from_ms(founding.rx_ms),
+        event_id=_FIRST_INVITATION_ID,
+    )
+    raw = write_recorded(founding.rx_ms, f"units/{founding.judges}", jws.encode())
+    return FirstEntry(raw, founding.authority, source, _FIRST_INVITATION_ID, parse_jws(jws).hash)
 
 
 async def existing_log_name(redis_url: str) -> str | None:
@@ -242,10 +270,15 @@ async def recreate_genesis_record(home: Path, redis_url: str) -> None:
     """Recreate the genesis record from the log's first entries, if present, after an interrupted initialisation."""
     client = new_client(redis_url)
     try:
-        entries = await RedisLog(client, Names()).read(0, MAX_GENESIS_ENTRIES)
+        entries = await RedisLog(client, Names()).read(0, MAX_GENESIS_ENTRIES + 1)
     finally:
         await client.aclose()
-    first = [entry for entry in entries if entry.by == BY]
+    first = [
+        entry
+        for entry in entries
+        if entry.by == BY
+        or (entry.is_recorded and recorded_event(entry).id == _FIRST_INVITATION_ID)
+    ]
     if not first or first[0].position != 1:
         return
     opened = recorded_event(first[0]).data

@@ -30,6 +30,7 @@ from services.tools.operations.restore_log import (
     verify_for_restore,
 )
 from services.tools.operations.trim_log import verify_and_get_trim_limits
+from services.tools.setup.commands import invite, set_up
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.audit.verifying import policy_in
@@ -254,6 +255,8 @@ async def run_with_log(
 app.command("judge-version")(exit_on_error()(judge_version))
 app.command("correct-clock")(exit_on_error()(correct_clock))
 app.command("authority-keys")(exit_on_error()(authority_keys))
+app.command("set-up")(exit_on_error()(set_up))
+app.command("invite")(exit_on_error()(invite))
 
 
 def load_root_key(path: Path) -> SigningKey | None:

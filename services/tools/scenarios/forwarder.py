@@ -1,5 +1,5 @@
 """
-The reverse proxy of ``thidua demo`` and ``thidua serve``: one loopback address for all processes.
+The reverse proxy of ``thidua demo`` and ``thidua serve``: one address for all processes.
 
 Bodies are streamed in both directions. There is no timeout, because a request may wait until its event is
 accepted or refused.
@@ -8,6 +8,7 @@ accepted or refused.
 from __future__ import annotations
 
 import asyncio
+import errno
 import socket
 import string
 import threading
@@ -26,6 +27,7 @@ from thidua.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable, Iterator
+    from pathlib import Path
 
     from starlette.types import ASGIApp, Receive, Scope, Send
 
@@ -57,18 +59,50 @@ class PortForbiddenError(ThiduaError):
         super().__init__(f"không có quyền mở cổng {port} / no permission to listen on port {port}")
 
 
-def create_proxy_app(address: Callable[[Process], str], client: httpx.AsyncClient) -> ASGIApp:
-    """Return an app that forwards each request by the routing table; *address* gives the URL of a process."""
+class AddressUnavailableError(ThiduaError):
+    """The listening address is not one of this machine's."""
+
+    remedy = "Hãy sửa hoặc bỏ --listen. / Correct or omit --listen."
+
+    def __init__(self, host: str) -> None:
+        super().__init__(
+            f"{host}: không phải địa chỉ của máy này / is not an address of this machine"
+        )
+
+
+def create_proxy_app(
+    address: Callable[[Process], str],
+    client: httpx.AsyncClient,
+    *,
+    is_tls: bool,
+    subject_header: str | None,
+) -> ASGIApp:
+    """
+    Return an app that forwards each request by the routing table; *address* gives the URL of a process.
+
+    Over TLS, clients connect directly, so the headers that only a proxy may set are dropped, including the
+    *subject_header* that names a client's certificate.
+    """
+    proxy_headers = {
+        b"x-forwarded-for",
+        b"x-forwarded-proto",
+        (subject_header or "").lower().encode(),
+    }
 
     async def answer(request: Request) -> Response:
         process = process_for_path(request.url.path)
-        if process is None:
+        # The client library resolves dot segments, which would lead past the routing table.
+        if process is None or {".", ".."} & set(request.url.path.split("/")):
             return PlainTextResponse("", 404)
+        headers = _drop_hop_by_hop_headers(request.headers.raw)
+        if is_tls:
+            headers = [header for header in headers if header[0] not in proxy_headers]
+            headers.append((b"x-forwarded-proto", b"https"))
         has_body = any(name in request.headers for name in ("content-length", "transfer-encoding"))
         outgoing = httpx.Request(
             request.method,
             f"{address(process)}{_request_target(request)}",
-            headers=_drop_hop_by_hop_headers(request.headers.raw),
+            headers=headers,
             content=request.stream() if has_body else None,
         )
         try:
@@ -116,22 +150,33 @@ def _drop_hop_by_hop_headers(headers: list[tuple[bytes, bytes]]) -> list[tuple[b
 
 
 @contextmanager
-def serve_proxy(port: int, address: Callable[[Process], str]) -> Iterator[str]:
+def serve_proxy(
+    port: int,
+    address: Callable[[Process], str],
+    host: str = LOOPBACK,
+    tls: tuple[Path, Path] | None = None,
+    subject_header: str | None = None,
+) -> Iterator[str]:
     """
-    Serve on *port* of the loopback address in a background thread, and yield the site's URL.
+    Serve on *port* of *host* in a background thread, and yield the site's URL.
 
+    *tls* is a certificate file and its key file.
     Raises ``PortTakenError`` or ``PortForbiddenError`` if the port cannot be used.
     """
     try:
-        listening = socket.create_server((LOOPBACK, port))
+        listening = socket.create_server((host, port))
     except PermissionError as error:
         raise PortForbiddenError(port) from error
-    except OSError:
-        raise PortTakenError(port) from None
+    except OSError as error:
+        if error.errno == errno.EADDRINUSE:
+            raise PortTakenError(port) from None
+        raise AddressUnavailableError(host) from None
     limits = httpx.Limits(max_connections=None)
     client = httpx.AsyncClient(limits=limits, timeout=None)  # noqa: S113 - each process enforces its own timeouts
     config = uvicorn.Config(
-        create_proxy_app(address, client),
+        create_proxy_app(address, client, is_tls=tls is not None, subject_header=subject_header),
+        ssl_certfile=tls[0] if tls else None,
+        ssl_keyfile=tls[1] if tls else None,
         lifespan="off",
         ws="none",
         log_config=None,
@@ -150,7 +195,7 @@ def serve_proxy(port: int, address: Callable[[Process], str]) -> Iterator[str]:
     serving = threading.Thread(target=asyncio.run, args=(serve(),), name="one-site")
     serving.start()
     try:
-        yield f"http://{LOOPBACK}:{listening.getsockname()[1]}"
+        yield f"{'https' if tls else 'http'}://{host}:{listening.getsockname()[1]}"
     finally:
         server.should_exit = True
         serving.join()

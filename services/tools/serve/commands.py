@@ -18,16 +18,22 @@ from services.tools.operations.founding_record import FoundingRecord
 from services.tools.scenarios.forwarder import serve_proxy
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.serve.deployment import deployment
-from services.tools.serve.genesis import AUTHORITY, NAME, ORIGIN, ensure_log
-from services.tools.serve.settings import operator_environment, service_environment
+from services.tools.serve.genesis import ensure_log
+from services.tools.serve.settings import operator_environment, read_settings, service_environment
+from services.tools.serve.site_address import CERTIFICATE, KEY, LISTEN, PUBLIC_URL, site_address
 from services.tools.serve.supervisor import Supervisor
+from services.tools.setup.commands import setup_link_lines
+from services.tools.setup.form import ask_in_browser
+from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN
 from thidua.cli.answers import note
+from thidua.service.embedded_redis import LOOPBACK
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
     from services.tools.scenarios.processes import System
+    from services.tools.setup.link import InvitationLink
 
 DEFAULT_DATA: Final = Path("thidua-data")
 Data = Annotated[
@@ -42,8 +48,13 @@ def serve(
     *,
     data: Data = DEFAULT_DATA,
     port: Annotated[
-        int, typer.Option(min=0, max=65535, help="Port of the site; 0 picks a free one.")
-    ] = 8080,
+        int | None,
+        typer.Option(
+            min=0,
+            max=65535,
+            help="Port of the site; 0 picks a free one. Default: 8080, or with a certificate the port of --public-url.",
+        ),
+    ] = None,
     name: Annotated[
         str | None, typer.Option(help="First start: the authority's name in Vietnamese.")
     ] = None,
@@ -53,26 +64,57 @@ def serve(
     origin: Annotated[
         str | None, typer.Option(help="First start: the log's name, such as thidua.bnv.gov.vn/p0.")
     ] = None,
+    public_url: Annotated[
+        str | None, typer.Option(help="The https address that people open.", envvar=PUBLIC_URL)
+    ] = None,
+    certificate: Annotated[
+        str | None,
+        typer.Option(help="PEM file of the TLS certificate and its chain.", envvar=CERTIFICATE),
+    ] = None,
+    key: Annotated[
+        str | None, typer.Option(help="PEM file of the certificate's key.", envvar=KEY)
+    ] = None,
+    listen: Annotated[
+        str | None,
+        typer.Option(
+            help="With a certificate: the IPv4 address to listen on. Default: all.", envvar=LISTEN
+        ),
+    ] = None,
 ) -> None:
     """
     Chạy cả hệ thống trên một máy, có lưu dữ liệu. / Run the whole system on this machine and keep its data.
 
-    The first start initialises a real log. Ctrl-C stops everything.
+    The first start prints a link that leads through the set-up of a real log. Ctrl-C stops everything.
     """
     folder = DataFolder(data.expanduser().resolve())
-    given = {NAME: name, AUTHORITY: authority, ORIGIN: origin}
-    options = {setting: value for setting, value in given.items() if value is not None}
+    identity = _without_none({NAME: name, AUTHORITY: authority, ORIGIN: origin})
+    network = _without_none(
+        {PUBLIC_URL: public_url, CERTIFICATE: certificate, KEY: key, LISTEN: listen}
+    )
     _interrupt_on_signals()
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
+        address = site_address(read_settings(folder) | network, port)
         _print_status(f"Đang khởi động / starting: {folder.path}")
         system = stack.enter_context(deployment(folder, _print_status))
-        site = stack.enter_context(serve_proxy(port, system.address))
-        is_new = ensure_log(folder, system.redis_url, options, _prompt_for_setting)
+        subject_header = (os.environ | read_settings(folder)).get("THIDUA_CLIENT_SUBJECT_HEADER")
+        local_url = stack.enter_context(
+            serve_proxy(address.port, system.address, address.host, address.tls, subject_header)
+        )
+        site = address.public_url or local_url
+
+        def ask(link: InvitationLink, given: Mapping[str, str]) -> dict[str, str]:
+            message = "\n".join(setup_link_lines(site, link))
+            # The form borrows the port of the pages, which are not running yet.
+            pages = (LOOPBACK, system.ports["reporting"])
+            return ask_in_browser(pages, link, given, lambda: typer.echo(message))
+
+        link = ensure_log(folder, system.redis_url, identity, ask)
         system.environment = service_environment(folder)
+        write_whole(folder.public_url, site.encode())
         write_whole(folder.addresses, json.dumps(_process_urls(system)).encode())
         stack.callback(folder.addresses.unlink, missing_ok=True)
         Supervisor(system, _print_status).run(
-            lambda: typer.echo("\n".join(_welcome_lines(folder, site, is_new=is_new)))
+            lambda: typer.echo("\n".join(_welcome_lines(folder, site, link)))
         )
     _print_status("Đã dừng / stopped")
 
@@ -146,28 +188,21 @@ def _print_status(message: str) -> None:
         note(message)
 
 
-def _prompt_for_setting(question: str, default: str) -> str:
-    if not sys.stdin.isatty():
-        return default
-    question = f"{question} (không đổi được về sau / permanent)"
-    return str(typer.prompt(question, default=default, err=True)).strip()
+def _without_none(settings: Mapping[str, str | None]) -> dict[str, str]:
+    return {name: value for name, value in settings.items() if value is not None}
 
 
-def _welcome_lines(folder: DataFolder, site: str, *, is_new: bool) -> Iterator[str]:
+def _welcome_lines(folder: DataFolder, site: str, link: InvitationLink | None) -> Iterator[str]:
     record = FoundingRecord.read(folder.home)
     command = f"thidua admin --data {shlex.quote(str(folder.path))}"
     yield f"Đang chạy / running: {site}/"
-    yield f"  sổ / log:            {record.origin}"
-    yield f"  cơ quan / authority: {record.authority}"
-    yield f"  kiểm tra / check:    {command} status"
-    if is_new:
+    yield f"  sổ / log:                 {record.origin}"
+    yield f"  cơ quan / authority:      {record.authority}"
+    yield f"  kiểm tra / check:         {command} status"
+    yield f"  sao lưu / back up:        {command} backup BACKUP --keys KEYS"
+    yield f"  đường dẫn mới / new link: {command} log invite"
+    if link is not None:
         yield ""
-        yield "Đã khởi tạo sổ mới. Việc tiếp theo / a new log was initialised. Next:"
-        yield "1. Hai người của cơ quan tạo khóa / two people of the authority make their keys:"
-        yield f"     {site}/ban-lam-viec/khoa"
-        yield "2. Đăng ký hai dòng trên phiếu khóa / register the lines from their key slips:"
-        yield f'     {command} log authority-keys "…" "…"'
-        yield "3. Sao lưu, cất khóa ở nơi khác / back up, and keep the keys somewhere else:"
-        yield f"     {command} backup BACKUP --keys KEYS"
+        yield from setup_link_lines(site, link)
         yield "Hướng dẫn / manual: docs/vi/mot-may.md, docs/single-machine.md"
     yield "Ctrl-C để dừng / press Ctrl-C to stop"

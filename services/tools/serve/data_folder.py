@@ -102,6 +102,11 @@ class DataFolder:
         return self.run / "addresses.json"
 
     @property
+    def public_url(self) -> Path:
+        """The file with the address that people open, for the links that operator commands print."""
+        return self.run / "public_url"
+
+    @property
     def lock(self) -> Path:
         return self.run / "thidua.lock"
 

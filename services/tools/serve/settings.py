@@ -60,7 +60,9 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
 
 def operator_environment(folder: DataFolder, addresses: Mapping[str, str]) -> dict[str, str]:
     """Return the variables that point every operator command at *folder* and its processes."""
+    site = folder.public_url.read_text(encoding="utf-8") if folder.public_url.exists() else ""
     return service_environment(folder) | {
+        "THIDUA_PUBLIC_URL": site,
         "THIDUA_HOME": str(folder.home),
         "THIDUA_SECRETS_DIR": str(folder.secrets),
         "THIDUA_CONFIGURATION": str(folder.settings) if folder.settings.exists() else "",

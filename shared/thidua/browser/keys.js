@@ -101,6 +101,17 @@ export async function openKeyFile(root, pem, passphrase, known) {
 /** Store an encrypted key file in this browser, together with the key's public data. */
 export const keepCopy = (root, key, pem) => keep("keys", { root, ...publicOf(key), pem });
 
+/** Return the encrypted key file that this browser stores for a key. */
+export const storedKeyFile = async (root, kid) => (await kept("keys", [root, kid])).pem;
+
+/** Encrypt a key's stored copy with a new passphrase. Throws a Fault with the path "passphrase" if `current` is wrong. */
+export async function changePassphrase(root, kid, current, passphrase) {
+  const copy = await kept("keys", [root, kid]);
+  const raw = await readKeyFile(copy.pem, current);
+  await keepCopy(root, copy, await sealKeyFile(raw, passphrase));
+  raw.fill(0);
+}
+
 /** Return a key unlocked in this browser, for any log, if it is listed in `known`; otherwise null. */
 export async function openAmong(known) {
   for (const { root } of await everything("open")) {

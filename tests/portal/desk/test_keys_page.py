@@ -25,6 +25,7 @@ if TYPE_CHECKING:
 pytestmark = pytest.mark.page
 
 WORDS: Final = "bốn từ dễ nhớ"
+NEW_WORDS: Final = "năm từ mới dễ nhớ"
 UNIT: Final = {
     "unit": "LCA",
     "name_vi": "Sở Văn hóa, Thể thao và Du lịch Lào Cai",
@@ -100,10 +101,9 @@ def test_from_the_root_key_to_a_clerks_and_a_lost_key(page: Page, desk: OpenDesk
     assert "người vận hành máy chủ" in page.locator("#slip-who").inner_text()
     desk.says(authority.data_by(f"/authorities/{AUTHORITY}"))
 
-    first = makes(page, desk, "/units/LCA", "giam-doc")
+    first = makes(page, desk, "/units/LCA", "Giám đốc")
     assert "Bộ Văn hóa" in page.locator("#slip-who").inner_text()
     opens(page, desk, "BVHTTDL/van-phong")
-    assert "Lào Cai" in page.locator("#without").inner_text()
     assert "✓ Đã đăng ký khóa LCA/giam-doc" in registers(page, desk, first)
 
     clerk = makes(page, desk, "/units/LCA", "van-thu", "prepare")
@@ -226,6 +226,31 @@ def test_on_a_new_machine_the_saved_file_opens_the_key(
     page.locator("#file-words").fill(WORDS)
     page.locator("#file [type=submit]").first.click()
     expect(page.locator("#open")).to_be_visible()
+
+
+def test_a_changed_passphrase_opens_the_saved_file_and_unlocking_returns_to_the_form(
+    page: Page, desk: OpenDesk
+) -> None:
+    authority = makes(page, desk, f"/authorities/{AUTHORITY}", "Văn phòng")
+    desk.says(authority.data_by(f"/authorities/{AUTHORITY}"))
+    opens(page, desk, "BVHTTDL/van-phong")
+    page.get_by_text("Đổi câu mật khẩu", exact=True).click()
+    for current, outcome in (("câu sai", "không đúng"), (WORDS, "Đã đổi")):
+        for field, text in (("current", current), ("first", NEW_WORDS), ("second", NEW_WORDS)):
+            page.locator(f"#{field}").fill(text)
+        page.locator("#change [type=submit]").click()
+        expect(page.locator("#outcome")).to_contain_text(outcome)
+    with page.expect_download() as download:
+        page.locator("#save").click()
+    saved = SigningKey.from_pem(download.value.path().read_bytes(), passphrase=NEW_WORDS)
+    assert saved.verifying_key.spki == authority.key.spki
+
+    page.locator("#close").click()
+    expect(page.locator("#stored")).to_be_visible()
+    visit(page, desk, "?ve=/ban-lam-viec/chu-ky")
+    page.locator("#stored-words").fill(NEW_WORDS)
+    page.locator("#stored [type=submit]").click()
+    expect(page).to_have_url(desk.url("/ban-lam-viec/chu-ky"))
 
 
 def test_a_file_without_a_passphrase_gets_one_that_is_long_enough(

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import subprocess
 import sys
 from contextlib import suppress
@@ -69,7 +70,7 @@ class Served:
             kill(self._seen)
 
     def start(self, *options, **environment):
-        """Start the command, wait until it reports that it is running, and return its output so far."""
+        """Start the command, wait until it runs or asks for the set-up, and return its output so far."""
         with (self.folder / "serve.out").open("w") as output:
             self.process = subprocess.Popen(
                 [THIDUA, "serve", "--data", self.data, "--port", str(self.port), *options],
@@ -79,7 +80,11 @@ class Served:
                 stderr=output,
             )
         wait_until(
-            lambda: "Ctrl-C" in self.output() or self.process.poll() is not None, self.output
+            lambda: (
+                re.search("Ctrl-C|do not share it", self.output())
+                or self.process.poll() is not None
+            ),
+            self.output,
         )
         assert self.process.poll() is None, self.output()
         self._seen += self.children()
@@ -87,6 +92,9 @@ class Served:
 
     def output(self):
         return (self.folder / "serve.out").read_text(encoding="utf-8")
+
+    def setup_link(self):
+        return re.search(r"\S+/cai-dat#\S+", self.output())[0]
 
     def children(self):
         if self.process.poll() is not None:

@@ -11,16 +11,10 @@ from services.tools.operations.founding_record import FoundingRecord
 from services.tools.operations.init import LogLostError
 from services.tools.serve.children import kill_orphans, spawn
 from services.tools.serve.data_folder import DataFolder, FolderError
-from services.tools.serve.genesis import (
-    AUTHORITY,
-    NAME,
-    ORIGIN,
-    IdentityChangedError,
-    InvalidIdentityError,
-    ensure_log,
-)
+from services.tools.serve.genesis import IdentityChangedError, ensure_log
 from services.tools.serve.settings import read_settings, service_environment
 from services.tools.serve.supervisor import restart_delay, rotate_log_file
+from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN, InvalidIdentityError
 from tests.tools.serve.running import thidua
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.service.settings import Settings
@@ -36,28 +30,30 @@ def folder(tmp_path):
         yield data
 
 
-def accept_default(_question, default):
-    return default
+def never_ask(_link, _given):
+    pytest.fail("the name was given")
 
 
 def test_the_identity_is_kept_and_a_second_start_needs_no_options(folder, redis_url):
-    assert ensure_log(folder, redis_url, IDENTITY, accept_default)
+    assert ensure_log(folder, redis_url, IDENTITY, never_ask)
     assert read_settings(folder) == IDENTITY
-    assert not ensure_log(folder, redis_url, {}, accept_default)
-    assert not ensure_log(folder, redis_url, IDENTITY, accept_default)
+    assert not ensure_log(folder, redis_url, {}, never_ask)
+    assert not ensure_log(folder, redis_url, IDENTITY, never_ask)
 
 
 def test_only_what_was_not_given_is_asked_for(folder, redis_url):
-    ensure_log(folder, redis_url, {ORIGIN: "thidua.test/p0", NAME: "Bộ"}, lambda *_: "BNV")
+    ensure_log(
+        folder, redis_url, {ORIGIN: "thidua.test/p0"}, lambda _, given: {**given, NAME: "Bộ Nội vụ"}
+    )
     record = FoundingRecord.read(folder.home)
     assert (record.origin, record.authority) == ("thidua.test/p0", "BNV")
 
 
 @pytest.mark.parametrize("change", [{ORIGIN: "other.test/p0"}, {AUTHORITY: "BTC"}, {NAME: "Bộ"}])
 def test_the_identity_of_a_log_cannot_be_changed(folder, redis_url, change):
-    ensure_log(folder, redis_url, IDENTITY, accept_default)
+    ensure_log(folder, redis_url, IDENTITY, never_ask)
     with pytest.raises(IdentityChangedError):
-        ensure_log(folder, redis_url, change, accept_default)
+        ensure_log(folder, redis_url, change, never_ask)
 
 
 @pytest.mark.parametrize(
@@ -65,23 +61,23 @@ def test_the_identity_of_a_log_cannot_be_changed(folder, redis_url, change):
 )
 def test_an_invalid_identity_leaves_nothing_and_can_be_corrected(folder, redis_url, mistake):
     with pytest.raises(InvalidIdentityError):
-        ensure_log(folder, redis_url, IDENTITY | mistake, accept_default)
+        ensure_log(folder, redis_url, IDENTITY | mistake, never_ask)
     assert not folder.settings.exists()
-    assert ensure_log(folder, redis_url, IDENTITY, accept_default)
+    assert ensure_log(folder, redis_url, IDENTITY, never_ask)
 
 
 def test_a_first_start_killed_before_writing_its_record_is_completed(folder, redis_url):
-    ensure_log(folder, redis_url, IDENTITY, accept_default)
+    ensure_log(folder, redis_url, IDENTITY, never_ask)
     record = folder.record.read_bytes()
     folder.record.unlink()
-    ensure_log(folder, redis_url, {}, accept_default)
+    ensure_log(folder, redis_url, {}, never_ask)
     assert folder.record.read_bytes() == record
 
 
 def test_no_log_is_initialised_over_an_archive(folder, redis_url):
     (folder.archive / "archive").mkdir()
     with pytest.raises(LogLostError):
-        ensure_log(folder, redis_url, IDENTITY, accept_default)
+        ensure_log(folder, redis_url, IDENTITY, never_ask)
 
 
 def test_settings_apply_but_cannot_lead_to_another_deployments_stores(folder, monkeypatch):

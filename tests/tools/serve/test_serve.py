@@ -46,11 +46,11 @@ def redis_of(served):
 
 
 def test_a_recorded_event_survives_killing_every_process(served):
-    assert "authority-keys" in served.start(*IDENTITY)
+    assert "/cai-dat#" in served.start(*IDENTITY)
     position = served.register_unit("LCA")
     served.kill_all()
 
-    assert "authority-keys" not in served.start()
+    assert "/cai-dat#" not in served.start()
     assert recorded_event(read_entry(position, entry(served.url, position))).data.unit == "LCA"
     assert served.register_unit("HGI") > position
 
@@ -69,7 +69,7 @@ def test_a_new_start_replaces_the_orphans_of_a_killed_supervisor(served):
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
 def test_a_stop_signal_ends_every_process_and_exits_with_zero(served, number):
-    served.start()
+    served.start(*IDENTITY)
     children = served.children()
     served.process.send_signal(number)
     assert served.process.wait(PATIENCE) == 0
@@ -159,7 +159,7 @@ def test_a_lost_log_is_not_initialised_again_and_comes_back_from_the_archive(ser
 
 
 def test_a_log_initialised_by_mistake_is_discarded_and_initialised_again(served):
-    assert "CQCT" in served.start()
+    assert "SNV" in served.start("--name", "Sở Nội vụ")
     served.kill_all()
     succeeded(served.admin("discard", "--yes"))
     assert ORIGIN in served.start(*IDENTITY)
@@ -176,7 +176,7 @@ def test_a_log_initialised_by_mistake_is_discarded_and_initialised_again(served)
 def test_a_setting_that_a_process_rejects_stops_the_start_and_is_named(served):
     served.data.mkdir()
     (served.data / "settings.env").write_text("THIDUA_MAX_BATCH=many\n")
-    result = thidua("serve", "--data", served.data, "--port", "0")
+    result = thidua("serve", "--data", served.data, "--port", "0", *IDENTITY)
     assert (result.returncode, "THIDUA_MAX_BATCH" in result.stderr) == (1, True)
     assert list((served.data / "run").glob("*.pid")) == []
 

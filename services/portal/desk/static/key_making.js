@@ -1,12 +1,13 @@
 /** Key creation: the key is generated locally, saved as a passphrase-protected file and printed on a registration slip. */
 
+import { offerKeyFile, passphraseError } from "./key_file.js";
 import { checkCode, lineOf, possession } from "./key_line.js";
-import { at, onSubmit, origin, registered, root, tell, words } from "./key_parts.js";
-import { keepCopy, SHORTEST } from "./keys.js";
+import { freeKid, slugOf } from "./key_names.js";
+import { at, onSubmit, origin, registered, root, showFieldError, tell, words } from "./key_parts.js";
+import { keepCopy, keyState } from "./keys.js";
 import { sealKeyFile } from "./pkcs8.js";
 import { makeKey, openKey } from "./signing.js";
 
-const NAME = /^[a-z0-9][a-z0-9.-]{0,40}$/;
 const { keys, owners } = await registered();
 const form = at("make");
 const code = () => form.elements.owner.value.split("/")[2] ?? "";
@@ -16,19 +17,11 @@ if (last !== null) {
   const own = owners.find(({ source }) => source.endsWith(`/${last.code}`));
   if (own) form.elements.owner.value = own.source;
 }
-const prefix = () => {
-  at("prefix").textContent = `${code() || "…"}/`;
-};
-form.elements.owner.addEventListener("change", prefix);
-prefix();
 
-/** Validate the form and return the error, by field. */
-function faultIn({ owner, name, first, second }) {
-  if (owner.value === "") return [owner, words.noOwner];
-  if (!NAME.test(name.value.trim())) return [name, words.badName];
-  if (keys.some(({ kid }) => kid === `${code()}/${name.value.trim()}`)) return [name, words.usedName];
-  if (first.value.normalize("NFC").length < SHORTEST) return [first, words.short];
-  return first.value === second.value ? null : [second, words.differ];
+/** Return the form's first error as `[control, message]`, or null. */
+function firstError(fields) {
+  if (fields.owner.value === "") return [fields.owner, words.noOwner];
+  return slugOf(fields.name.value) === "" ? [fields.name, words.badName] : passphraseError(fields);
 }
 
 /** Return the name of the party that registers the key. */
@@ -42,16 +35,10 @@ function registrar(source) {
 }
 
 onSubmit("make", async (fields) => {
-  for (const one of form.querySelectorAll("[aria-invalid]")) one.removeAttribute("aria-invalid");
-  const wrong = faultIn(fields);
-  if (wrong !== null) {
-    wrong[0].setAttribute("aria-invalid", "true");
-    tell("outcome", wrong[1], true);
-    return wrong[0].focus();
-  }
+  if (showFieldError(firstError(fields))) return;
   tell("outcome", words.making);
   const owner = fields.owner.value;
-  const kid = `${code()}/${fields.name.value.trim()}`;
+  const kid = freeKid(code(), fields.name.value, [...keys, ...(await keyState(root)).kept].map((key) => key.kid));
   const { raw, alg, spki } = await makeKey();
   const pem = await sealKeyFile(raw, fields.first.value);
   const signer = await openKey(raw, [{ kid, alg, spki }]);
@@ -61,7 +48,6 @@ onSubmit("make", async (fields) => {
   await tellSlip(asked, pem);
   form.reset();
   form.hidden = true;
-  return undefined;
 });
 
 async function tellSlip(asked, pem) {
@@ -73,9 +59,7 @@ async function tellSlip(asked, pem) {
   at("slip-code").textContent = await checkCode(asked);
   at("slip-line").textContent = lineOf(asked);
   at("slip-who").textContent = registrar(asked.owner);
-  const file = at("save");
-  file.href = URL.createObjectURL(new Blob([pem], { type: "application/x-pem-file" }));
-  file.download = `khoa-${asked.kid.replaceAll("/", "-")}.pem`;
+  offerKeyFile(at("save"), asked.kid, pem);
   at("slip").hidden = false;
   at("slip-title").focus();
 }

@@ -29,6 +29,17 @@ export function tell(id, text, wrong = false) {
   if (text) node.focus();
 }
 
+/** Clear earlier field errors and show `error`, a `[control, message]` pair or null; return whether there is one. */
+export function showFieldError(error) {
+  for (const control of document.querySelectorAll("[aria-invalid]")) control.removeAttribute("aria-invalid");
+  if (error === null) return false;
+  const [control, message] = error;
+  control.setAttribute("aria-invalid", "true");
+  tell("outcome", message, true);
+  control.focus();
+  return true;
+}
+
 /** Show an error that the user can fix; rethrow any other error. */
 export function tellFault(id, error, faults = {}) {
   if (error instanceof Fault && faults[error.path] !== undefined) return tell(id, faults[error.path], true);

@@ -38,13 +38,15 @@ onSubmit("confirm", async ({ heard }) => {
   if (letters !== asked.code.replaceAll("-", "")) return tell("outcome", words.otherCode, true);
   const signer = await openStoredKey(root);
   if (signer === null) return tell("outcome", words.closed, true);
-  const byAuthority = signer.source === `/authorities/${asked.authority}`;
+  // A further authority gets its first key from the log's first authority, and then keeps its own.
+  const authority = signer.source === asked.owner && asked.owner.startsWith("/authorities/") ? asked.owner.split("/")[2] : asked.authority;
+  const byAuthority = signer.source === `/authorities/${authority}`;
   if (!byAuthority && signer.source !== asked.owner) return tell("outcome", words.notYours, true);
   const { owner, kid, use, alg, spki, proof } = asked;
   // Every judge version accepts version 1 of the event.
   const first = byAuthority && use === "sign";
   const data = { kid, owner, alg, spki, proof, ...(first ? {} : { use }) };
-  const event = { id, type: first ? V1 : V2, subject: asked.authority, time, data };
+  const event = { id, type: first ? V1 : V2, subject: authority, time, data };
   tell("outcome", words.signing);
   try {
     const receipt = await signAndSend({ door: "", origin, event, called: document.querySelector("h1").textContent }, signer);

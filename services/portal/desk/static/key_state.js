@@ -46,7 +46,7 @@ export function tellKey(changed = () => {}) {
   attendOpening({ registered, say, opened: () => shown.querySelector("a").focus() });
   watchKey(root, ({ open: key, kept }) => {
     const mine = key !== null && ofHere(key);
-    const link = element("a", { href: keys });
+    const link = element("a", { href: mine ? keys : `${keys}?ve=${encodeURIComponent(location.pathname + location.search)}` });
     link.textContent = key === null ? closed : mine ? `${open}: ${key.kid}` : `${other}: ${key.kid}`;
     const does = [];
     if (key !== null) does.push(button(close, () => closeKey(root)));

@@ -1,13 +1,23 @@
 /** The page of this browser's keys: the unlocked key, and unlocking another. */
 
+import { offerKeyFile, passphraseError } from "./key_file.js";
 import { attendOpening, offerKeys } from "./key_opening.js";
-import { at, registered, root, tell, words } from "./key_parts.js";
-import { closeKey, forgetKey, watchKey } from "./keys.js";
+import { at, onSubmit, registered, root, showFieldError, tell, tellFault, words } from "./key_parts.js";
+import { changePassphrase, closeKey, forgetKey, openStoredKey, storedKeyFile, watchKey } from "./keys.js";
 
 const { keys: all, owners } = await registered();
 const known = all.filter(({ status }) => status === "active");
 const called = (source) => owners.find((one) => one.source === source)?.name ?? source;
 const told = ({ kid, source }) => `${kid} – ${called(source)}`;
+
+const offerOwnKeyFile = async (kid) => offerKeyFile(at("save"), kid, await storedKeyFile(root, kid));
+
+/** Return to the page that sent the user here to unlock a key; only pages of this site qualify. */
+function returnToForm() {
+  const target = new URLSearchParams(location.search).get("ve") ?? "";
+  if (target.startsWith("/") && !/^.[/\\\s]/.test(target)) location.assign(target);
+  else at("open-title").focus();
+}
 
 function show({ open, kept }) {
   at("open").hidden = open === null;
@@ -18,10 +28,9 @@ function show({ open, kept }) {
     at("back").href = `${words.desk}/${open.source.split("/")[2]}`;
     const signing = known.filter(({ source, use }) => source === open.source && use === "sign");
     at("alone").hidden = signing.length !== 1;
-    const bare = owners.filter(({ source, authority }) =>
-      open.source === `/authorities/${authority}` && !known.some((one) => one.source === source && one.use === "sign"));
-    at("without").hidden = bare.length === 0;
-    at("without-keys").textContent = bare.map(({ name }) => name).join("; ");
+    at("invite").href = `${at("back").href}/moi`;
+    at("invite").hidden = open.use === "prepare";
+    offerOwnKeyFile(open.kid);
   }
   offerKeys(kept, told);
 }
@@ -29,9 +38,23 @@ function show({ open, kept }) {
 attendOpening({
   registered: async () => all,
   say: (text, wrong) => tell("outcome", text, wrong),
-  opened: () => at("open-title").focus(),
+  opened: returnToForm,
 });
 
+onSubmit("change", async (fields) => {
+  if (showFieldError(passphraseError(fields))) return;
+  const open = await openStoredKey(root);
+  if (open === null) return;
+  try {
+    await changePassphrase(root, open.kid, fields.current.value, fields.first.value);
+  } catch (error) {
+    tellFault("outcome", error, { passphrase: words.wrongPassphrase });
+    return;
+  }
+  at("change").reset();
+  await offerOwnKeyFile(open.kid);
+  tell("outcome", words.changed);
+});
 at("close").addEventListener("click", async () => {
   await closeKey(root);
   tell("outcome", words.closed);

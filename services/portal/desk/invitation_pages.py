@@ -1,0 +1,159 @@
+"""The pages on which an inviter issues invitations and an invitee accepts one. A link's secret never reaches the server."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+
+from fastapi import APIRouter, Query, Response
+from fastapi.responses import JSONResponse
+
+from services.portal.desk.request_context import ROOT, DeskPages
+from services.portal.rendering.formatting import Formatter
+from services.reporting.projections.invitations import find_invitations
+from services.units.queries import needs_confirmation
+from thidua.clock import format_instant, local_day
+from thidua.contracts.units import InvitationIssued
+
+if TYPE_CHECKING:
+    from services.portal.desk.ledger import Ledger, LiveLedger
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.projections.invitations import Invitation
+
+JOIN_PATH: Final = "/tham-gia"
+SETUP_PATH: Final = "/cai-dat"
+"""The path of the set-up link, which becomes the first user's invitation once the log exists."""
+_NO_STORE: Final = {"cache-control": "no-store"}
+
+
+class Invitee(NamedTuple):
+    """A unit or authority that can be invited, with its active keys as (id, registry) and its invitations, newest first."""
+
+    source: str
+    name: str
+    keys: list[tuple[str, str]]
+    invitations: list[Invitation]
+
+
+def invitation_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the invitation pages."""
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _InvitationPages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{JOIN_PATH}", pages.join)
+        routes.add_api_route(f"{prefix}{SETUP_PATH}", pages.join)
+        routes.add_api_route(f"{prefix}{JOIN_PATH}/{{reference}}.json", pages.invitation)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/moi", pages.invite)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/moi.json", pages.own_invitations)
+    return routes
+
+
+class _InvitationPages(DeskPages):
+    """The handlers for one language."""
+
+    def join(self) -> Response:
+        """Render the invitee's page, which is the same for every link."""
+        with self.moments.reading() as read:
+            ledger = self.live.newest()
+            return self.page("join.html", JOIN_PATH, read, ledger, time=_sandbox_time(ledger))
+
+    def invitation(self, reference: str) -> Response:
+        """Return the public data that the invitee's page needs to accept an invitation."""
+        ledger = self.live.newest()
+        with self.moments.reading() as read:
+            found = find_invitations(read, ledger.now(self.clock.now()), reference=reference)
+            # References are public, so a later invitation that repeats one must not take over its link.
+            if not found or found[-1].kid not in ledger.registry(found[-1].authority).invitations:
+                return JSONResponse({}, 404, _NO_STORE)
+            invitation, formatter = found[-1], Formatter(self.language, read)
+            code = invitation.owner.rpartition("/")[2]
+            registries = [ledger.registry(authority) for authority in ledger.authorities()]
+            used_kids = [kid for registry in registries for kid in registry.keys]
+            used_kids += [
+                other.new_kid
+                for other in find_invitations(read, ledger.clock, owner=invitation.owner)
+                if other.new_kid
+            ]
+            is_new_authority = code in ledger.authorities() and not ledger.registry(code).clusters
+            body = {
+                **asdict(invitation),
+                "origin": ledger.origin,
+                "root": ledger.root_spki,
+                "name": formatter.full_name(code),
+                "needs_confirmation": needs_confirmation(invitation.owner, registries),
+                "used_kids": [kid for kid in used_kids if kid.startswith(f"{code}/")],
+                "next": f"{formatter.root}{ROOT}/{code}{'/thiet-lap' if is_new_authority else ''}",
+            }
+        return JSONResponse(body, headers=_NO_STORE)
+
+    def invite(self, code: str, cluster: Annotated[str, Query(alias="cum")] = "") -> Response:
+        """Render the inviter's page: whom it can invite, and what became of earlier invitations."""
+        with self.moments.reading() as read:
+            request = self.visit(code, read)
+            ledger = request.ledger
+            is_authority = request.source.startswith("/authorities/")
+            authority = code if is_authority else _home_of(ledger, code)
+            clusters = ledger.registry(authority).clusters if is_authority else {}
+            invitees = _invitees(request, cluster if cluster in clusters else "")
+            return self.page(
+                "invite.html",
+                f"{ROOT}/{code}/moi",
+                read,
+                ledger,
+                code=code,
+                inviter=request.source,
+                authority=authority,
+                clusters=clusters,
+                chosen_cluster=cluster,
+                invitees=invitees,
+                is_available=ledger.folds["units"].version() >= InvitationIssued.SINCE,
+                time=_sandbox_time(ledger),
+            )
+
+    def own_invitations(self, code: str) -> Response:
+        """Return the invitations for the staff of a unit or authority, for ``thidua log invite``."""
+        with self.moments.reading() as read:
+            request = self.visit(code, read)
+            found = find_invitations(read, request.now, owner=request.source)
+        return JSONResponse([asdict(invitation) for invitation in found], headers=_NO_STORE)
+
+
+def _sandbox_time(ledger: Ledger) -> str | None:
+    return format_instant(ledger.now(ledger.clock)) if ledger.is_sandbox else None
+
+
+def _home_of(ledger: Ledger, unit: str) -> str:
+    """Return the authority whose registry holds the keys of *unit*."""
+    return next(code for code in ledger.authorities() if unit in ledger.registry(code).own_units)
+
+
+def _invitees(request: DeskRequest, cluster: str) -> list[Invitee]:
+    """Return an authority's units, or those of one *cluster*, and last the inviter itself."""
+    ledger, formatter, day = request.ledger, request.formatter, local_day(request.now)
+    sources = []
+    if request.source.startswith("/authorities/"):
+        registry = ledger.registry(request.code)
+        own_units = registry.own_units
+        codes = registry.members(cluster, day) if cluster else own_units
+        existing = [
+            code for code in codes if code in own_units and registry.units[code].exists(day)
+        ]
+        sources += [f"/units/{code}" for code in formatter.in_order(existing)]
+        sources += [f"/authorities/{code}" for code in registry.authorities if code != request.code]
+    invitees = {
+        source: Invitee(source, formatter.full_name(source.rpartition("/")[2]), [], [])
+        for source in (*sources, request.source)
+    }
+    for authority in ledger.authorities():
+        for key in ledger.registry(authority).keys.values():
+            if key.owner in invitees and key.status == "active" and key.spki != ledger.root_spki:
+                invitees[key.owner].keys.append((key.kid, authority))
+    filters = {} if sources else {"owner": request.source}
+    for invitation in find_invitations(request.read, request.now, **filters):
+        if invitation.owner in invitees:
+            invitees[invitation.owner].invitations.append(invitation)
+    return list(invitees.values())

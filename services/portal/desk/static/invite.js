@@ -1,0 +1,116 @@
+/** The inviter's page: issue invitations and print their slips, revoke them, and confirm keys that await confirmation. */
+
+import { newOneTimeKey } from "./invitation_link.js";
+import { showOwnKey } from "./key_here.js";
+import { checkCode, possession } from "./key_line.js";
+import { at, onSubmit, origin, root, tell, tellFault, time, words } from "./key_parts.js";
+import { openStoredKey, watchKey } from "./keys.js";
+import { momentOf } from "./problems.js";
+import { drawQrCode } from "./qr_code.js";
+import { signAndSend } from "./sending.js";
+
+const VALID_MS = 7 * 24 * 3600 * 1000;
+const ALREADY_ENDED = "STATE_FORBIDS";
+
+/** Run `work` with a function that signs and sends one event; report errors, and return whether all was recorded. */
+async function withOwnKey(work) {
+  const signer = await openStoredKey(root);
+  if (signer?.source !== words.inviter || signer.use === "prepare") {
+    tell("outcome", signer === null ? words.closed : words.notYours, true);
+    return false;
+  }
+  const called = document.querySelector("h1").textContent;
+  const publish = (type, subject, data) =>
+    signAndSend({ door: "", origin, called, event: { id: crypto.randomUUID(), type: `thidua.units.${type}`, subject, time, data } }, signer);
+  tell("outcome", words.signing);
+  try {
+    await work(publish, signer);
+    return true;
+  } catch (error) {
+    tellFault("outcome", error);
+    return false;
+  }
+}
+
+async function revoke(publish, element) {
+  await publish("invitation-revoked.v1", element.dataset.authority, { invitation: element.dataset.invitation });
+  element.closest("[data-status]").remove();
+}
+
+function addSlip(name, link) {
+  const slip = at("slip").content.cloneNode(true);
+  const part = (selector) => slip.querySelector(selector);
+  part("h3").textContent = name;
+  part("code").textContent = link;
+  part("time").textContent = momentOf((time ? Date.parse(time) : Date.now()) + VALID_MS);
+  drawQrCode(part("svg"), link);
+  const [address, copy] = [part("code"), part("button")];
+  copy.addEventListener("click", async () => {
+    getSelection().selectAllChildren(address);
+    // Without clipboard access the link stays selected for copying by hand.
+    copy.textContent = await navigator.clipboard.writeText(link).then(() => words.copied, () => words.selected);
+  });
+  at("slips").append(slip);
+  at("slips").hidden = false;
+}
+
+onSubmit("invite", async ({ use }) => {
+  const chosen = [...at("invite").querySelectorAll("[name=owner]:checked")];
+  if (chosen.length === 0) return tell("outcome", words.noChoice, true);
+  const isComplete = await withOwnKey(async (publish) => {
+    for (const [index, box] of chosen.entries()) {
+      at("outcome").textContent = `${words.signing} ${index + 1}/${chosen.length}`;
+      const owner = box.value;
+      const row = box.closest("tr");
+      // A unit's lost slip must stop working. Colleagues, however, each need their own invitation.
+      for (const earlier of owner === words.inviter ? [] : row.querySelectorAll("[data-invitation]")) {
+        await revoke(publish, earlier).catch((error) => {
+          if (error.problem?.code !== ALREADY_ENDED) throw error;
+        });
+      }
+      const oneTime = await newOneTimeKey(owner.split("/")[2]);
+      const { kid, alg, spki, link } = oneTime;
+      await publish("invitation-issued.v1", words.authority, { kid, owner, alg, spki, proof: await possession(origin, oneTime), use: use.value });
+      addSlip(box.dataset.name, link);
+      box.checked = false;
+    }
+  });
+  if (!isComplete) return undefined;
+  at("before-slips").hidden = true;
+  return tell("outcome", words.issued.replace("{count}", chosen.length));
+});
+
+for (const button of document.querySelectorAll("button[data-invitation]")) {
+  button.addEventListener("click", async () => {
+    if (await withOwnKey((publish) => revoke(publish, button))) tell("outcome", words.revoked);
+  });
+}
+
+for (const form of document.querySelectorAll("form[data-request]")) {
+  onSubmit(form.id, async ({ heard }) => {
+    const key = JSON.parse(form.dataset.request);
+    const expected = (await checkCode({ ...key, origin })).replaceAll("-", "");
+    if (heard.value.toUpperCase().replace(/[^A-Z]/g, "") !== expected) return tell("outcome", words.otherCode, true);
+    const isComplete = await withOwnKey(async (publish, signer) => {
+      if (!form.dataset.registered) await publish("key-registered.v2", form.dataset.authority, key);
+      form.dataset.registered = "yes";
+      // The signer's own key can sign nothing after its revocation, so it goes last.
+      const replaced = [...form.querySelectorAll("[name=replaced]:checked")].sort((a, b) => (a.value === signer.kid) - (b.value === signer.kid));
+      for (const box of replaced) {
+        await publish("key-revoked.v1", box.dataset.authority, { kid: box.value, reason: `Được thay bằng khóa ${key.kid}` });
+        box.checked = false;
+      }
+    });
+    if (!isComplete) return undefined;
+    form.closest("[data-status]").remove();
+    return tell("outcome", words.confirmed);
+  });
+}
+
+at("all")?.addEventListener("click", () => {
+  for (const box of document.querySelectorAll("[name=owner][data-needs-invitation]")) box.checked = true;
+});
+at("print").addEventListener("click", () => print());
+at("local-only").hidden = !["localhost", "127.0.0.1", "[::1]"].includes(location.hostname);
+await watchKey(root, showOwnKey);
+at("ready").hidden = true;

@@ -1,0 +1,77 @@
+"""Where the site of ``thidua serve`` listens, and the address that people open."""
+
+from __future__ import annotations
+
+import ssl
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+from urllib.parse import urlsplit
+
+from thidua.errors import RejectError
+from thidua.service.embedded_redis import LOOPBACK
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+PUBLIC_URL: Final = "THIDUA_PUBLIC_URL"
+CERTIFICATE: Final = "THIDUA_TLS_CERTIFICATE"
+KEY: Final = "THIDUA_TLS_KEY"
+LISTEN: Final = "THIDUA_LISTEN"
+_ALL_INTERFACES: Final = "0.0.0.0"  # noqa: S104 - only with a certificate
+_DEFAULT_PORT: Final = 8080
+_HTTPS_PORT: Final = 443
+
+
+class SiteAddressError(RejectError):
+    """The options for the site's address and certificate do not fit together."""
+
+    remedy = "Ví dụ / for example: --public-url https://thidua.bnv.gov.vn:8443 --certificate fullchain.pem --key key.pem"
+
+
+@dataclass(frozen=True, slots=True)
+class SiteAddress:
+    """The listening address, the certificate and key files if the site uses TLS, and the public address if it has one."""
+
+    host: str
+    port: int
+    tls: tuple[Path, Path] | None
+    public_url: str | None
+
+
+def site_address(settings: Mapping[str, str], port: int | None) -> SiteAddress:
+    """Validate the settings of the site's address; raise :class:`SiteAddressError`."""
+    public_url = settings.get(PUBLIC_URL, "").rstrip("/") or None
+    public_port = None if public_url is None else _port_of(public_url)
+    if CERTIFICATE not in settings and KEY not in settings:
+        if settings.get(LISTEN, LOOPBACK) != LOOPBACK:
+            message = "--listen: cần chứng thư TLS / needs a TLS certificate"
+            raise SiteAddressError(message)
+        return SiteAddress(LOOPBACK, _DEFAULT_PORT if port is None else port, None, public_url)
+    if CERTIFICATE not in settings or KEY not in settings or public_port is None:
+        message = "cần cả ba / all three are needed: --certificate, --key, --public-url"
+        raise SiteAddressError(message)
+    tls = Path(settings[CERTIFICATE]).expanduser(), Path(settings[KEY]).expanduser()
+    try:
+        # The empty password makes an encrypted key fail instead of prompting.
+        ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER).load_cert_chain(*tls, password="")
+    except OSError as error:
+        message = (
+            f"{tls[0]}, {tls[1]}: cần chứng thư và khóa PEM khớp nhau, không có mật khẩu / "
+            f"a matching PEM certificate and unencrypted key are needed ({error.strerror})"
+        )
+        raise SiteAddressError(message) from None
+    host = settings.get(LISTEN, _ALL_INTERFACES)
+    return SiteAddress(host, public_port if port is None else port, tls, public_url)
+
+
+def _port_of(public_url: str) -> int:
+    message = f"--public-url {public_url!r}: cần dạng / must look like https://HOST[:PORT]"
+    try:
+        parts = urlsplit(public_url)
+        port = parts.port
+    except ValueError:
+        raise SiteAddressError(message) from None
+    if not parts.hostname or public_url != f"https://{parts.netloc}":
+        raise SiteAddressError(message)
+    return port or _HTTPS_PORT

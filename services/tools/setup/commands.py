@@ -1,0 +1,207 @@
+"""``thidua log set-up`` initialises a log from a browser form; ``thidua log invite`` issues another link."""
+
+from __future__ import annotations
+
+import asyncio
+import re
+from contextlib import closing
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+import httpx
+import typer
+
+from services.tools.operations.init import RECORD, existing_log_name, init
+from services.tools.operations.judge_version import root_publisher
+from services.tools.setup.first_entries import initialise_log
+from services.tools.setup.identity import (
+    AUTHORITY,
+    NAME,
+    NAME_EN,
+    ORIGIN,
+    check_identity,
+    code_from_name,
+)
+from services.tools.setup.link import SETUP_PATH, InvitationLink
+from thidua.cli.answers import note
+from thidua.client.door_client import DoorClient
+from thidua.client.identity import DEFAULT_URL
+from thidua.client.key_request import KeyRequest
+from thidua.clock import parse_instant
+from thidua.contracts.units import InvitationRevoked, KeyRegisteredV2
+from thidua.errors import RejectError, RetryError
+from thidua.service.embedded_redis import LOOPBACK
+from thidua.service.settings import Settings
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from thidua.client.door_client import Publisher
+    from thidua.contracts import EventData
+
+DEFAULT_SITE: Final = f"http://{LOOPBACK}:8080"
+Home = Annotated[
+    Path,
+    typer.Option(
+        help="The log's home folder, with founded.json and the keys.", envvar="THIDUA_HOME"
+    ),
+]
+Site = Annotated[
+    str, typer.Option(help="The address that people open.", envvar="THIDUA_PUBLIC_URL")
+]
+
+
+class InvitationRefusedError(RejectError):
+    """The log refused an event of the root key, or no key awaits the given check code."""
+
+
+class PagesUnavailableError(RetryError):
+    """The list of invitations could not be read."""
+
+    remedy = "Hãy khởi động hệ thống, hoặc nêu đúng --pages-url. / Start the system, or give the right --pages-url."
+
+    def __init__(self, url: str) -> None:
+        super().__init__(f"{url}: không trả lời / does not answer")
+
+
+def setup_link_lines(site: str, link: InvitationLink) -> Iterator[str]:
+    """Yield the console message that announces the set-up link."""
+    yield "Mở đường dẫn này bằng trình duyệt để cài đặt / open this link in a browser to set up:"
+    yield ""
+    yield f"    {link.url(site, SETUP_PATH)}"
+    yield ""
+    yield "Chỉ dùng một lần; đừng gửi cho người khác. / It works once; do not share it."
+
+
+def set_up(
+    *,
+    home: Home = Path("thidua-home"),
+    public_url: Site = DEFAULT_SITE,
+    host: Annotated[str, typer.Option(help="The address on which the form listens.")] = LOOPBACK,
+    port: Annotated[int, typer.Option(min=1, max=65535, help="The form's port.")] = 8080,
+    name: Annotated[
+        str, typer.Option(help="The authority's name in Vietnamese.", envvar=NAME)
+    ] = "",
+    name_en: Annotated[
+        str, typer.Option(help="The authority's name in English.", envvar=NAME_EN)
+    ] = "",
+    authority: Annotated[str, typer.Option(help="The authority's code.", envvar=AUTHORITY)] = "",
+    founded_at: Annotated[
+        str, typer.Option(help="As for thidua init.", envvar="THIDUA_FOUNDED_AT")
+    ] = "",
+) -> None:
+    """
+    Khởi tạo sổ qua trình duyệt. / Initialise a log from a form in the browser, then exit.
+
+    Compose runs this before the services. It changes nothing if the log exists. If the authority's name is
+    given, it asks nothing and acts like thidua init --once.
+    """
+    # Imported here because the other log commands need no web server.
+    from services.tools.setup.form import ask_in_browser  # noqa: PLC0415
+
+    settings = Settings.from_environment()
+    redis_url = settings.redis_url.get_secret_value()
+    options = {ORIGIN: settings.origin, AUTHORITY: authority, NAME: name, NAME_EN: name_en}
+    given = {setting: value for setting, value in options.items() if value}
+    if name or (home / RECORD).exists() or asyncio.run(existing_log_name(redis_url)):
+        code = authority or code_from_name(name)
+        init(
+            settings.origin,
+            code,
+            name,
+            home,
+            name_en=name_en or None,
+            founded_at=founded_at,
+            once=True,
+        )
+        return
+    check_identity(given)
+    link = InvitationLink()
+    message = "\n".join(setup_link_lines(public_url, link))
+    identity = ask_in_browser((host, port), link, given, lambda: typer.echo(message))
+    initialise_log(home, redis_url, given | identity, link)
+    typer.echo(f"{settings.origin}: đã khởi tạo / initialised")
+
+
+def invite(
+    *,
+    confirm: Annotated[
+        str | None,
+        typer.Option(help="Instead, confirm the key whose check code the invitee read to you."),
+    ] = None,
+    home: Home = Path("thidua-home"),
+    root_key: Annotated[
+        Path | None, typer.Option(help="The authority's root key. Default: HOME/keys/root.pem.")
+    ] = None,
+    url: Annotated[
+        str, typer.Option(help="The door's address.", envvar="THIDUA_URL")
+    ] = DEFAULT_URL,
+    pages_url: Annotated[
+        str, typer.Option(help="The pages' address.", envvar="THIDUA_PAGES_URL")
+    ] = DEFAULT_SITE,
+    public_url: Site = DEFAULT_SITE,
+) -> None:
+    """
+    In đường dẫn mới để người của cơ quan chủ trì tạo khóa. / Print a new link with which one of the authority's staff makes a key.
+
+    The operator's earlier links stop working. If the authority already has a key, the new one needs
+    confirmation: by that key's holder in the browser, or with --confirm.
+    """
+    publisher = root_publisher(home, root_key)
+    authority = publisher.source.rpartition("/")[2]
+    invitations = _read_invitations(f"{pages_url.rstrip('/')}/ban-lam-viec/{authority}/moi.json")
+    with closing(DoorClient(url)) as door:
+        publisher.heads["units"] = door.head(publisher.kid, "units")
+        if confirm is not None:
+            key = _key_with_check_code(invitations, publisher.origin, confirm)
+            _publish(door, publisher, key)
+            typer.echo(f"{key.kid}: đã có hiệu lực / is now valid")
+            return
+        for invitation in invitations:
+            if (invitation["status"], invitation["issued_with"]) == ("open", publisher.kid):
+                _publish(door, publisher, InvitationRevoked(invitation=invitation["kid"]))
+        link = InvitationLink()
+        _publish(door, publisher, link.invitation(publisher.origin, authority))
+    note("Dùng một lần, trong 7 ngày. / It works once, within 7 days.")
+    typer.echo(link.url(public_url))
+
+
+def _read_invitations(url: str) -> list[dict[str, Any]]:
+    try:
+        invitations: list[dict[str, Any]] = httpx.get(url, timeout=30).raise_for_status().json()
+    except (httpx.HTTPError, ValueError):
+        raise PagesUnavailableError(url) from None
+    return invitations
+
+
+def _key_with_check_code(
+    invitations: list[dict[str, Any]], origin: str, code: str
+) -> KeyRegisteredV2:
+    letters = re.sub(r"[^A-Z]", "", code.upper())
+    for invitation in invitations:
+        if invitation["status"] == "pending":
+            terms = {name: invitation[name] for name in ("owner", "use")}
+            key = KeyRegisteredV2(kid=invitation["new_kid"], **terms, **invitation["request"])
+            if KeyRequest(origin, key).check_code.replace("-", "") == letters:
+                return key
+    message = (
+        f"{code}: không có khóa nào chờ xác nhận với mã này / no waiting key has this check code"
+    )
+    raise InvitationRefusedError(message)
+
+
+def _publish(door: DoorClient, publisher: Publisher, data: EventData) -> None:
+    status = door.status()
+    now = parse_instant(status["clock"]) if status.get("sandbox") else None
+    authority = publisher.source.rpartition("/")[2]
+    jws = publisher.sign(data.TYPE, authority, data.model_dump(mode="json"), time=now)
+    # The dry run keeps a refusal out of the log, for example under an older judge version.
+    reply = door.rehearse(jws)
+    if reply.document.get("code") is None:
+        reply = door.send(jws)
+    if reply.outcome != "recorded":
+        details = (
+            reply.document.get(f"detail_{language}") or reply.outcome for language in ("vi", "en")
+        )
+        raise InvitationRefusedError(" / ".join(details))
+    publisher.entered(data.TYPE, jws)

@@ -1,0 +1,37 @@
+"""Initialisation of a log together with the invitation for its first user."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TYPE_CHECKING
+
+from services.tools.operations.init import plan_new_log, write_genesis_entries, write_genesis_record
+from services.tools.setup.identity import AUTHORITY, NAME, NAME_EN, ORIGIN
+from thidua.clock import WallClock
+from thidua.tlog.writing import sync_folders
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+    from pathlib import Path
+
+    from services.tools.setup.link import InvitationLink
+
+
+def initialise_log(
+    home: Path, redis_url: str, settings: Mapping[str, str], link: InvitationLink
+) -> None:
+    """Create the keys in *home*, and write the genesis entries and the invitation of *link* in one step."""
+    genesis = plan_new_log(
+        home,
+        origin=settings[ORIGIN],
+        authority=settings[AUTHORITY],
+        name_vi=settings[NAME],
+        name_en=settings.get(NAME_EN),
+        rx_ms=WallClock().now_ms(),
+    )
+    # The keys must outlive a power cut that the log survives.
+    sync_folders([home / "keys", home, *home.parents[:2]])
+    invitation = link.invitation(genesis.origin, genesis.authority)
+    entries = asyncio.run(write_genesis_entries(genesis, redis_url, invitation))
+    root_spki = genesis.root.verifying_key.spki
+    write_genesis_record(home, genesis.origin, entries, genesis.root_kid, root_spki)

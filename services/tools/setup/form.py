@@ -1,0 +1,124 @@
+"""The temporary web server that asks the holder of the set-up link for the authority's name."""
+
+from __future__ import annotations
+
+import secrets
+import socket
+import threading
+from concurrent.futures import Future
+from http import HTTPStatus
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final
+
+import uvicorn
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
+from pydantic import BaseModel, Field, ValidationError
+from starlette.applications import Starlette
+from starlette.responses import HTMLResponse, JSONResponse, RedirectResponse, Response
+from starlette.routing import Route
+
+from services.portal import rendering
+from services.tools.setup.identity import AUTHORITY, NAME, InvalidIdentityError, complete_identity
+from services.tools.setup.link import JOIN_PATH, SETUP_PATH
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from starlette.requests import Request
+
+    from services.tools.setup.link import InvitationLink
+
+_HERE: Final = Path(__file__).parent
+_STYLESHEET: Final = Path(rendering.__file__).parent / "static" / "thidua.css"
+_MAX_BODY_BYTES: Final = 4096
+
+
+class _Answers(BaseModel):
+    """The fields of the form."""
+
+    name: Annotated[str, Field(alias=NAME)]
+    authority: Annotated[str, Field(alias=AUTHORITY)] = ""
+
+
+def ask_in_browser(
+    address: tuple[str, int],
+    link: InvitationLink,
+    given: Mapping[str, str],
+    on_listening: Callable[[], None],
+) -> dict[str, str]:
+    """Serve the form at *address* until the holder of *link* submits it, and return the log's identity."""
+    identity: Future[dict[str, str]] = Future()
+    config = uvicorn.Config(
+        setup_app(link, given, identity),
+        lifespan="off",
+        ws="none",
+        log_config=None,
+        log_level="critical",
+        server_header=False,
+        timeout_graceful_shutdown=2,
+    )
+    server = uvicorn.Server(config)
+    with socket.create_server(address) as listening:
+        # A thread leaves the stop signals to the caller.
+        serving = threading.Thread(target=server.run, args=([listening],), name="set-up")
+        serving.start()
+        try:
+            on_listening()
+            return identity.result()
+        finally:
+            server.should_exit = True
+            serving.join()
+
+
+def setup_app(
+    link: InvitationLink, given: Mapping[str, str], identity: Future[dict[str, str]]
+) -> Starlette:
+    """Return the application, which sets *identity* from the first valid submission; *given* settings are not asked."""
+    templates = Environment(
+        loader=FileSystemLoader(_HERE), autoescape=True, undefined=StrictUndefined
+    )
+
+    def show(request: Request) -> Response:
+        is_english, nonce = request.url.path.startswith("/en/"), secrets.token_hex(16)
+        page = templates.get_template("setup.html").render(
+            t=lambda vietnamese, english: english if is_english else vietnamese,
+            nonce=nonce,
+            stylesheet=_STYLESHEET.read_text(encoding="utf-8"),
+            asks_code=AUTHORITY not in given,
+            setup_path=SETUP_PATH,
+        )
+        policy = (
+            f"default-src 'none'; script-src 'nonce-{nonce}'; style-src 'nonce-{nonce}'; "
+            "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
+        )
+        headers = {"content-security-policy": policy, "cache-control": "no-store"}
+        return HTMLResponse(page, headers=headers)
+
+    async def submit(request: Request) -> Response:
+        # The reference proves possession of the link until the invitation is published.
+        bearer = request.headers.get("authorization", "").encode()
+        if not secrets.compare_digest(bearer, f"Bearer {link.reference}".encode()):
+            return JSONResponse({"error": "link"}, HTTPStatus.FORBIDDEN)
+        body = await request.body()
+        try:
+            answers = _Answers.model_validate_json(body if len(body) <= _MAX_BODY_BYTES else b"")
+            code = (
+                {AUTHORITY: answers.authority.strip().upper()} if answers.authority.strip() else {}
+            )
+            chosen = complete_identity({NAME: answers.name, **code, **given})
+        except ValidationError:
+            return JSONResponse({"error": NAME}, HTTPStatus.UNPROCESSABLE_ENTITY)
+        except InvalidIdentityError as error:
+            return JSONResponse({"error": error.setting}, HTTPStatus.UNPROCESSABLE_ENTITY)
+        if not identity.done():
+            identity.set_result(chosen)
+        return JSONResponse({"invitation": f"{JOIN_PATH}/{link.reference}.json"})
+
+    return Starlette(
+        routes=[
+            Route(SETUP_PATH, show),
+            Route(f"/en{SETUP_PATH}", show),
+            Route(SETUP_PATH, submit, methods=["POST"]),
+            Route("/", lambda _: RedirectResponse(SETUP_PATH)),
+        ]
+    )

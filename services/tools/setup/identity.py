@@ -1,0 +1,86 @@
+"""The permanent identity of a log: its name, and its authority's name and code."""
+
+from __future__ import annotations
+
+import re
+import secrets
+import unicodedata
+from typing import TYPE_CHECKING, Final
+
+from pydantic import TypeAdapter, ValidationError
+
+from services.tools.operations.founding_record import has_example_domain
+from thidua.contracts.base import Code, Name
+from thidua.errors import RejectError
+from thidua.service.settings import Settings
+from thidua.text import search_form
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+ORIGIN: Final = "THIDUA_ORIGIN"
+AUTHORITY: Final = "THIDUA_AUTHORITY"
+NAME: Final = "THIDUA_AUTHORITY_NAME"
+NAME_EN: Final = "THIDUA_AUTHORITY_NAME_EN"
+_FORMATS: Final = {
+    NAME: "--name: cần 1–300 ký tự / 1 to 300 characters are needed",
+    AUTHORITY: "--authority: cần 2–16 chữ in hoa, chữ số, dấu gạch ngang, như BVHTTDL / "
+    "2 to 16 capitals, digits and hyphens are needed",
+    ORIGIN: "--origin: cần tên riêng gồm chữ thường, chữ số và . / -, như thidua.bnv.gov.vn/p0 / "
+    "a name of your own in lower-case letters, digits and . / - is needed",
+}
+_LONGEST_CODE: Final = 16
+
+
+class InvalidIdentityError(RejectError):
+    """The log's name, or the authority's code or name, is not valid."""
+
+    remedy = "Hãy sửa rồi chạy lại; chưa khởi tạo sổ. / Correct it and try again; no log was initialised."
+
+    def __init__(self, setting: str, value: str) -> None:
+        super().__init__(f"{value!r}: {_FORMATS[setting]}")
+        self.setting = setting
+
+
+def new_origin() -> str:
+    """Return a random log name. Signed events name their log, so two installations must not share a default."""
+    return f"thidua/{secrets.token_hex(6)}/p0"
+
+
+def code_from_name(name: str) -> str:
+    """Return an authority's initials as its code, such as ``BVHTTDL``; abbreviations such as UBND stay whole."""
+    words = [word for word in re.findall(r"\w+", name) if word.lower() != "và"]
+    initials = "".join(
+        word if word.isdigit() or (word.isupper() and not name.isupper()) else word[0]
+        for word in words
+    )
+    code = re.sub(r"[^A-Z0-9]", "", search_form(initials).upper())[:_LONGEST_CODE]
+    return code if len(code) > 1 else "CQCT"
+
+
+def check_identity(given: Mapping[str, str]) -> None:
+    """Raise :class:`InvalidIdentityError` for the first invalid one of the identity settings in *given*."""
+    for setting in _FORMATS:
+        if setting in given and not _is_valid(setting, given[setting]):
+            raise InvalidIdentityError(setting, given[setting])
+
+
+def complete_identity(given: Mapping[str, str]) -> dict[str, str]:
+    """Return the three validated settings, with defaults for all but the authority's name."""
+    check_identity(given)
+    name = unicodedata.normalize("NFC", given[NAME].strip())
+    return {
+        NAME: name,
+        AUTHORITY: given.get(AUTHORITY) or code_from_name(name),
+        ORIGIN: given.get(ORIGIN) or new_origin(),
+    }
+
+
+def _is_valid(setting: str, value: str) -> bool:
+    try:
+        if setting == ORIGIN:
+            return Settings(origin=value).is_sandbox or not has_example_domain(value)
+        TypeAdapter(Code if setting == AUTHORITY else Name).validate_python(value.strip() and value)
+    except ValidationError:
+        return False
+    return True

@@ -1,0 +1,58 @@
+"""
+The secret of an invitation link and its one-time key, in the format that ``invitation_link.js`` reads.
+
+The secret is a P-256 private scalar. It is placed in the link's fragment, which browsers do not send.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from hashlib import sha256
+from typing import Final
+
+from cryptography.hazmat.primitives.asymmetric import ec
+
+from thidua.contracts.units import InvitationIssued
+from thidua.signing import Algorithm, SigningKey, possession_proof
+from thidua.signing.base64url import encode_base64url
+
+SETUP_PATH: Final = "/cai-dat"
+JOIN_PATH: Final = "/tham-gia"
+_SCALAR_BYTES: Final = 32
+_REFERENCE_DIGITS: Final = 16
+
+
+@dataclass(frozen=True, slots=True)
+class InvitationLink:
+    """A new one-time key, for an invitation that the root key signs."""
+
+    _private: ec.EllipticCurvePrivateKey = field(
+        default_factory=lambda: ec.generate_private_key(ec.SECP256R1()), repr=False
+    )
+
+    @property
+    def secret(self) -> str:
+        """The link's fragment."""
+        return encode_base64url(
+            self._private.private_numbers().private_value.to_bytes(_SCALAR_BYTES)
+        )
+
+    @property
+    def reference(self) -> str:
+        """The public value by which the link's holder finds the invitation."""
+        return sha256(f"thidua-invitation\n{self.secret}".encode()).hexdigest()[:_REFERENCE_DIGITS]
+
+    def url(self, site: str, path: str = JOIN_PATH) -> str:
+        """Return the link under the address *site*."""
+        return f"{site.rstrip('/')}{path}#{self.secret}"
+
+    def invitation(self, origin: str, authority: str) -> InvitationIssued:
+        """Return the event data that invites a member of *authority*'s staff."""
+        key, kid = SigningKey(Algorithm.ES256, self._private), f"{authority}/moi-{self.reference}"
+        return InvitationIssued(
+            kid=kid,
+            owner=f"/authorities/{authority}",
+            alg="ES256",
+            spki=key.verifying_key.spki,
+            proof=possession_proof(key, origin, kid),
+        )

@@ -1,0 +1,74 @@
+"""What the set-up form and the options for a public address accept."""
+
+from concurrent.futures import Future
+
+import httpx
+import pytest
+
+from services.tools.serve.site_address import (
+    CERTIFICATE,
+    KEY,
+    LISTEN,
+    PUBLIC_URL,
+    SiteAddressError,
+    site_address,
+)
+from services.tools.setup.form import setup_app
+from services.tools.setup.identity import AUTHORITY, NAME, code_from_name
+from services.tools.setup.link import InvitationLink
+
+
+@pytest.mark.parametrize(
+    ("name", "code"),
+    [
+        ("Bộ Văn hóa, Thể thao và Du lịch", "BVHTTDL"),
+        ("UBND tỉnh Đắk Lắk", "UBNDTDL"),
+        ("SỞ NỘI VỤ", "SNV"),
+        ("Bộ", "CQCT"),
+    ],
+)
+def test_the_default_code_is_the_names_initials(name, code):
+    assert code_from_name(name) == code
+
+
+async def test_only_the_links_holder_names_the_authority_and_only_once():
+    link, identity = InvitationLink(), Future()
+    transport = httpx.ASGITransport(setup_app(link, {}, identity))
+    async with httpx.AsyncClient(transport=transport, base_url="http://setup") as client:
+
+        async def submit(fields, holder=link):
+            headers = {"authorization": f"Bearer {holder.reference}"}
+            return (await client.post("/cai-dat", json=fields, headers=headers)).json()
+
+        assert link.reference not in (await client.get("/cai-dat")).text
+        assert await submit({NAME: "Bộ"}, InvitationLink()) == {"error": "link"}
+        assert await submit({NAME: " "}) == {"error": NAME}
+        assert await submit({NAME: "Bộ", AUTHORITY: "Bộ NV"}) == {"error": AUTHORITY}
+        assert not identity.done()
+        await submit({NAME: "Bộ Nội vụ", AUTHORITY: "moha"})
+        await submit({NAME: "Bộ khác"})
+    assert (identity.result()[NAME], identity.result()[AUTHORITY]) == ("Bộ Nội vụ", "MOHA")
+
+
+@pytest.mark.parametrize(
+    "settings",
+    [
+        {LISTEN: "192.0.2.1"},
+        {PUBLIC_URL: "http://thidua.test"},
+        {PUBLIC_URL: "https://thidua.test/so"},
+        {CERTIFICATE: "certificate.pem", PUBLIC_URL: "https://thidua.test"},
+        {CERTIFICATE: __file__, KEY: __file__, PUBLIC_URL: "https://thidua.test"},
+    ],
+)
+def test_the_site_leaves_loopback_only_with_a_usable_certificate(settings):
+    with pytest.raises(SiteAddressError):
+        site_address(settings, None)
+
+
+def test_a_public_address_without_a_certificate_is_for_the_operators_own_proxy():
+    address = site_address({PUBLIC_URL: "https://thidua.test/"}, None)
+    assert (address.host, address.port, address.public_url) == (
+        "127.0.0.1",
+        8080,
+        "https://thidua.test",
+    )
