@@ -13,8 +13,8 @@ from services.portal.desk.dossiers_page import dossier_pages
 from services.portal.desk.form_page import form_pages
 from services.portal.desk.guide_pages import guide_pages
 from services.portal.desk.home_page import home_pages
-from services.portal.desk.judge_upgrade import judge_upgrade_pages
 from services.portal.desk.invitation_pages import invitation_pages
+from services.portal.desk.judge_upgrade import judge_upgrade_pages
 from services.portal.desk.keys import key_pages
 from services.portal.desk.registry_pages import registry_pages
 from services.portal.desk.remedies_page import remedy_pages
@@ -23,6 +23,7 @@ from services.portal.desk.request_context import (
     ROOT,
 )
 from services.portal.desk.scripts import script_routes
+from services.portal.desk.setup_pages import setup_pages
 from services.portal.desk.submission_pages import submission_pages
 from services.portal.desk.workbook_page import workbook_pages
 from services.portal.desk.year_end_pages import year_end_pages
@@ -43,6 +44,7 @@ def add_desk(
         key_pages(ROOT, POLICY, read_models, renderer, live),
         submission_pages(read_models, renderer, live),
         invitation_pages(read_models, renderer, live),
+        setup_pages(read_models, renderer, live),
         guide_pages(read_models, renderer, live),
         conference_pages(read_models, renderer, live),
         year_end_pages(read_models, renderer, live),

@@ -1,0 +1,185 @@
+"""The authority's set-up checklist, and the form that opens a cluster's year."""
+
+from __future__ import annotations
+
+import asyncio
+from datetime import date
+from typing import TYPE_CHECKING, Final
+from urllib.parse import urlencode
+
+from fastapi import APIRouter, Request, Response
+
+from services.portal.desk.batch_review import render_batch_review
+from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.desk.year_setup import DEADLINES, YearSetup
+from services.portal.rendering.errors import require_found
+from services.reporting.name_order import sorted_by_name
+from thidua.clock import local_day
+from thidua.deciding.registry import regulation_of
+from thidua.law import in_force as law
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.snapshot import ReadSnapshot
+
+CHECKLIST: Final = "thiet-lap"
+YEAR_FORM: Final = f"{CHECKLIST}/nam"
+CLUSTER, YEAR, TEMPLATE = "cum", "nam", "mau"
+"""The query parameters and hidden fields that choose a cycle and a template."""
+
+
+def setup_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """Return the routes of the set-up pages."""
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _SetupPages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{CHECKLIST}", pages.checklist)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{YEAR_FORM}", pages.year_form)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{YEAR_FORM}", pages.submit, methods=["POST"])
+    return routes
+
+
+class _SetupPages(DeskPages):
+    """The handlers for one language."""
+
+    def checklist(self, request: Request, code: str) -> Response:
+        """Render the steps for one cluster and year; by default, the first cluster's latest year."""
+        with self.moments.reading() as read:
+            desk, query = self._authority(code, read), request.query_params
+            registry = desk.ledger.registry(code)
+            clusters = sorted_by_name(registry.clusters)
+            cluster = (
+                query[CLUSTER] if query.get(CLUSTER) in clusters else next(iter(clusters), None)
+            )
+            frames = [
+                desk.ledger.frame(f"{code}/{cluster}/{year}") for year in _years(desk) if cluster
+            ]
+            frame = next((frame for frame in frames if str(frame.year) == query.get(YEAR)), None)
+            frame = frame or next((frame for frame in reversed(frames) if frame.opened), None)
+            choice = {CLUSTER: cluster, YEAR: frame and frame.year}
+            return self.page(
+                "setup.html",
+                f"{ROOT}/{code}/{CHECKLIST}",
+                read,
+                desk.ledger,
+                code=code,
+                cluster=cluster and f"{code}/{cluster}",
+                registry=registry,
+                clusters=clusters,
+                chosen_cluster=cluster,
+                years=_years(desk),
+                frame=frame,
+                has_regulation=frame is not None and regulation_of(registry, frame) is not None,
+                choice=urlencode({name: value for name, value in choice.items() if value}),
+            )
+
+    def year_form(self, request: Request, code: str) -> Response:
+        """Render the choice of cluster, year and template, or the year's form once they are chosen."""
+        with self.moments.reading() as read:
+            desk = self._authority(code, read)
+            setup = _chosen_setup(desk, request.query_params)
+            if setup is None:
+                return self._render_choice(desk, request.query_params)
+            return self._render_form(setup, setup.initial_input())
+
+    async def submit(self, request: Request, code: str) -> Response:
+        """Show the submitted form again with its errors, or show the review of its events."""
+        typed = await read_form(request)
+        if typed is None:
+            return Response(status_code=413)
+        return await asyncio.to_thread(self._review, code, typed)
+
+    def _review(self, code: str, typed: FormInput) -> Response:
+        with self.moments.reading() as read:
+            desk = self._authority(code, read)
+            choice = {name: texts[0] for name, texts in typed.items()}
+            setup = _chosen_setup(desk, choice)
+            if setup is None:
+                return self._render_choice(desk, choice)
+            plan = None if EDIT_FIELD in typed else setup.plan(typed)
+            if plan is None:
+                return self._render_form(setup, typed)
+            frame, t = plan.ledger.frame(setup.cycle), desk.formatter.t
+            query = urlencode({CLUSTER: frame.cluster, YEAR: frame.year})
+            return render_batch_review(
+                self,
+                desk,
+                plan,
+                title=f"{t('mở năm thi đua', 'open the year')} {frame.year}",
+                back=YEAR_FORM,
+                typed=typed,
+                next_page=(
+                    f"{desk.formatter.root}{ROOT}/{code}/{CHECKLIST}?{query}",
+                    t("Bước tiếp theo", "Next step"),
+                ),
+                template="setup_review.html",
+                frame=frame,
+                regulation=None
+                if setup.regulation is None
+                else regulation_of(plan.ledger.registry(code), frame),
+                recorder=choice.get("recorder") if setup.allows_recording else None,
+            )
+
+    def _authority(self, code: str, read: ReadSnapshot) -> DeskRequest:
+        desk = self.visit(code, read)
+        return require_found(desk if desk.source.startswith("/authorities/") else None, code)
+
+    def _render_choice(self, desk: DeskRequest, chosen: Mapping[str, str]) -> Response:
+        return self.page(
+            "setup_choice.html",
+            f"{ROOT}/{desk.code}/{YEAR_FORM}",
+            desk.read,
+            desk.ledger,
+            code=desk.code,
+            clusters=sorted_by_name(desk.ledger.registry(desk.code).clusters),
+            years=_years(desk),
+            templates=law.templates(),
+            chosen=chosen,
+        )
+
+    def _render_form(self, setup: YearSetup, typed: FormInput) -> Response:
+        desk, frame = setup.request, setup.frame
+        regime = law.regime(date(frame.year, 12, 31))
+        response = self.page(
+            "setup_year.html",
+            f"{ROOT}/{desk.code}/{YEAR_FORM}",
+            desk.read,
+            desk.ledger,
+            code=desk.code,
+            cluster=f"{desk.code}/{frame.cluster}",
+            setup=setup,
+            values={name: texts[0] for name, texts in typed.items()},
+            deadlines=DEADLINES,
+            legal_figures=[
+                figure
+                for figure in (regime.figures if regime else ())
+                if figure.of == "titles/multiple"
+            ],
+        )
+        response.status_code = 422 if setup.errors else 200
+        return response
+
+
+def _years(desk: DeskRequest) -> range:
+    """Return the years that can be set up: last year, this year and next year."""
+    this_year = local_day(desk.now).year
+    return range(this_year - 1, this_year + 2)
+
+
+def _chosen_setup(desk: DeskRequest, chosen: Mapping[str, str]) -> YearSetup | None:
+    """Return the set-up of the chosen cycle, or ``None`` if the choice is incomplete."""
+    cluster, year, template = (chosen.get(name) for name in (CLUSTER, YEAR, TEMPLATE))
+    if cluster not in desk.ledger.registry(desk.code).clusters or year not in map(
+        str, _years(desk)
+    ):
+        return None
+    setup = YearSetup(desk, f"{desk.code}/{cluster}/{year}", None)
+    if not setup.is_first_year:
+        return setup
+    return YearSetup(desk, setup.cycle, template) if template in law.templates() else None
