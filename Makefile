@@ -22,7 +22,7 @@ LONG_TESTS := tests/rules tests/publishers tests/audit/foreign tests/ballots/kil
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }
 
-.PHONY: help demo run test test-system test-browser test-long test-deploy check fix coverage golden bench papers wheels lock up status down clean
+.PHONY: help demo run test test-system test-browser test-long test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
 
 help:
 	@echo "make demo           play the example year and serve it on http://127.0.0.1:8080"
@@ -37,6 +37,7 @@ help:
 	@echo "make test-long      the long forms of the property, fuzz, publisher and crash tests (ARGS selects test files)"
 	@echo "make test-deploy    the Compose stack; needs a Docker engine (ARGS=--short)"
 	@echo "make check          lint, type checks and import rules"
+	@echo "make check-scripts  check the browser scripts against the supported browsers (part of test-system; needs npm)"
 	@echo "make fix            format the code and apply automatic lint fixes"
 	@echo "make coverage       the everyday tests with a branch coverage report"
 	@echo "make bench          benchmarks (ARGS=--short; docs/performance.md lists the other options)"
@@ -79,6 +80,7 @@ test: server
 test-system: servers
 	@$(call require,belenios-tool,belenios-tool); $(call require,nginx,nginx-light); $(call require,npm,npm)
 ifeq ($(ARGS),)
+	@$(MAKE) check-scripts
 	@$(BIN)/python -m tests.faults --short
 	@npm install --silent --no-package-lock --no-save --ignore-scripts --prefix $(VENV)/npm @asyncapi/parser@3.6.6
 	@NODE_PATH=$(VENV)/npm/node_modules node tests/system/parse_asyncapi.cjs services/asyncapi.json
@@ -110,6 +112,16 @@ check: $(STAMP)
 	@$(BIN)/djlint --check --quiet services/portal
 	@$(BIN)/mypy
 	@PYTHONPATH=.:shared $(BIN)/lint-imports
+
+ESLINT := $(VENV)/eslint
+$(ESLINT)/.installed: $(wildcard requirements/eslint/*)
+	@$(call require,npm,npm)
+	@mkdir -p $(ESLINT) && cp $^ $(ESLINT)
+	@npm ci --silent --ignore-scripts --no-audit --no-fund --prefix $(ESLINT)
+	@touch $@
+
+check-scripts: $(ESLINT)/.installed
+	@$(ESLINT)/node_modules/.bin/eslint --config $(ESLINT)/eslint.config.mjs --max-warnings 0 "services/**/*.js" "shared/thidua/browser/*.js"
 
 fix: $(STAMP)
 	@$(BIN)/ruff check --fix-only .

@@ -124,6 +124,7 @@ class _Pages(DeskPages):
             code=context.code,
             title=event_title(group.tasks[0].offer.data.TYPE, self.language),
             group=group,
+            is_again=EDIT_FIELD in typed,
             tasks=[
                 (
                     task,

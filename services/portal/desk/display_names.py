@@ -13,19 +13,19 @@ from services.reporting.projections.ballot_queries import ballots_of
 from services.reporting.projections.classes import classes_of
 from services.reporting.projections.commendations import commendations_of
 from services.reporting.projections.conferences import conferences, conferences_of
-from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.examples import examples_of
 from services.reporting.projections.inspections import inspections_of
 from services.reporting.projections.pledge_queries import pledge
 from services.reporting.projections.ranking import ranking
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.score_queries import scores
+from services.reporting.projections.scores import protests
 from services.reporting.projections.ties import ties_of
 from services.reporting.projections.timeline import find_timeline_entry
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Holder
-from thidua.contracts.units import CycleOpened, ScoreProtestedV3
+from thidua.contracts.units import CycleOpened, ProtestResolved, ScoreProtestedV3
 from thidua.deciding.registry import regulation_of
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
@@ -301,15 +301,13 @@ class Names:
             return {}
         if task.event in _PLEDGE_EVENTS:
             return {"pledge": pledge(self._read, self.cycle)}
-        if isinstance(task.offer.data, ScoreProtestedV3):
-            data = task.offer.data
-            lines = scores(self._read, self.cycle, data.unit).criteria
+        if contested := self._contested_criterion(task):
+            unit, criterion = contested
+            lines = scores(self._read, self.cycle, unit).criteria
             rulebook = self._ledger.frame(self._subject).rulebook
-            line = rulebook.scoring.lines.get(data.criterion) if rulebook is not None else None
+            line = rulebook.scoring.lines.get(criterion) if rulebook is not None else None
             return {
-                "score": next(
-                    (score for score in lines if score.criterion == data.criterion), None
-                ),
+                "score": next((score for score in lines if score.criterion == criterion), None),
                 "maximum": str(line.maximum) if line is not None else None,
             }
         match task.offer.data:
@@ -319,19 +317,12 @@ class Names:
                 return {
                     "convened": self._read.first(conferences, cycle=self.cycle, conference=name)
                 }
-            case b.DossierCompleted(unit=unit):
-                return {"returned": self._read.first(dossiers, cycle=self.cycle, unit=unit)}
             case _:
                 pass
         if task.event == "hands-recorded":
             rulebook = self._ledger.frame(self._subject).rulebook
             return {"most": self.most(task), "self_vote": rulebook and rulebook.voting.self_vote}
-        proposed = self.commendations.get(getattr(task.offer.data, "commendation", ""))
-        context: dict[str, Any] = {
-            "most": self.most(task),
-            "commendation": proposed,
-            "titles": self.titles,
-        }
+        context: dict[str, Any] = {"most": self.most(task)}
         if task.event == "commendation-proposed":
             frame = self._ledger.frame(self._subject)
             regulation = regulation_of(self._ledger.registry(frame.authority), frame)
@@ -340,6 +331,17 @@ class Names:
                 for title in (regulation.titles if regulation else ())
             }
         return context
+
+    def _contested_criterion(self, task: Task) -> tuple[str, str] | None:
+        """Return the unit and criterion that a protest or its answer is about."""
+        match task.offer.data:
+            case ScoreProtestedV3(unit=unit, criterion=criterion):
+                return unit, criterion
+            case ProtestResolved(unit=unit, protest=name):
+                row = self._read.first(protests, cycle=self.cycle, unit=unit, protest=name)
+                return (unit, row["criterion"]) if row and row["criterion"] else None
+            case _:
+                return None
 
     def choices_in(self, task: Task) -> Callable[[str], Mapping[str, str]]:
         """

@@ -6,9 +6,21 @@ import asyncio
 from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Path, Query, Request, Response
+from fastapi.responses import RedirectResponse
 
+from services.portal.desk.answers import answered_submissions
+from services.portal.desk.cross_check import checked_unit, with_all_criteria, without_blank_findings
 from services.portal.desk.display_names import task_title
 from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD
+from services.portal.desk.draft_migration import (
+    DRAFT_FIELD,
+    LEFTOVERS_FIELD,
+    describe_input,
+    fit_draft,
+    former_names,
+    similar_tasks,
+    successor,
+)
 from services.portal.desk.form_parsing import (
     FieldError,
     FormInput,
@@ -56,8 +68,6 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 VOTES: Final = frozenset({"vote-cast", "vote-corrected", "written-opinion-received"})
-_MIN_PROSE_WORDS: Final = 4
-"""The minimum number of words for input to be shown back to the user when its task has closed."""
 
 TemplateName = Annotated[str | None, Query(max_length=40)]
 Preselected = Annotated[str | None, Query(pattern=given.CODE)]
@@ -94,8 +104,10 @@ class _FormPages(DeskPages):
         with self.moments.reading() as read:
             visit = self.visit(code, read)
             selected = self._find_task(visit, task)
+            if selected is None and (current := successor(visit, task)):
+                return RedirectResponse(f"{visit.formatter.root}{ROOT}/{code}/{current.name}")
             if selected is None:
-                return self._render_closed_task(visit, task)
+                return self._render_closed_task(visit, task, {})
             if selected.original is not None:
                 return self._render_remedy_form(visit, selected)
             # A task without fields goes straight to the review page.
@@ -144,9 +156,17 @@ class _FormPages(DeskPages):
     def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
         with self.moments.reading() as read:
             visit = self.visit(code, read)
-            task = self._find_task(visit, name)
+            task = self._find_task(visit, name) or successor(visit, name)
             if task is None:
                 return self._render_closed_task(visit, name, typed)
+            typed_for = typed.get(DRAFT_FIELD, (name,))[0]
+            if DRAFT_FIELD in typed or typed_for != task.name:
+                leftovers = typed.get(LEFTOVERS_FIELD)
+                typed = fit_draft(visit, task, typed, typed_for)
+                # Nobody signs a migrated draft without having seen it in the form.
+                if typed_for != task.name or typed.get(LEFTOVERS_FIELD) != leftovers:
+                    typed = {**typed, EDIT_FIELD: ("",)}
+            typed = without_blank_findings(task, typed)
             # On a ballot with checkboxes, an unticked nominee counts as not chosen.
             is_slip = task.event in VOTES and visit.names(task).most(task) is not None
             typed = with_unticked_rows(visit.ledger, task, typed, "none" if is_slip else "")
@@ -155,7 +175,8 @@ class _FormPages(DeskPages):
             if isinstance(at, FieldError):
                 return self._render_form(visit, task, typed, (at,))
             if EDIT_FIELD in typed:
-                return self._render_form(visit, task, typed)
+                moved_from = typed_for if typed_for != task.name else ""
+                return self._render_form(visit, task, typed, moved_from=moved_from)
             return self._validate_and_render(visit, task, typed, at)
 
     def _validate_and_render(
@@ -195,7 +216,10 @@ class _FormPages(DeskPages):
         typed: FormInput,
         faults: tuple[FieldError, ...] = (),
         problem: dict[str, str] | None = None,
+        *,
+        moved_from: str = "",
     ) -> Response:
+        typed = with_all_criteria(visit.ledger, task, typed)
         names = visit.names(task)
         english = visit.formatter.english
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
@@ -239,6 +263,11 @@ class _FormPages(DeskPages):
             if PREVIOUS_INPUT_FIELD in typed
             else None,
             context=names.context(task),
+            answered=answered_submissions(self.live, visit, task),
+            checked=checked_unit(self.live, visit, task, typed),
+            former_forms=[f"{visit.code}/{name}" for name in former_names(task)],
+            moved_from=moved_from,
+            leftovers=typed.get(LEFTOVERS_FIELD, ()),
             replaces=None if task.original else replaced_position(visit.read, task),
             drafting=draft_context(visit.read, task, typed),
             workbook=not task.original and rules_for(visit.read, task, visit.code) is not None,
@@ -251,15 +280,21 @@ class _FormPages(DeskPages):
         response.status_code = 422 if faults or problem else 200
         return response
 
-    def _render_closed_task(
-        self, visit: DeskRequest, name: str, typed: FormInput | None = None
-    ) -> Response:
-        """Render a 404 page for a closed or unknown task, showing any submitted text so that it can be copied."""
-        path = f"{ROOT}/{visit.code}/{name}"
-        texts = [text for all_ in (typed or {}).values() for text in all_]
-        prose = [text for text in texts if len(text.split()) >= _MIN_PROSE_WORDS and text[0] != "{"]
+    def _render_closed_task(self, visit: DeskRequest, name: str, typed: FormInput) -> Response:
+        """Render a 404 page for a closed or unknown task, which offers to move submitted text to a similar task."""
+        described = describe_input(name.partition(".")[0], typed, visit.formatter, {})
         response = self.page(
-            "over.html", path, visit.read, visit.ledger, code=visit.code, prose=prose
+            "closed_task.html",
+            f"{ROOT}/{visit.code}/{name}",
+            visit.read,
+            visit.ledger,
+            code=visit.code,
+            closed_form="" if typed else f"{visit.code}/{name}",
+            lines=[*described, *typed.get(LEFTOVERS_FIELD, ())],
+            typed={DRAFT_FIELD: (name,), **typed},
+            similar=[
+                (task, task_title(task, visit.names(task))) for task in similar_tasks(visit, name)
+            ],
         )
         response.status_code = 404
         return response

@@ -9,6 +9,7 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.desk.batch_page import batch_pages
 from services.portal.desk.conference_page import conference_pages
+from services.portal.desk.dossier_queue_page import dossier_queue_pages
 from services.portal.desk.dossiers_page import dossier_pages
 from services.portal.desk.form_page import form_pages
 from services.portal.desk.guide_pages import guide_pages
@@ -52,6 +53,7 @@ def add_desk(
         judge_upgrade_pages(read_models, renderer, live),
         batch_pages(read_models, renderer, live),
         workbook_pages(read_models, renderer, live),
+        dossier_queue_pages(read_models, renderer, live),
         dossier_pages(read_models, renderer, live),
         remedy_pages(read_models, renderer, live),
         home_pages(read_models, renderer, live),

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import Response
 
+from services.portal.desk.answers import answered_submissions
 from services.portal.desk.closing_preview import last_ranking
 from services.portal.desk.display_names import task_title
 from services.portal.desk.draft_changes import changed_fields
@@ -102,6 +103,8 @@ def render_review(
         fields=fields,
         costs=late_penalties(visit.ledger, task, later_tasks),
         typed=typed,
+        answered=answered_submissions(pages.live, visit, task),
+        fold_answered=bool(input_shapes(task)),
         called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
         persons=find_personal_data(fields),
         changes=changed_fields(

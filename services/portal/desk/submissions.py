@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.pages.event_fields import cited_files, describe_event, document_kind
+from services.reporting.name_order import name_key
 from services.reporting.projections.period_reports import period_reports
 from services.reporting.projections.scores import reports
 from services.reporting.projections.timeline import timeline_entries_at
-from thidua.text import collation_key
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -57,12 +57,13 @@ def submissions_at(
 
 
 def current_reports(
-    live: LiveLedger, read: ReadSnapshot, formatter: Formatter, cycle: str
+    live: LiveLedger, read: ReadSnapshot, formatter: Formatter, cycle: str, unit: str | None = None
 ) -> list[Submission]:
-    """Return a cycle's reports that are in force, sorted by the unit's name and then by arrival."""
+    """Return the reports in force of a cycle or of one *unit* in it, sorted by the unit's name and then by arrival."""
     rows = [
         *read.rows(reports, cycle=cycle, state="submitted"),
         *read.rows(period_reports, cycle=cycle),
     ]
-    rows.sort(key=lambda row: (collation_key(formatter.name(row["unit"])), row["rx"]))
+    rows = [row for row in rows if unit in {None, row["unit"]}]
+    rows.sort(key=lambda row: (name_key(formatter.name(row["unit"])), row["rx"]))
     return submissions_at(live, read, formatter, (row["position"] for row in rows))

@@ -17,7 +17,7 @@ from thidua.deciding import duties
 from thidua.deciding.offers import offers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
     from datetime import date, datetime
 
     from services.portal.desk.ledger import Ledger
@@ -166,8 +166,13 @@ def newly_available(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task
     return tuple(task for task in after if task.name not in earlier_names)
 
 
-def _task_name(offer: Offer) -> str:
+def task_name(event: str, subject: str, fixed_fields: Mapping[str, object]) -> str:
     """Return a task name made of the event type and a short hash of the subject and fixed fields."""
-    fixed_fields = (f"{name}={value}" for name, value in offer.data if name not in offer.asked)
-    digest = hashlib.sha256("\0".join((offer.subject, *fixed_fields)).encode()).hexdigest()
-    return f"{offer.data.word()}.{digest[:8]}"
+    fields = (f"{name}={value}" for name, value in fixed_fields.items())
+    digest = hashlib.sha256("\0".join((subject, *fields)).encode()).hexdigest()
+    return f"{event}.{digest[:8]}"
+
+
+def _task_name(offer: Offer) -> str:
+    fixed_fields = {name: value for name, value in offer.data if name not in offer.asked}
+    return task_name(offer.data.word(), offer.subject, fixed_fields)

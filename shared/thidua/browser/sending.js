@@ -241,13 +241,18 @@ async function findEarlierReceipt({ door, earlier }) {
 
 /** Send a request and return its status, its JSON body, and the milliseconds by which the door's clock is ahead. */
 async function requestJson(door, path, away, options = {}) {
+  // iOS 15 lacks AbortSignal.timeout.
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), REQUEST_TIMEOUT_MS);
   try {
-    const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
-    const answer = await fetch(`${door}${path}`, { ...options, signal, credentials: "omit", cache: "no-store" });
-    const ahead = Date.parse(answer.headers.get("date")) - Date.now();
-    return [answer.status, await answer.json(), ahead || 0];
+    // The door ignores cookies, but an office's login proxy in front of it needs them.
+    const response = await fetch(`${door}${path}`, { ...options, signal: timeout.signal, credentials: "same-origin", cache: "no-store" });
+    const ahead = Date.parse(response.headers.get("date")) - Date.now();
+    return [response.status, await response.json(), ahead || 0];
   } catch {
     // The connection failed, or something other than the door responded.
     throw new Unanswered(away);
+  } finally {
+    clearTimeout(timer);
   }
 }

@@ -55,7 +55,11 @@ export const kept = (store, key) => inTransaction(store, "readonly", (all) => al
 /** Return all records of a store. */
 export const everything = (store) => inTransaction(store, "readonly", (all) => all.getAll());
 /** Insert a record, replacing any record with the same key. */
-export const keep = (store, record) => inTransaction(store, "readwrite", (all) => all.put(record));
+export function keep(store, record) {
+  // Browsers may evict a site's storage unless it is persistent. Firefox asks the user, so do not wait for the answer.
+  if (store === "keys") navigator.storage?.persist?.().catch(() => {});
+  return inTransaction(store, "readwrite", (all) => all.put(record));
+}
 /** Atomically replace a record with the result of `change`, unless that result is falsy. */
 export const renew = (store, key, change) =>
   inTransaction(store, "readwrite", (all) => {

@@ -125,7 +125,7 @@ async function requestWithRetries(door, method, path, clock, body, headers) {
     let answer = null;
     const given = await headers(Math.floor((Date.now() + clock.ahead) / 1000) + STATEMENT_LIFETIME_SECONDS);
     try {
-      answer = await fetch(`${door}${path}`, { method, headers: given, body, cache: "no-store", credentials: "omit" });
+      answer = await fetch(`${door}${path}`, { method, headers: given, body, cache: "no-store", credentials: "same-origin" });
     } catch {
       // The connection failed; the store keeps the bytes that it has received.
     }

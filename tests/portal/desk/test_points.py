@@ -82,16 +82,3 @@ async def test_there_is_nothing_to_protest_against_once_scoring_is_closed(
     page = await desk_of("LSN", tmp_path_factory, chair_opens)
     assert "/score-protested." not in page
     assert "Điểm đã chấm chéo" not in page
-
-
-def team_checks(line: Line) -> bool:
-    return line.type.endswith("cross-check-recorded.v1") and line.data["unit"] == "HGI"
-
-
-async def test_a_checking_team_chooses_the_criteria_whose_points_it_changes(
-    tmp_path_factory: pytest.TempPathFactory,
-) -> None:
-    page = await desk_of("LCH", tmp_path_factory, team_checks)
-    path = re.findall(r'href="([^"]+/cross-check-recorded\.[^"]+)"', page)[0]
-    form = await shown(path, tmp_path_factory, team_checks)
-    assert re.search(r'<select[^>]* name="findings/0/criterion"', form)

@@ -72,7 +72,7 @@ class Person:
         if not shapes:
             # The task opens on its review page, but the sandbox's time is a field of the form.
             self._press("Sửa lại")
-        typed = to_form_input(shapes, line.data)
+        typed = self._in_rows_of_criteria(to_form_input(shapes, line.data))
         lines = _named_lines(shapes, line.data)
         for name, texts in typed.items():
             if lines.keys().isdisjoint(texts):
@@ -94,6 +94,18 @@ class Person:
     def _open(self, path: str) -> str:
         self.page.goto(f"{self.site}{path}")
         return self.page.content()
+
+    def _in_rows_of_criteria(self, typed: dict[str, tuple[str, ...]]) -> dict[str, tuple[str, ...]]:
+        """Move a cross-check's findings to the rows in which the form shows their criteria."""
+        moved = {}
+        for name, texts in typed.items():
+            row, _, column = name.rpartition("/")
+            if name.startswith("findings/"):
+                [code] = typed[f"{row}/criterion"]
+                heading = self.page.locator(f'[name$="/criterion"][value="{code}"]')
+                row = str(heading.get_attribute("name")).rpartition("/")[0]
+            moved[f"{row}/{column}" if row else name] = texts
+        return moved
 
     def _open_key(self) -> None:
         self.page.goto(f"{self.site}{ROOT}/khoa")

@@ -4,6 +4,7 @@ import { casting } from "./casting.js";
 import { checking } from "./checking.js";
 import { answered, choice, fields } from "./choosing.js";
 import { Encrypting } from "./encrypting.js";
+import { browserWarning } from "./environment.js";
 import { Fault, Unanswered } from "./faults.js";
 import { listing } from "./listing.js";
 import { registering } from "./registering.js";
@@ -95,6 +96,8 @@ async function begin() {
       "The page can only encrypt over https. Open it at its https address.",
     ]);
   }
+  const warning = browserWarning();
+  if (warning !== null) at("name").before(made("p", { id: "browser-warning", class: "refused", role: "alert" }, ...both(...warning)));
   let setup;
   try {
     if (location.search === "") {

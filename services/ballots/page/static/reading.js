@@ -44,7 +44,8 @@ export function items(value, path, count) {
 /** Return the value after checking that it is a string that can be encoded as UTF-8. */
 export function string(value, path) {
   need(typeof value === "string", path, "text", kindOf(value));
-  need(value.isWellFormed(), path, "text that UTF-8 can hold", "a lone surrogate");
+  // With the u flag, a surrogate pair is one code point, so only a lone surrogate matches.
+  need(!/\p{Surrogate}/u.test(value), path, "text that UTF-8 can hold", "a lone surrogate");
   return value;
 }
 

@@ -45,7 +45,7 @@ export async function readSetup(document) {
   return { ...read, clock, closes, election, trustees, roll, keys };
 }
 
-const sortedJson = (units) => JSON.stringify(Array.isArray(units) ? units.toSorted() : null);
+const sortedJson = (units) => JSON.stringify(Array.isArray(units) ? [...units].sort() : null);
 
 function readTimestamp(value, path) {
   const read = value === null ? null : new Date(string(value, path));

@@ -49,7 +49,7 @@ async function request(path, options = {}, isFinal = (body) => !isUndecided(body
     const controller = new AbortController();
     const timer = setTimeout(() => controller.abort(), REQUEST_TIMEOUT_MS);
     try {
-      const response = await fetch(path, { ...options, signal: controller.signal, credentials: "omit", cache: "no-store" });
+      const response = await fetch(path, { ...options, signal: controller.signal, credentials: "same-origin", cache: "no-store" });
       const body = await response.json();
       if (isFinal(body)) return { body, skew: Date.parse(response.headers.get("date")) - Date.now() || 0 };
       seconds = Number(response.headers.get("retry-after")) || 1;

@@ -16,41 +16,41 @@ function sizeOf(bytes) {
   return `${(bytes / unit).toLocaleString(english ? "en" : "vi", { maximumFractionDigits: 1 })} ${name}`;
 }
 
-function line(place, name, text, words) {
-  const { name: called, bytes } = JSON.parse(text);
+function storedItem(container, name, text, labels) {
+  const { name: fileName, bytes } = JSON.parse(text);
   const item = document.createElement("li");
-  const remove = Object.assign(document.createElement("button"), { type: "button", textContent: words.remove });
-  remove.setAttribute("aria-label", `${words.remove} ${called}`);
+  const remove = Object.assign(document.createElement("button"), { type: "button", textContent: labels.remove });
+  remove.setAttribute("aria-label", `${labels.remove} ${fileName}`);
   remove.addEventListener("click", () => {
     item.remove();
-    place.dispatchEvent(new Event("files", { bubbles: true }));
+    container.dispatchEvent(new Event("files", { bubbles: true }));
   });
-  const kept = Object.assign(document.createElement("input"), { type: "hidden", name, value: text });
-  item.append(kept, `${called}, ${sizeOf(bytes)} ✓ ${words.kept} `, remove);
+  const reference = Object.assign(document.createElement("input"), { type: "hidden", name, value: text });
+  item.append(reference, `${fileName}, ${sizeOf(bytes)} ✓ ${labels.kept} `, remove);
   return item;
 }
 
 /** Show the files already attached to a form: those of a draft in `texts`, or those rendered by the server. */
 export function showFiles(form, texts = null) {
-  for (const place of form.querySelectorAll(".files")) {
-    const { name } = place.dataset;
-    const list = place.querySelector("ul");
-    const held = texts?.get(name) ?? [...list.querySelectorAll("input")].map(({ value }) => value);
-    list.replaceChildren(...held.filter(Boolean).map((text) => line(place, name, text, form.dataset)));
+  for (const container of form.querySelectorAll(".files")) {
+    const { name } = container.dataset;
+    const list = container.querySelector("ul");
+    const references = texts?.get(name) ?? [...list.querySelectorAll("input")].map(({ value }) => value);
+    list.replaceChildren(...references.filter(Boolean).map((text) => storedItem(container, name, text, form.dataset)));
   }
 }
 
 /** Show that the selected files are waiting for a key to be unlocked, and keep them selected. */
-function waits(input, { closed, unlock, remove }) {
+function waitingItem(input, { closed, unlock, remove }) {
   const files = unsent.get(input);
   const item = Object.assign(document.createElement("li"), { className: "fault", textContent: `${files.map(({ name }) => name).join("; ")}: ${closed} ` });
   // A draft cannot store files, but it can list the ones to select again.
   const name = `can-tep/${input.closest(".files").dataset.name}`;
   item.append(...files.map((file) => Object.assign(document.createElement("input"), { type: "hidden", name, value: file.name })));
   const button = (textContent, work) => {
-    const made = Object.assign(document.createElement("button"), { type: "button", textContent });
-    made.addEventListener("click", work);
-    return made;
+    const control = Object.assign(document.createElement("button"), { type: "button", textContent });
+    control.addEventListener("click", work);
+    return control;
   };
   const drop = () => {
     unsent.delete(input);
@@ -65,7 +65,7 @@ function waits(input, { closed, unlock, remove }) {
 const underway = new Map();
 
 /** Wait for the uploads in progress and return whether all selected files are stored. */
-export async function arrived(form) {
+export async function waitForUploads(form) {
   await Promise.allSettled(underway.values());
   return !hasUnsent(form) && form.querySelector(".files li.fault") === null;
 }
@@ -73,13 +73,13 @@ export async function arrived(form) {
 /** Return whether any selected file has not been uploaded yet. */
 export const hasUnsent = (form) => [...form.querySelectorAll(".files input[type=file]")].some(isUnsent);
 
-async function take(form, place, input) {
+async function uploadSelected(form, container, input) {
   const { root, origin, source, subject, sending } = form.dataset;
-  const list = place.querySelector("ul");
+  const list = container.querySelector("ul");
   const signer = await openStoredKey(root);
   for (const old of list.querySelectorAll(".fault")) old.remove();
   if (signer === null || signer.source !== source) {
-    list.append(waits(input, form.dataset));
+    list.append(waitingItem(input, form.dataset));
     return;
   }
   while (isUnsent(input)) {
@@ -91,15 +91,15 @@ async function take(form, place, input) {
       const stored = await storeFile({ door: "", origin, unit: source.split("/")[2], subject }, file, signer, (have) => {
         item.textContent = `${file.name}: ${sending} ${Math.round((100 * have) / file.size)} %`;
       });
-      item.replaceWith(line(place, place.dataset.name, JSON.stringify(stored), form.dataset));
+      item.replaceWith(storedItem(container, container.dataset.name, JSON.stringify(stored), form.dataset));
     } catch (error) {
       const { problem } = error;
       if (problem === undefined) throw error;
-      const words = english ? [problem.title_en, problem.detail_en, problem.fix_en] : [problem.title_vi, problem.detail_vi, problem.fix_vi];
+      const labels = english ? [problem.title_en, problem.detail_en, problem.fix_en] : [problem.title_vi, problem.detail_vi, problem.fix_vi];
       item.className = "fault";
-      item.textContent = `${file.name}: ${words.filter(Boolean).join(" ")}`;
+      item.textContent = `${file.name}: ${labels.filter(Boolean).join(" ")}`;
     }
-    unsent.set(input, unsent.get(input).filter((one) => one !== file));
+    unsent.set(input, unsent.get(input).filter((other) => other !== file));
   }
   input.value = "";
 }
@@ -111,7 +111,7 @@ async function take(form, place, input) {
 export function attendFiles(form, changed) {
   const send = async (input) => {
     if (underway.has(input) || !isUnsent(input)) return;
-    underway.set(input, take(form, input.closest(".files"), input));
+    underway.set(input, uploadSelected(form, input.closest(".files"), input));
     try {
       await underway.get(input);
     } finally {

@@ -18,14 +18,14 @@ const AWAY = {
 };
 
 /** List the waiting drafts, newest first: `{ id, task, title, version, by, key, at, reason }`. */
-export const waitingDrafts = async (origin, signer) => (await ask(origin, signer, "GET")).drafts;
+export const waitingDrafts = async (origin, signer) => (await request(origin, signer, "GET")).drafts;
 /** Fetch a draft with its `fields`, and its fields `before` another person changed them. */
-export const waitingDraft = (origin, signer, id) => ask(origin, signer, "GET", `/${id}`);
+export const waitingDraft = (origin, signer, id) => request(origin, signer, "GET", `/${id}`);
 /** Hand over `{ task, title, fields, after }`, or return the draft with a `reason`. */
-export const putDraft = (origin, signer, id, draft) => ask(origin, signer, "PUT", `/${id}`, JSON.stringify(draft));
-export const removeDraft = (origin, signer, id) => ask(origin, signer, "DELETE", `/${id}`);
+export const putDraft = (origin, signer, id, draft) => request(origin, signer, "PUT", `/${id}`, JSON.stringify(draft));
+export const removeDraft = (origin, signer, id) => request(origin, signer, "DELETE", `/${id}`);
 
-async function ask(origin, signer, method, name = "", body = "") {
+async function request(origin, signer, method, name = "", body = "") {
   const path = `/v1/drafts${name}`;
   const hash = await hashOf(new TextEncoder().encode(body));
   const pauses = method === "GET" ? [...AGAIN_MS] : [];
@@ -34,18 +34,18 @@ async function ask(origin, signer, method, name = "", body = "") {
     const exp = Math.floor((Date.now() + ahead) / 1000) + GOOD_SECONDS;
     const { token } = await signDocument(signer, "thidua-request+jws", { aud: origin, request: `${method} ${path}`, hash, exp });
     const headers = { authorization: `Thidua ${token}`, "content-type": "application/json" };
-    const answer = await fetch(path, { method, headers, body: body || undefined, cache: "no-store", credentials: "omit" }).catch(() => null);
-    if (answer === null && pauses.length > 0) {
+    const response = await fetch(path, { method, headers, body: body || undefined, cache: "no-store", credentials: "same-origin" }).catch(() => null);
+    if (response === null && pauses.length > 0) {
       await new Promise((resolve) => setTimeout(resolve, pauses.shift()));
       continue;
     }
-    if (answer?.status === 204) return null;
-    const told = await answer?.json().catch(() => null);
-    if (!told) throw new Unanswered(AWAY);
-    if (answer.ok) return told;
+    if (response?.status === 204) return null;
+    const result = await response?.json().catch(() => null);
+    if (!result) throw new Unanswered(AWAY);
+    if (response.ok) return result;
     // Use the door's clock if the local one is wrong.
-    const now = Date.parse(answer.headers.get("date"));
-    if (told.code !== "STATEMENT_EXPIRED" || ahead !== 0 || Number.isNaN(now)) throw new Refused(told);
+    const now = Date.parse(response.headers.get("date"));
+    if (result.code !== "STATEMENT_EXPIRED" || ahead !== 0 || Number.isNaN(now)) throw new Refused(result);
     ahead = now - Date.now();
   }
 }

@@ -1,16 +1,16 @@
 /** Draft handover on the form and review pages: showing the author, handing over and returning a draft. */
 
-import { draftOf, dropDraft, idOf, keepDraft, keepHanded, withoutBeside } from "./drafts.js";
+import { draftOf, dropDraft, idOf, keepDraft, keepHandover, withoutControlFields } from "./drafts.js";
 import { putDraft, waitingDraft } from "./handed.js";
 import { askKey } from "./key_state.js";
 import { openStoredKey, watchKey } from "./keys.js";
 import { momentOf, sentences } from "./problems.js";
 
-const at = document.getElementById("handing");
-const { origin, root, source, draft, task, title, closed, prepared, returned, over, back, newer } = at?.dataset ?? {};
+const section = document.getElementById("handing");
+const { origin, root, source, draft, task, title, closed, prepared, returned, over, back, newer } = section?.dataset ?? {};
 const outcome = document.getElementById("handing-outcome");
 
-function tell(text, wrong = false) {
+function report(text, wrong = false) {
   outcome.textContent = text;
   outcome.className = wrong ? "wrong" : "result";
   outcome.focus();
@@ -19,43 +19,43 @@ function tell(text, wrong = false) {
 /** Show who prepared the draft or why it was returned; only another person can return it. */
 function show({ open }) {
   const { handed } = draftOf(draft) ?? {};
-  const came = document.getElementById("came");
-  came.hidden = handed === undefined;
+  const authorNote = document.getElementById("came");
+  authorNote.hidden = handed === undefined;
   const isOthers = open?.source === source && handed !== undefined && handed.by !== open.kid;
   document.getElementById("return").hidden = !isOthers || handed.reason !== undefined;
   document.getElementById("hand-over").classList.toggle("main", open?.use === "prepare");
   if (handed === undefined) return;
   const words = handed.reason === undefined ? prepared : returned;
-  came.textContent = `${words.replace("{kid}", handed.by)} ${momentOf(handed.at)}${handed.reason ? `: ${handed.reason}` : "."}`;
+  authorNote.textContent = `${words.replace("{kid}", handed.by)} ${momentOf(handed.at)}${handed.reason ? `: ${handed.reason}` : "."}`;
 }
 
 /** Store the draft at the door; after a conflict, the next attempt replaces the other person's version. */
-async function put(fields, reason) {
+async function upload(fields, reason) {
   const signer = await openStoredKey(root);
   if (signer === null || signer.source !== source) {
     askKey();
-    return tell(closed, true);
+    return report(closed, true);
   }
-  const typed = withoutBeside(fields);
+  const typed = withoutControlFields(fields);
   const id = keepDraft(draft, typed) ?? idOf(draft);
   const after = draftOf(draft).handed?.version ?? 0;
-  const given = { task, title, fields: typed, after, reason };
+  const request = { task, title, fields: typed, after, reason };
   try {
-    const { version, by, at: when } = await putDraft(origin, signer, id, given);
+    const { version, by, at: when } = await putDraft(origin, signer, id, request);
     if (reason) {
       dropDraft(draft);
       for (const name of ["buttons", "hand-over", "return"]) document.getElementById(name)?.setAttribute("hidden", "");
     } else {
-      keepHanded(draft, { handed: { version, by, at: when } });
+      keepHandover(draft, { handed: { version, by, at: when } });
     }
-    tell(reason ? back : over);
+    report(reason ? back : over);
   } catch (error) {
-    const said = sentences(error);
+    const message = sentences(error);
     if (error.problem.code === "DRAFT_CHANGED") {
       const { version, by, at: when } = await waitingDraft(origin, signer, id);
-      keepHanded(draft, { handed: { version, by, at: when } });
+      keepHandover(draft, { handed: { version, by, at: when } });
     }
-    tell(said, true);
+    report(message, true);
   }
   return undefined;
 }
@@ -63,18 +63,18 @@ async function put(fields, reason) {
 /** Enable handing over the fields that `pairs` returns as names and texts. */
 export function attendHanding(pairs) {
   // Batches cannot be handed over.
-  if (at === null) return;
+  if (section === null) return;
   watchKey(root, show);
-  const once = (button, work) => button.addEventListener("click", async () => {
+  const onClick = (button, work) => button.addEventListener("click", async () => {
     button.disabled = true;
     await work().finally(() => {
       button.disabled = false;
     });
   });
-  once(document.getElementById("hand-over"), () => put(pairs()));
-  once(document.getElementById("send-back"), async () => {
+  onClick(document.getElementById("hand-over"), () => upload(pairs()));
+  onClick(document.getElementById("send-back"), async () => {
     const reason = document.getElementById("reason").value.trim();
-    return reason ? put(pairs(), reason) : document.getElementById("reason").focus();
+    return reason ? upload(pairs(), reason) : document.getElementById("reason").focus();
   });
 }
 
@@ -88,6 +88,6 @@ export async function isNewest(signer) {
     throw error;
   });
   if (now === null || now.version <= handed.version) return true;
-  tell(`${newer.replace("{kid}", now.by)} ${momentOf(now.at)}.`, true);
+  report(`${newer.replace("{kid}", now.by)} ${momentOf(now.at)}.`, true);
   return false;
 }

@@ -34,7 +34,8 @@ export function askKey() {
 export function tellKey(changed = () => {}) {
   const { code, root, keys, open, closed, other, close, unlock, ask, insecure, clock } = shown.dataset;
   if (!maySign()) {
-    shown.textContent = insecure;
+    // In a secure context the browser is too old, which browser_check.js reports.
+    shown.textContent = isSecureContext ? "" : insecure;
     return;
   }
   const ofHere = ({ source }) => code === "" || source.endsWith(`/${code}`);

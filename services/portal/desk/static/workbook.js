@@ -20,6 +20,6 @@ addEventListener("drop", (event) => {
   event.preventDefault();
   if (event.dataTransfer.files.length === 0) return;
   file.files = event.dataTransfer.files;
-  upload.requestSubmit();
+  upload.submit();
 });
-file.addEventListener("change", () => upload.requestSubmit());
+file.addEventListener("change", () => upload.submit());

@@ -1,0 +1,90 @@
+"""The submissions that a task answers, which its form and its review page show."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.desk.submissions import submissions_at
+from services.reporting.projections.timeline import find_timeline_entry, timeline
+from thidua.contracts import CONTRACTS
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.desk.submissions import Submission
+    from services.portal.desk.tasks import Task
+    from thidua.contracts import EventData
+
+
+class Question(NamedTuple):
+    """The event types that an event answers, and the fields whose values the two share."""
+
+    events: tuple[str, ...]
+    keys: tuple[str, ...]
+
+
+def _answers(*events: str, to: tuple[str, ...], by: tuple[str, ...]) -> dict[str, Question]:
+    return dict.fromkeys(events, Question(to, by))
+
+
+_DOSSIER: Final = ("dossier-submitted", "dossier-returned", "dossier-completed")
+QUESTIONS: Final = {
+    **_answers("protest-resolved", to=("score-protested", "adjustment-protested"), by=("unit", "protest")),
+    **_answers("adjustment-protested", "bonus-approved", to=("points-adjusted",), by=("unit", "adjustment")),
+    **_answers("dossier-received", "dossier-returned", "dossier-completed", "dossier-appraised", to=_DOSSIER, by=("unit",)),
+    **_answers("award-decided", "award-refused", to=("dossier-appraised",), by=("unit",)),
+    **_answers("award-revoked", "award-downgraded", to=("award-decided",), by=("unit", "award")),
+    **_answers("commendation-decided", "commendation-refused", to=("commendation-proposed",), by=("unit", "commendation")),
+    **_answers("commendation-revoked", to=("commendation-decided",), by=("unit", "commendation")),
+    **_answers("officer-recognised", "recognition-refused", to=("chair-elected", "deputy-elected"), by=("unit",)),
+    **_answers("count-signed", "count-disputed", to=("count-recorded",), by=("ballot", "count")),
+    **_answers("example-followed", "example-adopted", to=("example-reported",), by=("example",)),
+    **_answers("inspection-recorded", to=("inspection-planned",), by=("inspection",)),
+    **_answers("shortcoming-mended", to=("inspection-recorded",), by=("inspection",)),
+    **_answers("suspension-lifted", to=("unit-suspended",), by=("unit",)),
+    **_answers("dispute-answered", to=("record-disputed",), by=("unit", "record")),
+}  # fmt: skip
+"""What each answering event type refers to."""
+_CITING_FIELDS: Final = {
+    "paper-attached": "event",
+    "record-confirmed": "record",
+    "record-disputed": "record",
+}
+"""The event types that name what they answer by its hash, with the field that holds it."""
+
+
+def answered_submissions(live: LiveLedger, request: DeskRequest, task: Task) -> list[Submission]:
+    """Return what a task answers, and what that answered in turn, oldest first."""
+    subject = task.offer.subject
+    direct = list(_questions_of(live, request, subject, task.offer.data))
+    earlier = (
+        submission
+        for question in direct
+        for submission in _questions_of(live, request, subject, question.data)
+    )
+    by_position = {submission.entry.position: submission for submission in (*direct, *earlier)}
+    return [by_position[position] for position in sorted(by_position)]
+
+
+def _questions_of(
+    live: LiveLedger, request: DeskRequest, subject: str, answer: EventData
+) -> Iterator[Submission]:
+    read, formatter = request.read, request.formatter
+    if field := _CITING_FIELDS.get(answer.word()):
+        cited = find_timeline_entry(read, event=getattr(answer, field))
+        yield from submissions_at(live, read, formatter, [cited.position] if cited else [])
+    question = QUESTIONS.get(answer.word())
+    if question is None:
+        return
+    wanted = {key: getattr(answer, key) for key in question.keys}
+    types = {name for name in CONTRACTS if name.split(".")[2] in question.events}
+    unit = {"unit": wanted["unit"]} if "unit" in wanted else {}
+    rows = read.values(
+        timeline, "position", subject=subject, type=types, outcome="recorded", **unit
+    )
+    for submission in submissions_at(live, read, formatter, (position for (position,) in rows)):
+        values = {key: getattr(submission.data, key) for key in wanted}
+        if submission.entry.replaced is None and values == wanted:
+            yield submission

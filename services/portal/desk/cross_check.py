@@ -1,0 +1,131 @@
+"""
+The checker's form: every criterion with the unit's self-score and evidence.
+
+The event lists only the criteria whose points change, so a row that the checker leaves blank is not submitted.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.desk.form_parsing import row_keys
+from services.portal.desk.submissions import current_reports
+from services.reporting.projections.scores import reports, sheets
+from thidua.contracts.rulebook import parents
+from thidua.contracts.units import CrossCheckRecordedV3
+
+if TYPE_CHECKING:
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.ledger import Ledger, LiveLedger
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.desk.submissions import Submission
+    from services.portal.desk.tasks import Task
+    from thidua.contracts.rulebook import CriterionV3
+
+_TABLE: Final = "findings"
+
+
+class CheckedCriterion(NamedTuple):
+    """
+    A criterion with what the unit claims for it.
+
+    ``groups`` holds the criteria above it that begin with this row, and ``row`` is its index in the form's table.
+    """
+
+    line: CriterionV3
+    groups: tuple[CriterionV3, ...]
+    row: int
+    points: str | None
+    value: str | None
+    note: str | None
+    evidence: tuple[str, ...]
+
+
+class CheckedUnit(NamedTuple):
+    """What a checker reads: the unit's reports, the total that it claims, and its criteria in table order."""
+
+    unit: str
+    reports: list[Submission]
+    total: str | None
+    criteria: list[CheckedCriterion]
+
+
+def without_blank_findings(task: Task, typed: FormInput) -> FormInput:
+    """Return a cross-check's input without its blank rows, numbered as in the event so that errors find their row."""
+    if not isinstance(task.offer.data, CrossCheckRecordedV3):
+        return typed
+    result = {name: texts for name, texts in typed.items() if not name.startswith(f"{_TABLE}/")}
+    rows = (_cells(typed, index) for index in row_keys(_TABLE, typed))
+    filled = (
+        cells
+        for cells in rows
+        if any("".join(texts).strip() for name, texts in cells.items() if name != "criterion")
+    )
+    for index, cells in enumerate(filled):
+        result |= {f"{_TABLE}/{index}/{name}": texts for name, texts in cells.items()}
+    return result
+
+
+def with_all_criteria(ledger: Ledger, task: Task, typed: FormInput) -> FormInput:
+    """Return a cross-check's input with a blank row for each criterion that has none."""
+    rulebook = ledger.frame(task.offer.subject).rulebook if _is_cross_check(task) else None
+    if rulebook is None:
+        return typed
+    result = dict(without_blank_findings(task, typed))
+    present = _row_codes(result)
+    missing = (code for code in rulebook.scoring.lines if code not in present)
+    for index, code in enumerate(missing, len(present)):
+        result[f"{_TABLE}/{index}/criterion"] = (code,)
+    return result
+
+
+def checked_unit(
+    live: LiveLedger, request: DeskRequest, task: Task, typed: FormInput
+) -> CheckedUnit | None:
+    """Return what the checker reads beside the input from :func:`with_all_criteria`, or ``None`` for any other task."""
+    data, cycle, read = task.offer.data, task.offer.subject, request.read
+    if not isinstance(data, CrossCheckRecordedV3):
+        return None
+    rulebook = request.ledger.frame(cycle).rulebook
+    if rulebook is None:
+        return None
+    sheet = read.first(sheets, cycle=cycle, unit=data.unit)
+    marks = sheet["marks"] if sheet else {}
+    attached = [
+        file
+        for report in read.rows(reports, cycle=cycle, unit=data.unit, state="submitted")
+        for file in report["evidence"]
+    ]
+    codes, criteria = _row_codes(typed), []
+    unopened = {group.code: group for group in rulebook.scoring.criteria}
+    for code, line in rulebook.scoring.lines_of(data.unit).items():
+        mark = marks.get(code, {})
+        cited = (file["sha256"] for file in attached if file["criterion"] == code)
+        criteria.append(
+            CheckedCriterion(
+                line,
+                tuple(unopened.pop(parent) for parent in parents(code) if parent in unopened),
+                codes.index(code),
+                mark.get("points"),
+                mark.get("value"),
+                mark.get("note"),
+                tuple(dict.fromkeys((*mark.get("evidence", ()), *cited))),
+            )
+        )
+    unit_reports = current_reports(live, read, request.formatter, cycle, data.unit)
+    return CheckedUnit(data.unit, unit_reports, sheet["total"] if sheet else None, criteria)
+
+
+def _is_cross_check(task: Task) -> bool:
+    return isinstance(task.offer.data, CrossCheckRecordedV3)
+
+
+def _cells(typed: FormInput, index: str) -> FormInput:
+    prefix = f"{_TABLE}/{index}/"
+    return {name.removeprefix(prefix): typed[name] for name in typed if name.startswith(prefix)}
+
+
+def _row_codes(typed: FormInput) -> list[str]:
+    return [
+        "".join(typed.get(f"{_TABLE}/{index}/criterion", ())) for index in row_keys(_TABLE, typed)
+    ]

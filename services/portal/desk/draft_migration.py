@@ -1,0 +1,229 @@
+"""
+Migration of drafts to a form that has changed since they were typed.
+
+A task's name is a hash of its fixed fields, so it changes with a new rulebook and when a release adds a field.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD
+from services.portal.desk.form_parsing import PENDING_FILE_PREFIX, file_names, row_keys
+from services.portal.desk.form_validation import input_shapes
+from services.portal.desk.initial_values import initial_input
+from services.portal.desk.request_context import EDIT_FIELD, SANDBOX_TIME
+from services.portal.desk.secret_drafts import ELECTION_DRAFTED
+from services.portal.desk.tasks import known_scope, task_name
+from services.reporting.projections.rules import rulebook
+from thidua.contracts import EventData
+from thidua.words.fields import field_words
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterator, Mapping, Sequence
+
+    from services.portal.desk.field_specs import FieldSpec
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.desk.tasks import Task
+    from services.portal.rendering.formatting import Formatter
+
+DRAFT_FIELD: Final = "ban-nhap"
+"""The form field that marks the input as a stored draft; its value names the task for which it was typed."""
+LEFTOVERS_FIELD: Final = "con-lai"
+"""The form field that carries the labelled texts that no longer fit, until the user discards them."""
+_CONTROL_FIELDS: Final = frozenset(
+    {EDIT_FIELD, PREVIOUS_INPUT_FIELD, SANDBOX_TIME, DRAFT_FIELD, LEFTOVERS_FIELD}
+)
+_VERSION_FIELDS: Final = ("rulebook", "ranking", "version")
+_NUMBERED_DOCUMENTS: Final = frozenset({"rulebook-adopted", "pledge-drafted"})
+"""The events whose ``version`` numbers the event itself; the task for the next version is a different one."""
+_CRITERION: Final = "criterion"
+_ALWAYS_SUBMITTED: Final = frozenset({"line", "text", "lines", "whole", "number", "day", "moment"})
+"""The field kinds that a browser submits even when they are blank."""
+
+
+def former_names(task: Task) -> dict[str, int | None]:
+    """
+    Return the names that a task had under earlier documents and earlier versions of its event type.
+
+    Each name maps to the version of the rulebook that the form then had, if the event cites one.
+    """
+    if task.original is not None:
+        return {}
+    fixed = {name: value for name, value in task.offer.data if name not in task.offer.asked}
+    variants = [fixed]
+    for field in () if task.event in _NUMBERED_DOCUMENTS else _VERSION_FIELDS:
+        variants += [{**fixed, field: version} for version in range(1, fixed.get(field, 0))]
+    if task.event.endswith("-protested"):
+        # Each protest that the unit files uses up the identifier that all its protest forms had.
+        stem, _, number = fixed["protest"].rpartition("-")
+        variants += [{**fixed, "protest": f"{stem}-{used}"} for used in range(1, int(number))]
+    schemas = [kind for kind in type(task.offer.data).__mro__ if issubclass(kind, EventData)]
+    suffix = task.name.split(".")[2:]
+    names = {}
+    for schema in (kind for kind in schemas if "TYPE" in vars(kind)):
+        for variant in variants:
+            fields = {name: value for name, value in variant.items() if name in schema.model_fields}
+            name = ".".join((task_name(task.event, task.offer.subject, fields), *suffix))
+            names[name] = variant.get("rulebook")
+    return {name: version for name, version in names.items() if name != task.name}
+
+
+def similar_tasks(request: DeskRequest, name: str) -> list[Task]:
+    """Return the open tasks with the same event type as the task that had this name."""
+    event = name.partition(".")[0]
+    return [task for task in request.tasks(request.now, known_scope(name)) if task.event == event]
+
+
+def successor(request: DeskRequest, name: str) -> Task | None:
+    """Return the open task that used to have this name, or ``None`` if there is none."""
+    return next((task for task in similar_tasks(request, name) if name in former_names(task)), None)
+
+
+def fit_draft(request: DeskRequest, task: Task, typed: FormInput, typed_for: str) -> FormInput:
+    """Return a draft of the task named *typed_for* as input of *task*; what does not fit becomes leftovers."""
+    typed = {name: texts for name, texts in typed.items() if name != DRAFT_FIELD}
+    if task.event == ELECTION_DRAFTED:
+        # Its form has fields of its own, which are not in the event.
+        return typed
+    names, shapes = request.names(task), input_shapes(task)
+    initial = initial_input(request.ledger, task)
+    old_version = former_names(task).get(typed_for)
+    old_rules = rulebook(request.read, task.offer.subject, old_version) if old_version else None
+    old_lines = old_rules.rules.scoring.lines if old_rules else {}
+    old_criteria = {code: f"{code} {line.name_vi}" for code, line in old_lines.items()}
+    new_codes = renumbered_criteria(old_criteria, names.criteria)
+
+    fitted: dict[str, tuple[str, ...]] = {}
+    new_rows: dict[str, str | None] = {}
+    for shape in shapes:
+        if any(part.name == _CRITERION and part.words.given for part in shape.parts):
+            moves, rows = _place_rows(shape.name, typed, initial, new_codes, names.criteria)
+            new_rows |= moves
+            fitted |= rows
+        elif shape.kind in _ALWAYS_SUBMITTED and shape.name in initial:
+            # If the draft lacks this field, the field is newer than the draft.
+            fitted[shape.name] = initial[shape.name]
+
+    unfit: dict[str, tuple[str, ...]] = {}
+    for name, texts in typed.items():
+        path = name.removeprefix(PENDING_FILE_PREFIX).split("/")
+        row = "/".join(path[:2])
+        if name in _CONTROL_FIELDS:
+            fitted[name] = texts
+        elif row in new_rows and path[-1] == _CRITERION:
+            # The heading only labels the row's leftovers; the new row has its own.
+            unfit[name] = texts
+        elif (new_row := new_rows.get(row, row)) and _accepts(shapes, path, texts, names.idle):
+            fitted[name.replace(row, new_row, 1)] = texts
+        else:
+            unfit[name] = texts
+    leftovers = (
+        *typed.get(LEFTOVERS_FIELD, ()),
+        *describe_input(task.event, unfit, request.formatter, {**names.criteria, **old_criteria}),
+    )
+    return {**fitted, LEFTOVERS_FIELD: leftovers} if leftovers else fitted
+
+
+def renumbered_criteria(old: Mapping[str, str], new: Mapping[str, str]) -> dict[str, str | None]:
+    """
+    Return the new code of each criterion of an earlier scoring table, or ``None`` if it was removed.
+
+    Both tables map codes to "code name". A criterion is recognised by its name, and failing that by its code,
+    unless another old criterion has taken that code.
+    """
+
+    def name_of(code: str, table: Mapping[str, str]) -> str:
+        return table[code].removeprefix(code).strip().casefold()
+
+    codes: dict[str, str | None] = {
+        code: code for code in old if code in new and name_of(code, old) == name_of(code, new)
+    }
+    for code in (code for code in old if code not in codes):
+        free = (other for other in new if other not in codes.values())
+        codes[code] = next(
+            (item for item in free if name_of(item, new) == name_of(code, old)), None
+        )
+    for code in old:
+        if codes[code] is None and code in new and code not in codes.values():
+            codes[code] = code
+    return codes
+
+
+def describe_input(
+    event: str, typed: FormInput, formatter: Formatter, criteria: Mapping[str, str]
+) -> Iterator[str]:
+    """Yield everything that the user entered in a form for *event* as "label: text"."""
+    for name, texts in typed.items():
+        path = name.removeprefix(PENDING_FILE_PREFIX).split("/")
+        words = field_words(event, tuple(part for part in path if not part.isdecimal()) or ("-",))
+        if name in _CONTROL_FIELDS or words.given or words.made:
+            continue
+        label = formatter.t(words.vi, words.en)
+        if words.vi == words.en:
+            label = formatter.t("Nội dung khác", "Other text")
+        if code := "".join(typed.get("/".join((*path[:2], _CRITERION)), ())):
+            label = f"{criteria.get(code, code)}, {label}"
+        # Every checkbox submits a hidden "no".
+        shown = file_names({name: texts}).values() or [
+            formatter.t("có", "yes") if text == "yes" else formatter.fact_label(text)
+            for text in texts
+            if text.strip() and text != "no"
+        ]
+        if shown:
+            yield f"{label}: {', '.join(shown)}"
+
+
+def _place_rows(
+    table: str,
+    typed: FormInput,
+    initial: FormInput,
+    new_codes: Mapping[str, str | None],
+    criteria: Collection[str],
+) -> tuple[dict[str, str | None], dict[str, tuple[str, ...]]]:
+    """Return the row to which each row of a table of criteria moves, if any, and the input that the table starts with."""
+
+    def code_at(index: str, source: FormInput) -> str:
+        return "".join(source.get(f"{table}/{index}/{_CRITERION}", ()))
+
+    # A score sheet has one row for each criterion that applies to the unit.
+    is_fixed = table == "marks"
+    rows = {
+        code_at(index, initial): f"{table}/{index}"
+        for index in row_keys(table, initial)
+        if is_fixed
+    }
+    new_rows: dict[str, str | None] = {}
+    for index in row_keys(table, typed):
+        old_code = code_at(index, typed)
+        code = new_codes.get(old_code, old_code) or ""
+        if not is_fixed and code in criteria:
+            rows.setdefault(code, f"{table}/{len(rows)}")
+        row = rows.get(code)
+        new_rows[f"{table}/{index}"] = None if row in new_rows.values() else row
+    start: dict[str, tuple[str, ...]] = {
+        f"{row}/{_CRITERION}": (code,) for code, row in rows.items()
+    }
+    added = set(rows.values()) - set(new_rows.values())
+    start |= {name: texts for name, texts in initial.items() if name.rpartition("/")[0] in added}
+    return new_rows, start
+
+
+def _accepts(
+    shapes: Sequence[FieldSpec], path: Sequence[str], texts: Sequence[str], hidden: Collection[str]
+) -> bool:
+    """Return whether the form has a field at *path* that can show *texts*."""
+    shape = next((shape for shape in shapes if shape.name == path[0]), None)
+    if shape is None or f"{path[0]}/{path[-1]}" in hidden:
+        return False
+    rest = path[1:]
+    if shape.kind in {"rows", "keyed"}:
+        if not rest:
+            return False
+        shape, rest = shape.item or shape, rest[1:]
+    if rest:
+        return _accepts(shape.parts, rest, texts, ())
+    if shape.kind in {"rows", "group"}:
+        return False
+    return not shape.options or all(text in map(str, shape.options) for text in texts if text)
