@@ -82,7 +82,7 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
         else title_candidates(context, about)
     )
     nominees = tuple(candidate.unit for candidate in candidates if candidate.obstacle is None)
-    opened = b.BallotOpened.model_construct(about=about, nominees=nominees)
+    opened = b.BallotOpened.model_construct(ballot="", mode="paper", about=about, nominees=nominees)
     places = places_to_fill(opened, context, cycle, question, seat)
     first = NextVote(candidates, places) if places or not held else None
     return AgendaItem(question, for_year, ballots, holders, first)

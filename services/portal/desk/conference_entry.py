@@ -129,6 +129,7 @@ class ConferenceEntry:
         if (
             conference is None
             or conference.state != "closed"
+            or (year.ranking and year.ranking.version != year.approved_ranking)
             or (recorded and ({*present}, {*remote}) != ({*recorded.present}, {*recorded.remote}))
         ):
             self._open()
@@ -155,7 +156,7 @@ class ConferenceEntry:
         if year.conference is None or attendance is None:
             return
         was_remote = set(self.recorded.remote) if self.recorded else set()
-        attending = {*attendance.present, *attendance.remote}
+        attending = frozenset((*attendance.present, *attendance.remote))
         if (attending, set(attendance.remote)) != (year.conference.attending, was_remote):
             form.add("attendance", attendance, unit)
         if year.ranking is None or not self.has_quorum:

@@ -41,7 +41,7 @@ class NextPledge:
         state = ledger.folds[pledges.JUDGE.service]
         self.is_drafted = pledges.has_pledge(state, self.cycle)
         self.is_opened = ledger.frame(self.cycle).opened
-        draft = p.PledgeDraftedV2.model_construct(version=1)
+        draft = p.PledgeDraftedV2.model_construct(version=1, theme="", text="", targets=())
         self._task = Task("", form.request.source, Offer(draft, self.cycle, _DRAFT_FIELDS), None)
         self.signers = tuple(
             unit

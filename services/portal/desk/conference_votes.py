@@ -132,6 +132,8 @@ class VoteEntry:
         if obstacle.code is Code.EXCLUSIVE_TITLE:
             title = formatter.title(str(obstacle.facts["holds"]))
             return formatter.t(f"Đã được xét “{title}”.", f"Already stands for “{title}”.")
+        if obstacle.code is Code.ALREADY_DONE:
+            return formatter.t("Đã được đề nghị.", "Already proposed.")
         if obstacle.code is Code.OVERLAP:
             return formatter.t("Đã giữ chức danh khác.", "Already holds the other office.")
         return self._form.explain(obstacle)
@@ -141,7 +143,8 @@ class VoteEntry:
 
     def _plan_question(self, question: Question) -> None:
         """Plan the steps of a question until one is blank or refused, or the question is decided."""
-        form, steps = self._form, []
+        form = self._form
+        steps: list[Step] = []
         before = item = form.year_end.agenda_item(question)
         while item.open_tie or item.next_vote:
             # A step is numbered by the ballots before it, so a draft still fits after some of it was recorded.

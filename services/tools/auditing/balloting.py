@@ -89,8 +89,8 @@ def _check_tally(
 ) -> None:
     written = _written_opinions(earlier, chain, opened)
     slips: dict[str, b.Answers] | None
-    if recorded := earlier.last(b.VoteRecorded, lambda data: data.ballot == opened.ballot):
-        slips = _explain_recorded_vote(chain, recorded)
+    if vote := earlier.last(b.VoteRecorded, lambda data: data.ballot == opened.ballot):
+        slips = _explain_recorded_vote(chain, vote)
     elif opened.mode == "paper":
         slips = _find_signed_paper_count(earlier, chain, opened.ballot)
     else:

@@ -47,7 +47,7 @@ class Secretary:
         return " ".join(html.unescape(response.text).split())
 
     async def post(self, page, fields):
-        response = await self.client.post(f"{self.home}/{page}/{CYCLE}", data=fields)
+        response = await self.client.post(f"{self.home}/{page}/{self.desk.cycle}", data=fields)
         return response.text
 
     async def sign(self, page, fields):
@@ -125,3 +125,19 @@ async def test_the_authority_records_last_years_conference_corrects_it_and_sends
     assert 'id="form"' not in await user.get(f"/en{user.home}/nop-ho-so/{CYCLE}")
     assert 'id="form"' not in await user.get(f"/ban-lam-viec/CBG/ghi-hoi-nghi/{CYCLE}")
     assert "Bỏ phiếu" in await user.get(f"/nam/{CYCLE}/bo-phieu/phieu-2")
+
+
+async def test_a_live_conference_is_continued_with_a_second_round_and_a_tie(tmp_path):
+    year = read_scenario(SEED.parents[3] / "tests/tools/scenarios/tie-for-one-place.jsonl")
+    desk = PlayedDesk(tmp_path, year, lambda line: "ballot-opened" in line.type)
+    user, both = Secretary(desk, "PTO"), {"TNN": "3", "LCI": "3"}
+    first = {**votes("co-bo", both), **votes("co-bo", {}, 1), "closed": "no"}
+    steps = await user.sign("ghi-hoi-nghi", first)
+    assert steps[-2:] == ["rulebook-adopted", "vote-recorded"]
+    assert not {"conference-opened", "attendance-recorded"} & set(steps)
+    second = {**first, **votes("co-bo", both, 1), "closed": "yes"}
+    assert 'name="tie/co-bo/2/chosen"' in await user.post("ghi-hoi-nghi", second)
+    too_many = await user.post("ghi-hoi-nghi", {**second, "tie/co-bo/2/chosen": list(both)})
+    assert 'href="#o-tie-co-bo-2"' in too_many
+    await user.sign("ghi-hoi-nghi", {**second, "tie/co-bo/2/chosen": "LCI"})
+    assert [item.unit for item in desk.said(b.ProposalRecorded)] == ["LCI"]
