@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 import unicodedata
+from functools import lru_cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 if TYPE_CHECKING:
@@ -37,6 +38,7 @@ def _encode(word: str) -> str:
     return word if is_plain else f"{_RESERVED}w{word.encode().hex()}"
 
 
+@lru_cache(maxsize=512)
 def type_token(event_type: str) -> str:
     """Return the token that stands for all versions of an event type."""
     return f"{_RESERVED}t{''.join(event_type.split('.')[1:3]).replace('-', '')}"
@@ -44,7 +46,13 @@ def type_token(event_type: str) -> str:
 
 def indexed_words(texts: Iterable[str]) -> str:
     """Return the tokens of several texts, separated so that no phrase matches across two of them."""
-    return f" {_RESERVED} ".join(" ".join(tokenise(text)) for text in texts)
+    return f" {_RESERVED} ".join(map(_joined_tokens, texts))
+
+
+# Short texts such as legal bases and notes recur in many events.
+@lru_cache(maxsize=1024)
+def _joined_tokens(text: str) -> str:
+    return " ".join(tokenise(text))
 
 
 def contains(tokens: Phrase, phrase: Phrase) -> bool:

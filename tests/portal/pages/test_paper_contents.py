@@ -9,15 +9,18 @@ from typing import TYPE_CHECKING
 from tests.ballots.decisions.test_commendations import DECIDED, RESCUE
 from tests.pledges.test_examples import HOMESTAY
 from tests.pledges.test_inspections import FOUND, MENDED, PLAN
+from tests.portal.pages.conftest import followed, site_on
 from tests.portal.pages.test_who_acts import DAY, told
-from tests.reporting.entries import MINISTRY, unit
-from tests.reporting.year import autumn, conference, rulebook, spring
+from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
+from tests.reporting.year import autumn, conference, founding, rulebook, spring
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts.commendations import CommendationRevoked
 
 if TYPE_CHECKING:
     from pathlib import Path
+
+    import httpx
 
     from tests.portal.pages.conftest import Visit
 
@@ -111,3 +114,30 @@ async def test_criteria_stand_in_the_order_of_the_scoring_table_and_not_of_the_a
     )
     first, *_, last = (page.index(f" {one.code} {one.name_vi}") for one in scoring.criteria)
     assert first < last
+
+
+async def test_the_address_of_a_kind_opens_its_only_document_or_else_the_list(
+    client: httpx.AsyncClient,
+) -> None:
+    documents = f"/nam/{CYCLE}/van-ban"
+    only = await client.get(f"{documents}/bien-ban-hoi-nghi")
+    several = await client.get(f"/en{documents}/bien-ban-kiem-phieu")
+    assert (only.status_code, only.url.path) == (200, f"{documents}/bien-ban-hoi-nghi/hoi-nghi")
+    assert (several.status_code, several.url.path) == (200, f"/en{documents}")
+
+
+async def test_a_page_keeps_the_line_breaks_of_a_cell_and_opens_a_code_with_a_dot(
+    tmp_path: Path, visit: Visit
+) -> None:
+    found = FOUND.shortcomings[0].model_copy(update={"found": "1. <b>\n2. Hai"})
+    log = Entries()
+    founding(log)
+    spring(log)
+    log.says(unit("LCH"), PLAN.model_copy(update={"inspection": "dot.1"}))
+    log.says(
+        unit("SLA"), FOUND.model_copy(update={"inspection": "dot.1", "shortcomings": (found,)})
+    )
+    with followed(log, tmp_path) as engine:
+        async with visit(site_on(engine)) as reader:
+            page = await reader.get(f"/nam/{CYCLE}{MINUTES}/dot.1")
+    assert "1. &lt;b&gt;<br>2. Hai" in page.text

@@ -31,6 +31,13 @@ if TYPE_CHECKING:
     from services.reporting.rows import Row
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV3
 
+_POINT_COLUMNS: Final = {
+    "self_score": Column("Tự chấm", 17, figures=True),
+    "base": Column("Chấm chéo", 17, figures=True),
+    "bonus": Column("Điểm thưởng", 19, figures=True),
+    "minus": Column("Điểm trừ", 15, figures=True),
+    "total": Column("Tổng điểm", 17, figures=True),
+}
 _UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
 
 
@@ -204,18 +211,23 @@ def ranking_table(
         c.unit: c.unit_class for c in (classes.units if classes else ()) if c.position < before
     }
     old_ranks = {line.unit: f"{line.rank}" for line in previous.rows} if previous else {}
+    # The extra columns need the room of those that contain only zeros.
+    points = {
+        field: column
+        for field, column in _POINT_COLUMNS.items()
+        if not (classed or old_ranks) or any(Decimal(getattr(line, field)) for line in ranked.rows)
+    }
     rows = tuple(
         (
             f"{line.rank}",
             facts.short_name(line.unit),
-            *map(facts.formatter.points, (line.self_score, line.base, line.bonus, line.minus, line.total)),
+            *(facts.formatter.points(getattr(line, field)) for field in points),
             *([old_ranks.get(line.unit, NOTHING)] if old_ranks else []),
             *([classed.get(line.unit, "")] if classed else []),
         )
         for line in ranked.rows
-    )  # fmt: skip
-    widths = (("Tự chấm", 16), ("Chấm chéo", 16), ("Điểm thưởng", 19), ("Điểm trừ", 15), ("Tổng điểm", 16))  # fmt: skip
-    figures = [Column(heading, width, figures=True) for heading, width in widths]
+    )
+    figures = [*points.values()]
     figures += [Column("Hạng năm trước", 15, figures=True)] if old_ranks else []
     figures += [Column("Xếp loại", 24)] if classed else []
     rank = Column("Hạng", 15, figures=True)
