@@ -61,7 +61,9 @@ class HandedOver(_DraftModel):
 
     model_config = ConfigDict(json_schema_extra={"example": _EXAMPLE})  # type: ignore[dict-item]
 
-    task: Annotated[str, StringConstraints(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
+    task: Annotated[
+        str, StringConstraints(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}(\.[A-Z0-9-]{2,16})?$")
+    ]
     title: Annotated[str, StringConstraints(min_length=1, max_length=300)]
     fields: Annotated[tuple[FormField, ...], Field(max_length=5000)]
     after: Annotated[int, Field(ge=0, le=2**31)] = 0

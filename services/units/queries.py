@@ -5,15 +5,29 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.units.domain import JUDGE
+from services.units.domain.event_context import CycleContext, cycle_context
 from services.units.domain.invitations import needs_confirmation
 from services.units.domain.offers import scoped_offers
+from services.units.domain.reports import ladder_points
+from thidua.deciding.offers import NOTHING, said
 
 if TYPE_CHECKING:
+    from datetime import datetime
+    from decimal import Decimal
+
     from services.units.domain import Cycle
     from thidua.contracts.units import CrossCheckPlanned
     from thidua.deciding.state import Folded
 
-__all__ = ["JUDGE", "checking_teams", "cross_check_plan", "needs_confirmation", "scoped_offers"]
+__all__ = [
+    "JUDGE",
+    "checking_teams",
+    "cross_check_plan",
+    "needs_confirmation",
+    "punctuality_changes",
+    "scoped_offers",
+    "scored_members",
+]
 
 
 def cross_check_plan(state: Folded[Cycle], subject: str) -> CrossCheckPlanned | None:
@@ -24,3 +38,26 @@ def cross_check_plan(state: Folded[Cycle], subject: str) -> CrossCheckPlanned | 
 def checking_teams(state: Folded[Cycle], subject: str) -> dict[str, str]:
     """Return, for each unit that has been cross-checked, the team that checked it."""
     return {unit: check.team for unit, check in state.cycle(subject).checks.items()}
+
+
+def scored_members(state: Folded[Cycle], subject: str, at: datetime) -> tuple[str, ...]:
+    """Return the members that take part in the cycle's scoring at the given time."""
+    return _context(state, subject, at).scored_members
+
+
+def punctuality_changes(
+    state: Folded[Cycle], subject: str, unit: str, at: datetime
+) -> dict[str, Decimal]:
+    """Return the points that the date of a unit's report prescribes, for the criteria on which its self-score differs."""
+    context = _context(state, subject, at)
+    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
+    prescribed = {
+        code: ladder_points(context, unit, line.ladder)
+        for code, line in (rulebook.scoring.lines.items() if rulebook else ())
+        if line.ladder is not None and code in sheet
+    }
+    return {code: points for code, points in prescribed.items() if points != sheet[code].points}
+
+
+def _context(state: Folded[Cycle], subject: str, at: datetime) -> CycleContext:
+    return cycle_context(said("", subject, at, NOTHING), state.view(), at)

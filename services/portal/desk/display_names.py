@@ -58,7 +58,7 @@ NEW_CODE_FIELDS: Final = {
 """The event types that create an object, mapped to the field that holds the new object's code."""
 _DISTINGUISHING_FIELDS: Final = (
     "kind", "period", "about", "mode", "title", "award", "criterion", "adjustment", "target", "example", "inspection", "commendation", "ballot", "office", "unit",
-    "year", "for_year", "event",
+    "year", "for_year", "event", "recorder",
 )  # fmt: skip
 """The fields that distinguish two tasks of the same event type."""
 
@@ -278,6 +278,8 @@ class Names:
                 }
         if "adjustment" in data and (name := self.adjustment(data["unit"], data["adjustment"])):
             known[data["adjustment"]] = name
+        if event in {"record-confirmed", "record-disputed", "dispute-answered"}:
+            known[data["record"]] = self.event(data["record"])
         if event == "paper-attached":
             known[data["event"]] = self.event(data["event"])
         display_names = {text: known[text] for text in _collect_strings(data) if text in known}
@@ -410,7 +412,7 @@ def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
     code = getattr(task.offer.data, member, None)
     if member in {"year", "for_year"} and code is not None:
         return str(code)
-    if not isinstance(code, str) or task.source.endswith(f"/{code}"):
+    if not isinstance(code, str) or code == (task.represented or task.source.rpartition("/")[2]):
         return None
     if member in {"kind", "mode"}:
         return names.word(field_words(task.event, (member,)).codes, code)

@@ -14,7 +14,7 @@ from services.portal.desk.form_validation import input_shapes
 from services.portal.desk.initial_values import initial_input
 from services.portal.desk.request_context import EDIT_FIELD, SANDBOX_TIME
 from services.portal.desk.secret_drafts import ELECTION_DRAFTED
-from services.portal.desk.tasks import known_scope, task_name
+from services.portal.desk.tasks import task_name
 from services.reporting.projections.rules import rulebook
 from thidua.contracts import EventData
 from thidua.words.fields import field_words
@@ -73,7 +73,7 @@ def former_names(task: Task) -> dict[str, int | None]:
 def similar_tasks(request: DeskRequest, name: str) -> list[Task]:
     """Return the open tasks with the same event type as the task that had this name."""
     event = name.partition(".")[0]
-    return [task for task in request.tasks(request.now, known_scope(name)) if task.event == event]
+    return [task for task in request.tasks_like(name) if task.event == event]
 
 
 def successor(request: DeskRequest, name: str) -> Task | None:

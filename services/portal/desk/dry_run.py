@@ -9,6 +9,7 @@ from __future__ import annotations
 import hashlib
 from collections import deque
 from dataclasses import dataclass
+from datetime import date
 from typing import TYPE_CHECKING, Final
 
 from thidua.contracts import Event, service_of, upcast
@@ -47,15 +48,21 @@ def try_event(
     subject: str,
     data: EventData,
     at: datetime,
-    *,
-    correction: str | None = None,
+    **attributes: str | None,
 ) -> DryRunResult:
     """
     Simulate the submission of an event at the given time, without writing to the log.
 
-    The argument *source* is the publisher. The event's *data* may use an older schema version.
+    The argument *source* is the publisher. The event's *data* may use an older schema version. *attributes*
+    are the optional envelope attributes, as they are signed.
     """
-    event = _unsigned_event(source, subject, data, at, "tried")._replace(correction=correction)
+    stated = attributes.get("stated")
+    event = _unsigned_event(source, subject, data, at, "tried")._replace(
+        correction=attributes.get("correction"),
+        onbehalfof=attributes.get("onbehalfof"),
+        document=attributes.get("document"),
+        stated=date.fromisoformat(stated) if stated else None,
+    )
     return run_event(ledger, event)
 
 

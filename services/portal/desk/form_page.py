@@ -34,6 +34,8 @@ from services.portal.desk.form_validation import (
 from services.portal.desk.forms import FormBuilder, labels
 from services.portal.desk.initial_rules import initial_rules, templates_for
 from services.portal.desk.initial_values import initial_input, preselected_input, with_unticked_rows
+from services.portal.desk.record_responses import find_response_task
+from services.portal.desk.record_source import STATED, source_field_of
 from services.portal.desk.remedies import find_remedy_task, obstacle
 from services.portal.desk.request_context import (
     EDIT_FIELD,
@@ -71,7 +73,7 @@ VOTES: Final = frozenset({"vote-cast", "vote-corrected", "written-opinion-receiv
 
 TemplateName = Annotated[str | None, Query(max_length=40)]
 Preselected = Annotated[str | None, Query(pattern=given.CODE)]
-TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
+TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}(\.[A-Z0-9-]{2,16})?$")]
 
 
 def form_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
@@ -203,7 +205,9 @@ class _FormPages(DeskPages):
                 **problem,
                 "detail": f"{visit.formatter.name(str(voter))}: {problem['detail']}",
             }
-        field_name = field_of_refusal(refused, event.data)
+        field_name = source_field_of(refused, event.stated) or field_of_refusal(
+            refused, {**event.data, STATED.name: event.stated} if event.stated else event.data
+        )
         if field_name is None:
             return self._render_form(visit, task, typed, problem=problem)
         detail = problem["detail"]
@@ -270,7 +274,8 @@ class _FormPages(DeskPages):
             leftovers=typed.get(LEFTOVERS_FIELD, ()),
             replaces=None if task.original else replaced_position(visit.read, task),
             drafting=draft_context(visit.read, task, typed),
-            workbook=not task.original and rules_for(visit.read, task, visit.code) is not None,
+            workbook=not task.original
+            and rules_for(visit.read, task, task.onbehalfof or visit.code) is not None,
             kept=start.untouched(typed, errors) if start else (),
             kept_year=start.year if start else None,
             templates={code: word[english] for code, word in templates_for(task).items()},
@@ -301,4 +306,4 @@ class _FormPages(DeskPages):
 
     def _find_task(self, visit: DeskRequest, name: str) -> Task | None:
         remedy_task = find_remedy_task(visit, self.live, name)
-        return remedy_task or visit.task(name)
+        return remedy_task or find_response_task(visit, name) or visit.task(name)

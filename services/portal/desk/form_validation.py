@@ -9,6 +9,12 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.desk.dry_run import DryRunResult, try_event
 from services.portal.desk.field_specs import FieldSpec, field_specs
 from services.portal.desk.form_parsing import FieldError, ParsedForm, parse_form
+from services.portal.desk.record_source import (
+    SOURCE_FIELDS,
+    STATED,
+    first_attachment,
+    record_attributes,
+)
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
 from thidua.refusals import Code
@@ -43,6 +49,10 @@ _UNCHANGED: Final = (
     "Nội dung chưa khác bản gốc; hãy sửa chỗ ghi sai.",
     "Nothing differs from the original; change the wrong value.",
 )
+_DATE_KEPT: Final = (
+    "Đính chính không đổi được ngày nhận. Hãy rút lại nội dung này rồi nhập lại.",
+    "A correction keeps the date received. Withdraw the record and enter it again.",
+)
 CORRECTION: Final = FieldSpec(
     "correction",
     "text",
@@ -63,6 +73,13 @@ class UnsignedEvent(NamedTuple):
     subject: str
     data: Mapping[str, Any]
     correction: str | None = None
+    onbehalfof: str | None = None
+    document: str | None = None
+    stated: str | None = None
+
+    def attributes(self) -> dict[str, str | None]:
+        """Return the optional envelope attributes."""
+        return {name: getattr(self, name) for name in self._field_defaults}
 
     def envelope(self) -> dict[str, Any]:
         """Return the event's attributes as the browser signs them."""
@@ -96,6 +113,7 @@ def input_shapes(task: Task) -> tuple[FieldSpec, ...]:
     """Return the specifications of the fields that the user must fill in for a task."""
     asked = task.offer.asked
     shapes = tuple(shape for shape in field_specs(type(task.offer.data)) if shape.name in asked)
+    shapes = (*SOURCE_FIELDS, *shapes) if task.represented else shapes
     return (*shapes, CORRECTION) if task.is_correction else shapes
 
 
@@ -115,6 +133,12 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
     if task.is_correction and event.correction is None:
         faults.append(FieldError(CORRECTION.name, *_MISSING))
     invalid_fields = {fault.field for fault in faults}
+    if task.represented:
+        attributes = record_attributes(task.onbehalfof, read.data, first_attachment(data))
+        if isinstance(attributes, list):
+            faults += [error for error in attributes if error.field not in invalid_fields]
+        else:
+            event = event._replace(**attributes)
     for fault in form_faults(event.envelope()):
         field_error = _to_field_error(fault, read, input_shapes(task))
         if field_error.field not in invalid_fields:
@@ -146,16 +170,18 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
         return built
     data, parsed = dict(event.data), event.parsed()
     if task.is_correction and parsed.model_dump() == task.offer.data.model_dump():
-        return FormResult(faults=(FieldError(input_shapes(task)[0].name, *_UNCHANGED),))
-    tried = try_event(ledger, task.source, event.subject, parsed, at, correction=event.correction)
+        if task.original and event.stated not in {None, task.original.stated}:
+            return FormResult(faults=(FieldError(STATED.name, *_DATE_KEPT),))
+        first = next(shape for shape in input_shapes(task) if shape not in SOURCE_FIELDS)
+        if task.original is None or event.document in {None, task.original.document}:
+            return FormResult(faults=(FieldError(first.name, *_UNCHANGED),))
+    tried = try_event(ledger, task.source, event.subject, parsed, at, **event.attributes())
     if tried.refused is not None and tried.refused.code is Code.REWARD_MISMATCH:
         # The user does not enter the reward: it depends on the decision date, and the refusal reports the
         # amount.
         data["reward"] = tried.refused.facts["expected"]
         parsed = parsed.model_copy(update={"reward": data["reward"]})
-        tried = try_event(
-            ledger, task.source, event.subject, parsed, at, correction=event.correction
-        )
+        tried = try_event(ledger, task.source, event.subject, parsed, at, **event.attributes())
     return FormResult(event._replace(data=data), tried)
 
 

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.desk.form_parsing import to_form_input
 from services.portal.desk.form_validation import input_shapes
+from services.portal.desk.record_source import SOURCE_FIELDS, source_values
 from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
@@ -36,7 +37,13 @@ _PREFILLED_EVENTS: Final = frozenset({"slips-issued", "commendation-decided"})
 
 
 def initial_input(ledger: Ledger, task: Task) -> FormInput:
-    """Return the initial input of a task's form."""
+    """Return the initial input of a task's form. The remedy of a record starts from the record's source and date."""
+    original = task.original if task.represented else None
+    source = source_values(original.document, original.stated) if original else {}
+    return {**_initial_event_input(ledger, task), **to_form_input(SOURCE_FIELDS, source)}
+
+
+def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
     if task.is_correction:
         return to_form_input(
             input_shapes(task), task.offer.data.model_dump(mode="json", exclude_none=True)

@@ -17,6 +17,8 @@ from services.portal.desk.home_page import home_pages
 from services.portal.desk.invitation_pages import invitation_pages
 from services.portal.desk.judge_upgrade import judge_upgrade_pages
 from services.portal.desk.keys import key_pages
+from services.portal.desk.recorded_workbooks_page import recorded_workbook_pages
+from services.portal.desk.recording_pages import recording_pages
 from services.portal.desk.registry_pages import registry_pages
 from services.portal.desk.remedies_page import remedy_pages
 from services.portal.desk.request_context import (
@@ -52,6 +54,8 @@ def add_desk(
         registry_pages(read_models, renderer, live),
         judge_upgrade_pages(read_models, renderer, live),
         batch_pages(read_models, renderer, live),
+        recorded_workbook_pages(read_models, renderer, live),
+        recording_pages(read_models, renderer, live),
         workbook_pages(read_models, renderer, live),
         dossier_queue_pages(read_models, renderer, live),
         dossier_pages(read_models, renderer, live),

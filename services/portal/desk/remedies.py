@@ -11,9 +11,10 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.desk.dry_run import try_event
 from services.portal.desk.field_specs import field_specs
+from services.portal.desk.represented_tasks import represented_tasks
 from services.portal.desk.tasks import NON_TASK_EVENTS, Original, Task
 from services.reporting.projections.corrections import item_name, latest_items
-from thidua.contracts import service_of
+from thidua.contracts import Role, service_of
 from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, item_of
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
@@ -83,8 +84,12 @@ def obstacle(visit: DeskRequest, task: Task) -> Refused | None:
     The dry run uses a placeholder reason and the original event's values.
     """
     offer, reason = task.offer, TEXT if task.is_correction else None
+    attributes = {"correction": reason}
+    if task.represented and task.original:
+        source = {"document": task.original.document, "stated": task.original.stated}
+        attributes |= {"onbehalfof": task.onbehalfof, **source}
     refused = try_event(
-        visit.ledger, task.source, offer.subject, offer.data, visit.now, correction=reason
+        visit.ledger, task.source, offer.subject, offer.data, visit.now, **attributes
     ).refused
     # Some judges refuse a correction that changes nothing, which the user is about to put right.
     is_unchanged = task.is_correction and refused is not None and refused.code is Code.ALREADY_DONE
@@ -138,9 +143,13 @@ def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
     if not isinstance(remedy, Remedy):
         return []
     words, key = {kind.word() for kind in remedy.superseded_by}, item_of(event.data)
+    candidates = visit.tasks(visit.now, event.subject)
+    if event.onbehalfof and event.source == visit.source:
+        represented = (visit.ledger, visit.source, event.subject, event.onbehalfof, visit.now)
+        candidates = represented_tasks(*represented) or candidates
     return [
         task
-        for task in visit.tasks(visit.now, event.subject)
+        for task in candidates
         if task.event in words
         and task.offer.subject == event.subject
         and all(
@@ -160,7 +169,10 @@ def _remedy_tasks(visit: DeskRequest, position: int, event: Event) -> Iterator[T
         or not has_remedies(visit.ledger, kind)
     ):
         return
-    original = Original(position, data)
+    original = Original(position, data, event.document, event.stated and event.stated.isoformat())
+    # The recorder of a record changes it in the same capacity.
+    is_own_record = event.document is not None and event.source == visit.source
+    represented = (event.onbehalfof or visit.code) if is_own_record else None
     if remedy.correctable:
         asked = frozenset(
             shape.name
@@ -173,13 +185,23 @@ def _remedy_tasks(visit: DeskRequest, position: int, event: Event) -> Iterator[T
             Offer(data, event.subject, asked),
             None,
             original,
+            represented=represented,
         )
     if remedy.withdrawn_by:
         withdrawal = _WITHDRAWALS[service_of(kind.TYPE), kind.SCOPE](
             event=data.word(), item=item_of(data), reason=TEXT
         )
         offer = Offer(withdrawal, event.subject, frozenset({"reason"}))
-        yield Task(f"{_WITHDRAW}.{position:08}", visit.source, offer, None, original)
+        if visit.source.startswith("/authorities/") and Role.AUTHORITY in remedy.withdrawn_by:
+            represented = None
+        yield Task(
+            f"{_WITHDRAW}.{position:08}",
+            visit.source,
+            offer,
+            None,
+            original,
+            represented=represented,
+        )
 
 
 def _is_editable(shape: FieldSpec) -> bool:

@@ -12,6 +12,7 @@ from urllib.parse import parse_qsl
 from services.portal.desk.display_names import Names
 from services.portal.desk.form_parsing import FieldError, parse_local_datetime
 from services.portal.desk.personal_data import PERSONAL_DATA_PATTERN
+from services.portal.desk.represented_tasks import tasks_for_same_unit
 from services.portal.desk.tasks import known_scope, source_of, tasks
 from services.portal.rendering.errors import FormTooLargeError, require_found
 from services.portal.rendering.formatting import Formatter
@@ -19,6 +20,7 @@ from thidua.clock import WallClock, format_instant
 from thidua.excel.cells import CellFaultError
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
     from datetime import datetime
 
     from fastapi import Request
@@ -68,10 +70,15 @@ class DeskRequest:
             self._tasks[at, scope] = tasks(self.ledger, self.source, at, scope)
         return self._tasks[at, scope]
 
+    def tasks_like(self, name: str) -> Iterable[Task]:
+        """Return the available tasks among which a task with this name would be."""
+        if name.count(".") > 1:
+            return tasks_for_same_unit(self.ledger, self.source, name, self.now)
+        return self.tasks(self.now, known_scope(name))
+
     def task(self, name: str) -> Task | None:
         """Return the available task with this name, or ``None`` if there is none."""
-        candidates = self.tasks(self.now, known_scope(name))
-        return next((task for task in candidates if task.name == name), None)
+        return next((task for task in self.tasks_like(name) if task.name == name), None)
 
     def names(self, task: Task) -> Names:
         """Return the name lookup for the task's cycle, cached for this request."""

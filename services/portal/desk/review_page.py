@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from dataclasses import replace
+from datetime import date
 from typing import TYPE_CHECKING, Final
 
 from fastapi import Response
@@ -29,6 +30,8 @@ from services.portal.desk.personal_data import find_personal_data
 from services.portal.desk.protests import (
     score_sheet_total,
 )
+from services.portal.desk.record_source import REPRESENTED, SOURCE_FIELDS, source_values
+from services.portal.desk.represented_tasks import represented_tasks
 from services.portal.desk.request_context import (
     ROOT,
     DeskPages,
@@ -37,7 +40,7 @@ from services.portal.desk.request_context import (
 from services.portal.desk.signing_warnings import signing_warnings
 from services.portal.desk.task_context import back_links, cluster_of, remedy_context
 from services.portal.desk.tasks import Original, Task, newly_available, tasks
-from thidua.clock import format_instant
+from thidua.clock import format_instant, start_of_local_day
 from thidua.contracts.remedies import item_of
 from thidua.words.events import event_name
 from thidua.words.fields import FieldWords
@@ -64,7 +67,15 @@ def render_review(
         return None
     names = visit.names(task)
     shapes = _review_shapes(task)
+    if task.represented:
+        shapes = (
+            REPRESENTED,
+            *SOURCE_FIELDS,
+            *(item for item in shapes if item not in SOURCE_FIELDS),
+        )
     signed = {**event.data, **({CORRECTION.name: event.correction} if event.correction else {})}
+    signed |= source_values(event.document, event.stated)
+    signed |= {REPRESENTED.name: event.onbehalfof} if event.onbehalfof else {}
     writer = FormBuilder(
         visit.formatter.english,
         names.of,
@@ -76,7 +87,7 @@ def render_review(
         own=names.own,
     )
     fields = [item for item in writer.fields(shapes) if item.name in signed]
-    display_names = {**names.called(event.data, task.event), **dict(selected_options(fields))}
+    display_names = {**names.called(signed, task.event), **dict(selected_options(fields))}
     if task.original is not None:
         display_names |= _original_names(visit, task, task.original)
     if task.event == "unit-registered":
@@ -84,9 +95,16 @@ def render_review(
         for field in ("unit", "province"):
             display_names.pop(event.data.get(field, ""), None)
     context = names.context(task)
-    later_tasks = tasks(tried.ledger, visit.source, at, task.scope)
+    if task.represented:
+        scope = (visit.source, task.offer.subject, task.represented, at)
+        earlier_tasks = represented_tasks(visit.ledger, *scope)
+        later_tasks = represented_tasks(tried.ledger, *scope)
+    else:
+        earlier_tasks = visit.tasks(at, task.scope)
+        later_tasks = tasks(tried.ledger, visit.source, at, task.scope)
+    acted_at = start_of_local_day(date.fromisoformat(event.stated)) if event.stated else at
     required = [item for item in later_tasks if item.offer.owed]
-    new_tasks = newly_available(visit.tasks(at, task.scope), required)
+    new_tasks = newly_available(earlier_tasks, required)
     envelope = event.envelope()
     if visit.ledger.is_sandbox:
         envelope["time"] = format_instant(at)
@@ -124,7 +142,7 @@ def render_review(
         total=score_sheet_total(event.data),
         ranking=last_ranking(tried.follows) or context.get("ranking"),
         **back_links(visit, task),
-        late=task.is_late(at),
+        late=task.is_late(acted_at),
         **remedy_context(visit, task),
         **cluster_of(task),
     )

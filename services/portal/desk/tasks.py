@@ -43,10 +43,12 @@ _MAX_REMEMBERED_SCOPES: Final = 100_000
 
 
 class Original(NamedTuple):
-    """A recorded event that is to be corrected or withdrawn."""
+    """A recorded event that is to be corrected or withdrawn, with its source document and stated date if it has them."""
 
     position: int
     data: EventData
+    document: str | None = None
+    stated: str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,6 +68,13 @@ class Task:
     """The recorded event that the task corrects or withdraws."""
     is_due: bool = False
     """Whether the progress board expects the task now, even if it has no deadline."""
+    represented: str | None = None
+    """The unit on whose behalf ``source`` records the event, or the authority if it records its own decision from paper."""
+
+    @property
+    def onbehalfof(self) -> str | None:
+        """The represented unit, or ``None`` if the signer acts for itself."""
+        return None if self.source == f"/authorities/{self.represented}" else self.represented
 
     @property
     def is_correction(self) -> bool:

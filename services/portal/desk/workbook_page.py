@@ -17,6 +17,7 @@ from services.portal.desk.excel_files import (
     WorkbookReader,
     annotated_workbook_url,
 )
+from services.portal.desk.represented_tasks import represented_tasks
 from services.portal.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.desk.tasks import Task
 from services.portal.desk.workbooks import match_to_tasks, rules_for
@@ -37,7 +38,7 @@ if TYPE_CHECKING:
 PAGE: Final = "/{code}/{task}/excel"
 TEMPLATE: Final = "/{code}/{task}/mau.xlsx"
 _MAX_ERRORS_SHOWN: Final = 200
-TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}$")]
+TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}(\.[A-Z0-9-]{2,16})?$")]
 
 
 def workbook_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
@@ -109,7 +110,8 @@ class _Pages(DeskPages):
     def _load_workbook_rules(self, code: str, name: str) -> tuple[Rules, str | None]:
         with self.moments.reading() as read:
             context = self._task_context(read, code, name)
-        return context.rules, code if context.visit.source.startswith("/units/") else None
+        own = code if context.visit.source.startswith("/units/") else None
+        return context.rules, context.task.onbehalfof or own
 
     def _render_report(
         self, code: str, name: str, report: Report, files: _FileNameCollector, status: int
@@ -155,14 +157,15 @@ class _Pages(DeskPages):
     def _task_context(self, read: ReadSnapshot, code: str, name: str) -> _TaskContext:
         """Return the context for the named task; a closed task or one without an Excel form results in a 404."""
         visit = self.visit(code, read)
-        open_tasks = visit.tasks(visit.now)
-        task = require_found(
-            next((candidate for candidate in open_tasks if candidate.name == name), None), name
-        )
-        rules = require_found(rules_for(read, task, code), name)
+        task = require_found(visit.task(name), name)
+        open_tasks = visit.tasks(visit.now, task.scope)
+        if task.represented:
+            scope = (visit.source, task.offer.subject, task.represented, visit.now)
+            open_tasks = represented_tasks(visit.ledger, *scope)
+        rules = require_found(rules_for(read, task, task.onbehalfof or code), name)
         return _TaskContext(
             visit,
             task,
             rules,
-            (task, *(candidate for candidate in open_tasks if candidate is not task)),
+            (task, *(candidate for candidate in open_tasks if candidate.name != name)),
         )

@@ -31,10 +31,17 @@ function parts(value, kind) {
   return [`${text} `, button];
 }
 
+/** Return the event's data together with the optional attributes that are signed with it, under their form fields' names. */
+function signedValues() {
+  const { correction, onbehalfof, stated, document: source } = event;
+  const attributes = { onbehalfof, stated, [/^[0-9a-f]{64}$/.test(source) ? "source_file" : "source_reference"]: source, correction };
+  return { ...event.data, ...Object.fromEntries(Object.entries(attributes).filter(([, value]) => value !== undefined)) };
+}
+
 function show() {
   const places = new Map([...at.querySelectorAll("[data-at]")].map((one) => [one.dataset.at, one]));
   const technical = document.getElementById("technical");
-  for (const [place, value] of leaves(event.correction ? { ...event.data, correction: event.correction } : event.data)) {
+  for (const [place, value] of leaves(signedValues())) {
     // All items of a list share one element on the page.
     const shown = places.get(place) ?? places.get(place.replace(/\/\d+$/, ""));
     const isOpaque = shown?.dataset.internal !== undefined && names[value] === undefined;

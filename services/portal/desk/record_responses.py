@@ -1,0 +1,44 @@
+"""The tasks with which a unit confirms or disputes what was recorded on its behalf."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from services.portal.desk.tasks import Task
+from services.reporting.projections.records import records_at
+from thidua.contracts.recording import RecordConfirmed, RecordDisputed
+from thidua.deciding.offers import TEXT, Offer
+
+if TYPE_CHECKING:
+    from services.portal.desk.request_context import DeskRequest
+    from services.reporting.projections.records import Record
+
+_CONFIRM: Final = "xac-nhan"
+_DISPUTE: Final = "kien-nghi"
+
+
+def response_tasks(request: DeskRequest, record: Record) -> list[Task]:
+    """Return the responses to a record that the requesting unit can still give."""
+    unit, subject = record.unit, record.subject
+    if unit is None or request.source != f"/units/{unit}":
+        return []
+    offers = {}
+    if record.state in {"recorded", "disputed"}:
+        offers[_CONFIRM] = Offer(RecordConfirmed(unit=unit, record=record.hash), subject)
+    if record.state in {"recorded", "confirmed"}:
+        dispute = RecordDisputed(unit=unit, record=record.hash, reason=TEXT)
+        offers[_DISPUTE] = Offer(dispute, subject, frozenset({"reason", "evidence"}))
+    return [
+        Task(f"{action}.{record.position:08}", request.source, offer, None)
+        for action, offer in offers.items()
+    ]
+
+
+def find_response_task(request: DeskRequest, name: str) -> Task | None:
+    """Return the confirming or disputing task with this name, or ``None`` if it is not available."""
+    action, _, number = name.partition(".")
+    if action not in {_CONFIRM, _DISPUTE} or not number.isdecimal():
+        return None
+    records = records_at(request.read, [int(number)]).values()
+    found = (task for record in records for task in response_tasks(request, record))
+    return next((task for task in found if task.name == name), None)

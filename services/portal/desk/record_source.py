@@ -1,0 +1,95 @@
+"""The form fields with which a recorder names the paper behind a record, and the envelope attributes that they give."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from services.portal.desk.field_specs import FieldSpec
+from services.portal.desk.form_parsing import FieldError
+from thidua.deciding._recording import is_file
+from thidua.refusals import Code
+from thidua.words.fields import FieldWords
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from thidua.deciding import Refused
+
+STATED: Final = FieldSpec(
+    "stated",
+    "day",
+    FieldWords(
+        "Ngày nhận văn bản",
+        "Date received",
+        "Ngày nhận văn bản, hoặc ngày việc này diễn ra, ví dụ 20/3/2025. Đúng hạn hay quá hạn được tính theo ngày này.",
+        "The day on which the paper was received or the act took place, such as 20/3/2025. It decides lateness.",
+    ),
+)
+SOURCE_REFERENCE: Final = FieldSpec(
+    "source_reference",
+    "line",
+    FieldWords(
+        "Số và ngày của văn bản gốc",
+        "Number and date of the source document",
+        "Ví dụ 12/BC-SVHTTDL ngày 18/3/2025. Không cần ghi nếu có tệp.",
+        "Such as 12/BC-SVHTTDL of 18/3/2025. Not needed if there is a file.",
+    ),
+    required=False,
+)
+SOURCE_FILE: Final = FieldSpec(
+    "source_file",
+    "file",
+    FieldWords("Tệp văn bản gốc", "File of the source document"),
+    required=False,
+)
+SOURCE_FIELDS: Final = (STATED, SOURCE_REFERENCE, SOURCE_FILE)
+REPRESENTED: Final = FieldSpec(
+    "onbehalfof", "choice", FieldWords("Nhập thay cho", "On behalf of", known="unit")
+)
+_REFERENCE_LENGTH: Final = range(3, 301)
+_NO_DATE: Final = FieldError(STATED.name, "Cần ghi ngày nhận.", "Give the date received.")
+_NO_SOURCE: Final = FieldError(
+    SOURCE_REFERENCE.name,
+    "Cần ghi số và ngày của văn bản gốc (từ 3 đến 300 ký tự), hoặc chọn tệp.",
+    "Give the source document's number and date (3 to 300 characters), or choose its file.",
+)
+
+
+def record_attributes(
+    unit: str | None, values: Mapping[str, Any], own_file: str | None = None
+) -> dict[str, Any] | list[FieldError]:
+    """
+    Return the envelope attributes for the parsed source fields in *values*, or the errors in them.
+
+    *unit* is ``None`` for the authority's own decision. *own_file* is the event's first attachment, which
+    serves as its source document if no other is given.
+    """
+    document = values.get(SOURCE_FILE.name) or values.get(SOURCE_REFERENCE.name) or own_file
+    errors = [] if values.get(STATED.name) else [_NO_DATE]
+    if len(document or "") not in _REFERENCE_LENGTH:
+        errors.append(_NO_SOURCE)
+    return errors or {"onbehalfof": unit, "document": document, "stated": values[STATED.name]}
+
+
+def source_values(document: str | None, stated: str | None) -> dict[str, str]:
+    """Return the values of the source fields that give these envelope attributes."""
+    source = SOURCE_FILE if is_file(document) else SOURCE_REFERENCE
+    values = {STATED.name: stated, source.name: document}
+    return {name: value for name, value in values.items() if value is not None}
+
+
+def first_attachment(data: Mapping[str, Any]) -> str | None:
+    """Return the hash of the first file that an event's data attaches as a whole."""
+    for value in (data.get("document"), *data.get("evidence", ()), *data.get("documents", ())):
+        found = value.get("sha256") if isinstance(value, dict) else value
+        if isinstance(found, str) and is_file(found):
+            return found
+    return None
+
+
+def source_field_of(refused: Refused, stated: str | None) -> str | None:
+    """Return the source field that caused the refusal of a record, or ``None`` if none did."""
+    if refused.code is Code.SOURCE_FILE_REQUIRED:
+        return SOURCE_FILE.name
+    is_timing = refused.code in {Code.DEADLINE_PASSED, Code.TOO_EARLY}
+    return STATED.name if stated and is_timing else None

@@ -1,0 +1,278 @@
+"""The desk's pages for recording on a unit's behalf: the overview, the steps for many units, and confirming all records."""
+
+from __future__ import annotations
+
+import asyncio
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+from fastapi import APIRouter, Path, Query, Request, Response
+
+from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_review import render_batch_review
+from services.portal.desk.closing_preview import last_ranking
+from services.portal.desk.display_names import Names, task_title
+from services.portal.desk.form_parsing import FieldError, format_input, parse_form
+from services.portal.desk.forms import FormBuilder, labels
+from services.portal.desk.record_responses import response_tasks
+from services.portal.desk.recording_steps import STEPS, Recorder
+from services.portal.desk.represented_tasks import can_record, represented_tasks
+from services.portal.desk.request_context import (
+    EDIT_FIELD,
+    ROOT,
+    SANDBOX_TIME,
+    DeskPages,
+    read_form,
+    submission_time,
+)
+from services.portal.desk.tasks import Task
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.reporting.projections.records import records_of
+from services.reporting.projections.timeline import timeline_entries_at
+from thidua.clock import format_instant
+from thidua.contracts.recording import RecordConfirmed
+from thidua.deciding.offers import NOTHING, Offer
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.desk.recording_steps import Step
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.projections.timeline import TimelineEntry
+    from services.reporting.snapshot import ReadSnapshot
+
+OVERVIEW: Final = f"{ROOT}/{{code}}/nhap-thay/{{authority}}/{{cluster}}/{{year}}"
+_GRANT_EVENTS: Final = frozenset({"recording-granted", "recording-ended"})
+_NOTHING_CHOSEN: Final = FieldError("units", "Chưa chọn đơn vị nào.", "No unit is selected.")
+ChosenUnit = Annotated[str | None, Query(alias="don-vi", pattern=given.CODE)]
+StepName = Annotated[str, Path(max_length=40)]
+
+
+def recording_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the recording pages, apart from the one for score workbooks."""
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _Pages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{OVERVIEW}", pages.overview, methods=["GET", "POST"])
+        routes.add_api_route(f"{prefix}{OVERVIEW}/xac-nhan", pages.confirm_all)
+        routes.add_api_route(f"{prefix}{OVERVIEW}/{{step}}", pages.step_form)
+        routes.add_api_route(f"{prefix}{OVERVIEW}/{{step}}", pages.submit_step, methods=["POST"])
+    return routes
+
+
+class RecordingPages(DeskPages):
+    """The base class of the recording pages' handlers."""
+
+    def recorder(self, code: str, cycle: str, read: ReadSnapshot) -> Recorder:
+        """Return the grant of *code* in a cycle; a cycle that is not opened results in a 404."""
+        request = self.visit(code, read)
+        require_found(request.ledger.frame(cycle).opened or None, cycle)
+        return Recorder(request, cycle)
+
+    def render(
+        self, template: str, recorder: Recorder, suffix: str = "", **context: Any
+    ) -> Response:
+        """Render a page below the overview of the recorder's cycle."""
+        request, cycle = recorder.request, recorder.cycle
+        overview = f"{ROOT}/{request.code}/nhap-thay/{cycle}"
+        return self.page(
+            template,
+            f"{overview}{suffix}",
+            request.read,
+            request.ledger,
+            code=request.code,
+            cycle=cycle,
+            overview=f"{request.formatter.root}{overview}",
+            now=request.now,
+            **context,
+        )
+
+    def review(
+        self,
+        recorder: Recorder,
+        plan: BatchPlan,
+        title: str,
+        suffix: str,
+        typed: FormInput,
+        **context: Any,
+    ) -> Response:
+        """Render the review of a batch, which leads back to the overview or on to the ranking."""
+        request, cycle, formatter = recorder.request, recorder.cycle, recorder.request.formatter
+        ranking = last_ranking(tuple(plan.derived))
+        next_page = (
+            f"{formatter.root}{ROOT}/{request.code}/nhap-thay/{cycle}",
+            formatter.t("Về trang nhập thay", "Back to the records"),
+        )
+        return render_batch_review(
+            self,
+            request,
+            plan,
+            title=title,
+            back=f"nhap-thay/{cycle}{suffix}",
+            typed=typed,
+            next_page=next_page,
+            template="recording_review.html",
+            cycle=cycle,
+            ranking=ranking,
+            **{"sheets": (), **context},
+        )
+
+
+def sandbox_clock(request: DeskRequest, typed: FormInput) -> tuple[str, str]:
+    """Return the name and value of the field that sets a sandbox's time."""
+    default = format_input("moment", format_instant(request.now))
+    return SANDBOX_TIME, typed.get(SANDBOX_TIME, (default,))[0]
+
+
+class _Pages(RecordingPages):
+    """The handlers for one language."""
+
+    def overview(self, code: given.Code, cycle: given.Cycle, chosen: ChosenUnit = None) -> Response:
+        """Render what *code* can record in a cycle, what was recorded for it, and the grants and disputes."""
+        with self.moments.reading() as read:
+            recorder = self.recorder(code, cycle, read)
+            request, frame = recorder.request, recorder.frame
+            own_tasks = request.tasks(request.now, cycle)
+            forms = (
+                represented_tasks(request.ledger, request.source, cycle, chosen, request.now)
+                if chosen
+                else ()
+            )
+            entries = _records_for(request, cycle)
+            return self.render(
+                "recording.html",
+                recorder,
+                is_available=can_record(request.ledger),
+                is_authority=request.source == f"/authorities/{frame.authority}",
+                units=recorder.units,
+                pending=recorder.pending,
+                has_rulebook=frame.rulebook is not None,
+                grants={name: frame.recording.units_of(name) for name in frame.recording.recorders},
+                chosen=chosen,
+                forms=_titled(request, forms),
+                grant_tasks=[task for task in own_tasks if task.event in _GRANT_EVENTS],
+                answer_tasks=[task for task in own_tasks if task.event == "dispute-answered"],
+                entries=entries,
+                responses={
+                    entry.position: response_tasks(request, entry.record)
+                    for entry in entries
+                    if entry.record
+                },
+                unconfirmed=len(_unconfirmed(entries)),
+            )
+
+    def confirm_all(self, code: given.Code, cycle: given.Cycle) -> Response:
+        """Render the review that confirms every record in force to which the unit has not responded."""
+        with self.moments.reading() as read:
+            recorder = self.recorder(code, cycle, read)
+            plan, entries = (
+                BatchPlan(recorder.request),
+                _unconfirmed(_records_for(recorder.request, cycle)),
+            )
+            for entry in entries:
+                plan.add(cycle, RecordConfirmed(unit=code, record=entry.hash))
+            title = recorder.request.formatter.t(
+                "Xác nhận các nội dung nhập thay", "Confirm the records"
+            )
+            return self.review(recorder, plan, title, "", {}, confirmed=entries)
+
+    def step_form(self, code: given.Code, cycle: given.Cycle, step: StepName) -> Response:
+        """Render the form that records one step for many units."""
+        with self.moments.reading() as read:
+            form = self._step(code, cycle, step, read)
+            return self._render_step(form, step, form.initial())
+
+    async def submit_step(
+        self, request: Request, code: given.Code, cycle: given.Cycle, step: StepName
+    ) -> Response:
+        """Handle a step's form: show it again with errors, or show the review."""
+        typed = await read_form(request)
+        return await asyncio.to_thread(self._handle_step, code, cycle, step, typed)
+
+    def _step(self, code: str, cycle: str, name: str, read: ReadSnapshot) -> Step:
+        recorder = self.recorder(code, cycle, read)
+        kind: type[Step] = require_found(STEPS.get(name) if recorder.units else None, name)
+        return kind(recorder)
+
+    def _handle_step(self, code: str, cycle: str, name: str, typed: FormInput) -> Response:
+        with self.moments.reading() as read:
+            step = self._step(code, cycle, name, read)
+            recorder = step.recorder
+            if EDIT_FIELD in typed:
+                return self._render_step(step, name, typed)
+            parsed, at = parse_form(step.fields(), typed), submission_time(recorder.request, typed)
+            if isinstance(at, FieldError):
+                return self._render_step(step, name, typed, [at])
+            if parsed.faults:
+                return self._render_step(step, name, typed, parsed.faults)
+            plan = BatchPlan(recorder.request, at)
+            step.add_events(plan, parsed.data)
+            if recorder.errors or not (plan.events or plan.unchanged):
+                return self._render_step(step, name, typed, recorder.errors or [_NOTHING_CHOSEN])
+            title = recorder.request.formatter.t(step.title.vi, step.title.en)
+            return self.review(recorder, plan, title, f"/{name}", typed)
+
+    def _render_step(
+        self, step: Step, name: str, typed: FormInput, errors: Iterable[FieldError] = ()
+    ) -> Response:
+        request, cycle = step.recorder.request, step.recorder.cycle
+        formatter = request.formatter.for_cycle(cycle)
+        messages = {error.field: error.en if formatter.english else error.vi for error in errors}
+        names = Names(request.ledger, request.read, formatter, cycle, request.now)
+        units = {unit: formatter.name(unit) for unit in (*step.recorder.units, *names.units)}
+        more = typed.get(EDIT_FIELD, ("",))[0]
+        builder = FormBuilder(
+            formatter.english,
+            lambda kind: units if kind == "unit" else names.of(kind),
+            names.word,
+            names.heading,
+            typed,
+            messages,
+            more=more,
+            own=names.own,
+        )
+        fields = builder.fields(step.fields())
+        field_labels = dict(labels(fields))
+        response = self.render(
+            "recording_step.html",
+            step.recorder,
+            f"/{name}",
+            step=name,
+            title=formatter.t(step.title.vi, step.title.en),
+            # The form's script needs a signer and a subject for its uploads.
+            task=Task(name, request.source, Offer(NOTHING, cycle), None),
+            fields=fields,
+            has_units=bool(step.units),
+            more=more,
+            is_again=EDIT_FIELD in typed,
+            faults=messages,
+            wrong=[(field, field_labels.get(field, ""), text) for field, text in messages.items()],
+            clock=sandbox_clock(request, typed),
+        )
+        response.status_code = 422 if messages else 200
+        return response
+
+
+def _titled(request: DeskRequest, tasks: Iterable[Task]) -> list[tuple[Task, str]]:
+    return [(task, task_title(task, request.names(task))) for task in tasks]
+
+
+def _records_for(request: DeskRequest, cycle: str) -> list[TimelineEntry]:
+    """Return the entries that were recorded on behalf of the requesting unit."""
+    records = records_of(request.read, cycle).values()
+    own = [record.position for record in records if request.source == f"/units/{record.unit}"]
+    return list(timeline_entries_at(request.read, own).values())
+
+
+def _unconfirmed(entries: Iterable[TimelineEntry]) -> list[TimelineEntry]:
+    return [
+        entry
+        for entry in entries
+        if entry.replaced is None and entry.record and entry.record.state == "recorded"
+    ]
