@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from dataclasses import replace
 from typing import TYPE_CHECKING
 
 import pytest
@@ -11,6 +10,8 @@ import pytest
 from services.portal.desk.conference import members_without_keys
 from tests.portal.desk.stopped import stopped_before
 from tests.portal.pages.html import Page
+from thidua.contracts.units import KeyRevoked
+from thidua.deciding.offers import said
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Callable
@@ -124,13 +125,14 @@ def test_members_without_a_signing_key_are_named_before_they_are_to_vote(
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:
     year = stopped_before(tmp_path_factory.getbasetemp() / chair_opens.__name__, chair_opens)
-    registry = year.ledger.registry("BVHTTDL")
-    assert members_without_keys(registry, ("LCA", "LCH")) == []
-    lost = {kid: replace(one, status="revoked") for kid, one in registry.keys.items()}
-    of_unit = {
-        kid: lost[kid] if one.owner == "/units/LCA" else one for kid, one in registry.keys.items()
-    }
-    assert members_without_keys(replace(registry, keys=of_unit), ("LCA", "LCH")) == ["LCA"]
+    ledger, members = year.ledger, ("LCA", "LCH")
+    assert members_without_keys(ledger, "BVHTTDL", members) == []
+    revocations = [
+        said("/units/LCA", "BVHTTDL", ledger.clock, KeyRevoked(kid=kid, reason="Mất máy tính"))
+        for kid, key in ledger.registry("BVHTTDL").keys.items()
+        if key.owner == "/units/LCA"
+    ]
+    assert members_without_keys(ledger.after(revocations), "BVHTTDL", members) == ["LCA"]
 
 
 @pytest.mark.parametrize("language", ["", "/en"])
