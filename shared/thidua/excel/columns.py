@@ -161,6 +161,9 @@ def chosen(column: Column, choice: Choice, rules: Rules, label: str, code: str) 
     """
     known = options(choice, rules)
     candidates = _matching_codes(choice, rules, label) or ({label} if label else set())
+    if choice == "criterion" and "." in code and candidates == {f"{code}0"}:
+        # A spreadsheet saves the code 1.10 as the number 1.1.
+        code = ""
     if code and len(candidates) != 1:
         candidates = {code} if not candidates or code in candidates else candidates
     unknown = _UNKNOWN_CHOICE_CODES.get(choice, SheetCode.CHOICE_UNKNOWN)

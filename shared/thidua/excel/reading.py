@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from thidua.excel._layout import is_note_row, is_signature_row, is_total_row
 from thidua.excel.cells import CellFaultError, Place, Raw, is_blank, label_of, text_of
 from thidua.excel.columns import CODE_OF, Column, chosen, in_measure
 from thidua.excel.evidence import NAMED, Files, FoundFile, file_name, names_in, nowhere
@@ -45,8 +46,10 @@ class SheetReading:
         self.faults: list[Fault] = faults_of(form, sheet, headings)
         self.skipped = 0
         self._choices: dict[tuple[str, str, str], str] = {}
+        self._footer_rows: set[int] = set()
+        rows = self._without_footer(self._parse_rows())
         self._check_merged_cells()
-        self.records = self._group_records(self._parse_rows())
+        self.records = self._group_records(rows)
 
     def place(self, row: int, column: Column) -> Place:
         """Return the location of the cell in *row* and *column*."""
@@ -63,7 +66,8 @@ class SheetReading:
     def _check_merged_cells(self) -> None:
         last = max(self.headings.places.values(), default=0)
         for area in self.sheet.facts.merged:
-            if area.bottom >= self.headings.row and area.left <= last:
+            is_footer = area.top in self._footer_rows
+            if area.bottom >= self.headings.row and area.left <= last and not is_footer:
                 place = self._place_at(max(area.top, self.headings.row), area.left)
                 given = f"{area.bottom - area.top + 1} × {area.right - area.left + 1} ô"
                 self.faults.append(place.fault(SheetCode.CELLS_MERGED, "từng ô riêng", given))
@@ -98,6 +102,31 @@ class SheetReading:
             if values or faults:
                 lines.append(_ParsedRow(Row(number, values, frozenset(bad)), touched, faults))
         return lines
+
+    def _without_footer(self, lines: list[_ParsedRow]) -> list[_ParsedRow]:
+        """Leave out totals, notes and the signature block, unless such a row names an item of the form's lists."""
+        parsed = {line.row.number: line.row for line in lines}
+        columns = [item for item in self.form.columns if item.heading in self.headings.places]
+        lists = [column.key for column in columns if column.choice is not None]
+        needed = {column.key for column in columns if column.needed}
+        is_signed = False
+        for number in range(self.headings.row + 1, len(self.sheet.cells) + 1):
+            texts = [raw for raw in self.sheet.cells[number - 1] if isinstance(raw, str)]
+            is_signed = is_signed or is_signature_row(texts)
+            row = parsed.get(number, Row(number, {}, frozenset()))
+            named = [key for key in lists if key in row.values]
+            if is_signed or is_note_row(texts):
+                is_footer = not named
+            else:
+                # A row of totals may repeat the unit's name.
+                is_footer = (
+                    not needed <= row.values.keys()
+                    and set(named) <= {"unit"}
+                    and any(is_total_row([text]) for text in texts)
+                )
+            if is_footer:
+                self._footer_rows.add(number)
+        return [line for line in lines if line.row.number not in self._footer_rows]
 
     def _parse_cell(self, column: Column, row: int, at: int, values: Values) -> Any:
         broken = self.sheet.facts.broken.get((row, at))

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
 import xlrd
 
+from thidua.excel._xls_formulas import gives_number
 from thidua.excel.compound import SIGNATURE, Compound
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import SHEET, Area, Bounds, SheetFacts
@@ -36,9 +37,10 @@ _CELLS_PER_STYLE: Final = 20
 """The number of cells that use as much memory as one style; Excel allows at most 4,000 styles."""
 _BIFF8: Final = 0x600
 _FORMULA: Final = 0x06
+_SHARED_FORMULA: Final = 0x4BC
 _CELLS: Final = {_FORMULA, 0x201, 0x203, 0x204, 0x205, 0x27E, 0xBD, 0xBE, 0xFD}
 _ALLOWED_RECORDS: Final = {
-    *_CELLS, _BOF, _EOF, _SHEET, _MERGED, 0x200, 0x208, 0x207, 0x221, 0x236, 0x4BC, 0x22, 0x42, 0x41E, _STYLE, 0xFC, 0x3C,
+    *_CELLS, _BOF, _EOF, _SHEET, _MERGED, 0x200, 0x208, 0x207, 0x221, 0x236, _SHARED_FORMULA, 0x22, 0x42, 0x41E, _STYLE, 0xFC, 0x3C,
 }  # fmt: skip
 """The record types that xlrd may read: those above, dimensions, rows, formula data, epoch, code page, formats and strings."""
 _IGNORED_RECORD_TYPE: Final = 0xFFFF
@@ -168,6 +170,8 @@ class _RecordScanner:
     found: dict[int, Formulas] = field(default_factory=dict)
     """The formula cells of each substream, keyed by the substream's offset."""
     by_libreoffice: bool = False
+    _shared: dict[bytes, bool] = field(default_factory=dict)
+    _last_formula: tuple[tuple[int, int], bytes] | None = None
     rows: int = 0
     row: int = 0
     width: int = 0
@@ -193,6 +197,8 @@ class _RecordScanner:
                     open_parts.pop()
                 case _ if kind in _CELLS and open_parts:
                     self._scan_cell_record(kind, data, self.found[open_parts[-1]])
+                case _ if kind == _SHARED_FORMULA and open_parts:
+                    self._scan_shared_formula(data, self.found[open_parts[-1]])
                 case _ if kind == _STYLE:
                     self.bounds.element(_CELLS_PER_STYLE)
                 case _ if kind == _MERGED:
@@ -226,7 +232,20 @@ class _RecordScanner:
         if kind == _FORMULA:
             # LibreOffice stores zero for a text formula that it has not recalculated.
             lost = self.by_libreoffice and data[6:14] == _NO_RESULT
-            formulas[row + 1, first + 1] = not lost
+            formulas[row + 1, first + 1] = not lost or self._gives_number(data[20:])
+            self._last_formula = (row + 1, first + 1), data[20:]
+
+    def _gives_number(self, formula: bytes) -> bool:
+        tokens = formula[2 : 2 + int.from_bytes(formula[:2], "little")]
+        return self._shared.get(tokens) or gives_number(tokens)
+
+    def _scan_shared_formula(self, data: bytes, formulas: Formulas) -> None:
+        """Handle the tokens that the preceding formula cell shares with later ones, which point to that cell."""
+        if self._last_formula is not None:
+            place, pointer = self._last_formula
+            self._shared[pointer[2:]] = is_number = self._gives_number(data[8:])
+            if is_number and place in formulas:
+                formulas[place] = True
 
     def _count_allocated_cells(self, row: int, width: int) -> None:
         """Count the cells and rows, including empty ones, that xlrd allocates to reach a position."""
