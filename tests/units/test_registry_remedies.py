@@ -43,6 +43,9 @@ def merger(code, into="LCA"):
     return u.UnitMerged(units=(code,), into=into, on=JUNE, basis="NQ 1")
 
 
+EARLIER_AWARD = u.AwardImported(
+    unit="LCA", year=1995, reference="co", title_vi="Cờ thi đua", basis="Sổ theo dõi"
+)
 MISTAKES = (
     u.CalendarPublished(year=2022, holidays=(date(2022, 1, 1),)),
     u.BaseSalarySet(amount=1, valid_from=JUNE, basis="NĐ 1"),
@@ -55,6 +58,7 @@ MISTAKES = (
         unit="LCA", name_vi="Sai", short_vi="Sai", valid_from=JUNE, basis="QĐ 1", kind_vi="Sở"
     ),
     u.LetterheadSet(unit="LCA", parent="UBND", place="Lào Cai"),
+    EARLIER_AWARD,
     merger("CBG"),
     u.UnitSplit(unit="CBG", into=("LCA", "LSN"), continues=False, on=JUNE, basis="NQ 1"),
     u.UnitDissolved(unit="CBG", receiving="LCA", on=JUNE, basis="NQ 1"),
@@ -159,3 +163,18 @@ def test_the_name_of_a_withdrawn_delegate_can_still_be_erased() -> None:
     accept(story, AT, "/units/LCA", withdrawal(delegate))
     erased = u.PersonalDataErased(unit="LCA", commitment="a" * 64, ground="request", basis="Đơn")
     accept(story, AT, "/units/LCA", erased)
+
+
+@pytest.mark.parametrize(
+    ("change", "code"),
+    [
+        ({}, Code.ALREADY_DONE),
+        ({"unit": "TQU"}, Code.UNIT_UNKNOWN),
+        ({"year": 2100}, Code.DATE_INVALID),
+        ({"year": 1996, "decided_on": date(2100, 1, 1)}, Code.DATE_INVALID),
+    ],
+)
+def test_an_award_is_imported_once_for_a_known_unit_and_a_past_date(change, code) -> None:
+    story = with_units()
+    accept(story, AT, MINISTRY, EARLIER_AWARD)
+    assert_refused(story.when(AT, MINISTRY, EARLIER_AWARD.model_copy(update=change)), code)

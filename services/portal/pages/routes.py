@@ -21,6 +21,7 @@ from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.cycles import all_cycles
+from services.reporting.projections.imported_awards import imported_awards_of
 from services.reporting.projections.officers import officers_by_year
 from services.reporting.projections.organisations import shared_terms
 from services.reporting.projections.parked import parked_entries
@@ -125,6 +126,7 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
                 source=f"/v1/units/{code}",
                 unit=record,
                 years=_unit_years(read, record),
+                imported=imported_awards_of(read, code),
             )
 
     @routes.get("/cum/{authority}/{cluster}")

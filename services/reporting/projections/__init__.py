@@ -16,6 +16,7 @@ from services.reporting.projections.dossiers import DOSSIERS
 from services.reporting.projections.eligibility import ELIGIBILITY
 from services.reporting.projections.examples import EXAMPLES
 from services.reporting.projections.file_signatures import FILE_SIGNATURES
+from services.reporting.projections.imported_awards import IMPORTED_AWARDS
 from services.reporting.projections.inspections import INSPECTIONS
 from services.reporting.projections.invitations import INVITATIONS
 from services.reporting.projections.keys import KEYS
@@ -76,6 +77,7 @@ ALL: tuple[Projection, ...] = (
     SIGNED_PAPERS,
     FILE_SIGNATURES,
     LETTERHEADS,
+    IMPORTED_AWARDS,
     CLASSES,
     COMMENDATIONS,
     ORGANISATIONS,

@@ -45,6 +45,19 @@ def judge_letterhead_set(data: u.LetterheadSet, context: RegistryContext) -> Jud
     return Recorded()
 
 
+def judge_award_imported(data: u.AwardImported, context: RegistryContext) -> Judgement:
+    """Validate an imported award. It may predate the unit's entry in the registry, but cannot lie in the future."""
+    if data.unit not in context.registry.units:
+        return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
+    latest = max(date(data.year, 1, 1), data.decided_on or date.min)
+    if latest > context.day:
+        facts = {"given": str(latest), "expected": Fact.UNTIL_DAY(context.day)}
+        return Refused(Code.DATE_INVALID, facts)
+    if (data.unit, data.year, data.reference) in context.registry.imported_awards:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.IMPORTED_AWARD(data.unit, data.year)})
+    return Recorded()
+
+
 def judge_unit_merged(data: u.UnitMerged, context: RegistryContext) -> Judgement:
     """Validate a merger: the merged units end on the given date, and the receiving unit must exist then."""
     return _check_restructuring(context.registry, data.units, (data.into,), data.on) or Recorded()

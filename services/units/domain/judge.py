@@ -148,6 +148,8 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return departments.judge_unit_registered(data, context)
         case u.UnitRenamedV2():
             return departments.judge_unit_renamed(data, context)
+        case u.AwardImported():
+            return departments.judge_award_imported(data, context)
         case u.LetterheadSet():
             return departments.judge_letterhead_set(data, context)
         case u.UnitMerged():

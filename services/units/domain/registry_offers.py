@@ -224,6 +224,11 @@ def _unit_offers(context: RegistryContext) -> Iterator[Offer]:
         yield _build_offer_with_editable_fields(
             u.UnitDissolved(unit=unit, on=today, basis=TEXT), context
         )
+        reference = free_name("kt", {name for _, _, name in context.registry.imported_awards})
+        award = u.AwardImported(
+            unit=unit, year=today.year - 1, reference=reference, title_vi=TEXT, basis=TEXT
+        )
+        yield _build_offer_with_editable_fields(award, context, "reference")
     for unit, other in pairwise(units[:2]):
         yield _build_offer_with_editable_fields(
             u.UnitMerged(units=(unit,), into=other, on=today, basis=TEXT), context

@@ -196,6 +196,11 @@ def _describe_records_depending_on_unit(code: str, registry: Registry) -> Iterat
         yield Fact.HAS_OPEN_INVITATION(code)
     if any(unit == code for unit, _ in registry.delegates):
         yield Fact.HAS_DELEGATE(code)
+    yield from (
+        Fact.IMPORTED_AWARD(code, year)
+        for unit, year, _ in sorted(registry.imported_awards)
+        if unit == code
+    )
     if code in registry.direct:
         yield Fact.HAS_REDIS_ACCESS(code)
 

@@ -571,6 +571,28 @@ class ClusterOrganised(RegistryEvent):
     organisation: Organisation
 
 
+class AwardImported(RegistryEvent):
+    """
+    An award that a unit received for a year that this log does not cover, entered from the authority's records.
+
+    It is the authority's statement, is always shown as imported, and changes no ranking, quota or reward.
+    *reference* distinguishes the awards of one unit and year. *authority_vi* is the body that conferred the
+    award, and *basis* names the source of the list.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.award-imported.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    unit: Code
+    year: Year
+    reference: Slug
+    title_vi: Name
+    decision: LegalBasis | None = None
+    decided_on: date | None = None
+    authority_vi: Name | None = None
+    basis: LegalBasis
+
+
 class UnitShared(RegistryEvent):
     """
     A unit, or its own authority, consents to the unit joining the clusters of a second *authority*.
@@ -1264,6 +1286,7 @@ UnitsRegistryEvent = (
     | AccessRevoked
     | ClusterFormed
     | ClusterOrganised
+    | AwardImported
     | UnitShared
     | UnitReferenced
     | UnitReferenceEnded

@@ -167,7 +167,7 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:
             return _apply_registry_event(without(registry, data) or registry, event)
 
 
-def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
+def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
     data = event.data
     match data:
         case u.LogOpened():
@@ -215,6 +215,9 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
                 sorted((*unit.names, _unit_name_from_event(data)), key=lambda n: n.valid_from)
             )
             return _with_updated_units(registry, replace(unit, names=names))
+        case u.AwardImported():
+            award = (data.unit, data.year, data.reference)
+            return replace(registry, imported_awards=registry.imported_awards | {award})
         case u.LetterheadSet():
             return replace(registry, letterheads=registry.letterheads | {data.unit})
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():

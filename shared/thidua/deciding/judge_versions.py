@@ -299,6 +299,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A show of hands or a paper count is recorded in one step, during or after the conference, with the discussion and conclusions.",
         ),
         Change(
+            "Cơ quan chủ trì nhập được khen thưởng các năm trước của đơn vị; việc này không đổi kết quả nào.",
+            "The authority can import the awards that a unit received in earlier years; they change no result.",
+        ),
+        Change(
             "Đơn vị tham gia được cụm của cơ quan khác bằng mã và khóa sẵn có, khi đơn vị hoặc cơ quan quản lý đồng ý.",
             "A unit can join another authority's cluster with its own code and keys, if the unit or its own authority consents.",
         ),

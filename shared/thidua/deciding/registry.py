@@ -192,6 +192,8 @@ class Registry:
     """Invitations by the id of their one-time key. These keys are not in ``keys``, because they represent nobody."""
     shared: frozenset[tuple[str, str]] = frozenset()
     referenced: Mapping[str, str] = field(default_factory=dict)
+    imported_awards: frozenset[tuple[str, int, str]] = frozenset()
+    """The unit, year and reference of each award that was imported from earlier records."""
 
     def event_key(self, kid: str) -> Key | None:
         """Return the registered or one-time key *kid*, for checking an event's signature."""

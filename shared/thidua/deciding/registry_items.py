@@ -43,6 +43,10 @@ def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C9
             return replace(registry, units=units, letterheads=letterheads)
         case u.UnitRenamedV2() if item.unit in registry.units:
             return _undo_unit_renaming(registry, item)
+        case u.AwardImported() if (
+            award := (item.unit, item.year, item.reference)
+        ) in registry.imported_awards:
+            return replace(registry, imported_awards=registry.imported_awards - {award})
         case u.LetterheadSet(unit=code) if code in registry.letterheads:
             return replace(registry, letterheads=registry.letterheads - {code})
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():

@@ -371,6 +371,7 @@ class Fact(Phrase):
     NO_CONSENT_OF = "the consent for {unit} was withdrawn", "việc đồng ý để {unit} tham gia đã được rút lại"
     CONSENT = "consent of the unit or its own authority", "đơn vị hoặc cơ quan quản lý đơn vị đồng ý"
     HAS_ACTIVE_KEY = "{unit} has an active key", "{unit} còn khóa đang dùng"
+    IMPORTED_AWARD = "an imported award of {unit} for {year}", "khen thưởng năm {year} đã nhập của {unit}"
     HAS_DELEGATE = "{unit} has a delegate", "{unit} có người đại diện"
     HAS_REDIS_ACCESS = "{unit} has Redis access", "{unit} được cấp quyền kết nối trực tiếp với hệ thống"
     CYCLE_IS_OPENED = "{name} has been opened", "năm thi đua {name} đã mở"

@@ -111,6 +111,11 @@ _ROWS: Final = {
         "{who} ghi tiêu đề văn bản của {unit}: {parent}, {place}",
         "{who} set the letterhead of {unit}: {parent}, {place}",
     ),
+    "units.award-imported": (
+        "ghi khen thưởng của năm trước",
+        "{who} nhập từ hồ sơ: {unit} được tặng “{title_vi}” năm {year}",
+        "{who} imported from its records: {unit} received “{title_vi}” for {year}",
+    ),
     "units.unit-merged": (
         "sáp nhập đơn vị",
         "{units} sáp nhập vào {into} từ ngày {on}",

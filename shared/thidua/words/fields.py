@@ -387,6 +387,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "parent": FieldWords(
         "Cơ quan chủ quản", "Parent body", "Ví dụ UBND tỉnh Lào Cai.", "Such as UBND tỉnh Lào Cai."
     ),
+    "award-imported/reference": FieldWords("Ký hiệu", "Reference"),
+    "award-imported/title_vi": FieldWords("Danh hiệu, hình thức khen thưởng", "Award"),
+    "award-imported/authority_vi": FieldWords("Cấp khen thưởng", "Conferred by"),
     "letterhead-set/place": FieldWords(
         "Nơi ban hành văn bản", "Place of issue", "Ví dụ Lào Cai.", "Such as Lào Cai."
     ),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import csv
 import io
+import struct
 from pathlib import Path
 
 import pytest
@@ -29,8 +30,8 @@ def with_footer(*rows):
 
 def test_totals_notes_and_signatures_under_a_form_are_not_rows_of_data():
     report = with_footer(
-        ["Tổng cộng", "", "", "", "100", "100"],
-        ["Sở VHTTDL Lào Cai", "", "Tổng điểm", "", "100", "100"],
+        ["Tổng cộng", "", "", "", "100", "", "100"],
+        ["Sở VHTTDL Lào Cai", "", "Tổng điểm", "", "100", "", "100"],
         ["Ghi chú: chấm đến 31/10"],
         ["", "", "", "", "Lào Cai, ngày 02 tháng 11 năm 2020"],
         ["NGƯỜI LẬP BIỂU", "", "", "", "THỦ TRƯỞNG ĐƠN VỊ"],
@@ -41,9 +42,10 @@ def test_totals_notes_and_signatures_under_a_form_are_not_rows_of_data():
 
 
 def test_a_row_of_data_is_not_lost_among_them():
-    assert found(with_footer(["Tổng công ty Điện", "", "", "", "100", "100"])) != []
+    assert found(with_footer(["Tổng công ty Điện", "", "", "", "100", "", "100"])) != []
     assert (
-        found(with_footer(["NGƯỜI LẬP BIỂU"], ["Sở VHTTDL Lào Cai", "", "Khác", "", "", "1"])) != []
+        found(with_footer(["NGƯỜI LẬP BIỂU"], ["Sở VHTTDL Lào Cai", "", "Khác", "", "", "", "1"]))
+        != []
     )
 
 
@@ -65,15 +67,28 @@ def test_a_tenth_criterion_that_was_saved_as_the_first_is_found_by_its_name():
 
 
 def test_a_formula_that_gives_zero_has_a_result_in_an_xls_from_libreoffice():
-    """
-    LibreOffice converted a sheet with ``=5-5``, ``=SUM(B1:B2)``, ``=IF(B1>0,2,0)``, ``=ROUND(B1,1)`` and
-    ``=B5*2`` filled down in A1 to A7. It stored the same zero for the text of ``="a"&"b"`` in A8.
-    """
-    [sheet] = open_book((SAVED / "cong-thuc-bang-0.xls").read_bytes()).sheets
-    assert [row[0] for row in sheet.cells[:7]] == [0] * 7
-    assert [*sheet.facts.broken] == [(8, 1)]
+    raw = (SAVED / "nhu-hien.xls").read_bytes()
+    zeroed = raw.replace(struct.pack("<d", 900 / 11), bytes(8))
+    assert zeroed != raw
+    assert [sheet.facts.broken for sheet in open_book(zeroed).sheets if sheet.facts.broken] == []
 
 
-@pytest.mark.parametrize("tokens", [b"", b"\x44\0\0\0\0", b"\x17\x01\0a", b"\xff\x03"])
-def test_a_reference_a_text_or_a_damaged_formula_may_not_be_a_number(tokens):
-    assert not gives_number(tokens)
+@pytest.mark.parametrize(
+    ("formula", "tokens", "is_number"),
+    [
+        ("B1-5", "4400000100 1e0500 04", True),
+        ("SUM(B1:B2)", "250000010001000100 19100000", True),
+        (
+            "IF(B1>0,2,0)",
+            "4400000100 1e0000 0d 19020700 1e0200 19080a00 1e0000 19080300 42030100",
+            True,
+        ),
+        ("ROUND(B1,1)", "4400000100 1e0100 411b00", True),
+        ('IF(B1,"a",0)', "4400000100 17010061 1e0000 42030100", False),
+        ('"a"&1', "17010061 1e0100 08", False),
+        ("+B1", "4400000100 12", False),
+        ("damaged", "ff03", False),
+    ],
+)
+def test_only_a_formula_that_cannot_give_text_counts_as_zero(formula, tokens, is_number):
+    assert gives_number(bytes.fromhex(tokens)) is is_number, formula

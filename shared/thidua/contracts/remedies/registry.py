@@ -134,6 +134,9 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         until=_ANY_TIME,
         effect=_NO_EFFECT,
     ),
+    u.AwardImported: _correctable_by_authority(
+        "unit", "year", "reference", until=_ANY_TIME, effect=_NO_EFFECT
+    ),
     u.UnitMerged: _correctable_by_authority(
         "into", "on", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED
     ),

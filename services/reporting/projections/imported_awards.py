@@ -1,0 +1,61 @@
+"""The read model of the awards that units received before the log existed, as their authority imported them."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from services.reporting.columns import code, day, number, position, read_model, text
+from services.reporting.projection import Projection
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
+
+imported_awards = read_model(
+    "imported_awards",
+    "Khen thưởng các năm trước, nhập từ hồ sơ",
+    "Awards of earlier years, imported from records",
+    code("unit", key=True),
+    number("year", key=True),
+    code("reference", "ký hiệu trong năm của đơn vị", "reference within the unit's year", key=True),
+    text("title_vi", "danh hiệu, hình thức khen thưởng", "the title or commendation"),
+    text("decision", "số quyết định", "number of the decision"),
+    day("decided_on"),
+    text("authority_vi", "cấp khen thưởng", "who conferred it"),
+    text("basis"),
+    position(),
+)
+
+IMPORTED_AWARDS = Projection(
+    "imported_awards", "Khen thưởng các năm trước", "Awards of earlier years", 1, imported_awards
+)
+
+
+@IMPORTED_AWARDS.on(u.AwardImported)
+def _on_award_imported(entry: ProjectedEntry, data: u.AwardImported, rows: Rows) -> None:
+    rows.put(imported_awards, **data.model_dump(mode="json"), position=entry.position)
+
+
+@IMPORTED_AWARDS.on_withdrawn(u.AwardImported)
+def _on_award_withdrawn(_entry: ProjectedEntry, item: u.AwardImported, rows: Rows) -> None:
+    rows.delete(imported_awards, item.unit, item.year, item.reference)
+
+
+class ImportedAward(NamedTuple):
+    """An award of an earlier year. The log holds the authority's statement of it, not the decision."""
+
+    year: int
+    title_vi: str
+    decision: str | None
+    decided_on: str | None
+    authority_vi: str | None
+    position: int
+
+
+def imported_awards_of(read: ReadSnapshot, unit: str) -> list[ImportedAward]:
+    """Return a unit's imported awards, latest year first."""
+    rows = read.rows(imported_awards, unit=unit)
+    awards = (ImportedAward(*(row[name] for name in ImportedAward._fields)) for row in rows)
+    return sorted(awards, key=lambda award: (-award.year, award.position))
