@@ -15,13 +15,25 @@ if TYPE_CHECKING:
     from thidua.contracts.pledges import PledgeDraftedV2
     from thidua.deciding.state import Folded
 
-__all__ = ["JUDGE", "has_pledge", "latest_draft", "open_version", "units_yet_to_sign"]
+__all__ = [
+    "JUDGE",
+    "has_pledge",
+    "latest_draft",
+    "next_version",
+    "open_version",
+    "units_yet_to_sign",
+]
 
 
 def latest_draft(state: Folded[Cycle], subject: str) -> PledgeDraftedV2 | None:
     """Return the latest draft of a cycle's pledge, or ``None`` if it has none."""
     draft = state.cycle(subject).draft
     return None if draft is None else draft.data
+
+
+def next_version(state: Folded[Cycle], subject: str) -> int:
+    """Return the version number that the next draft of a cycle's pledge must have."""
+    return state.cycle(subject).version + 1
 
 
 def has_pledge(state: Folded[Cycle], subject: str) -> bool:

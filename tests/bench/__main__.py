@@ -16,6 +16,7 @@ from tests.bench.auditing import audited
 from tests.bench.desk import Crowd, desk_used
 from tests.bench.door import door_measured, door_memory
 from tests.bench.figures import Report
+from tests.bench.imports import units_imported
 from tests.bench.load import JUDGES, Signed
 from tests.bench.measures import (
     Bench,
@@ -42,7 +43,7 @@ from thidua.testing.servers import postgres_server
 T = TypeVar("T")
 
 PARTS: Final = ("start", "excel", "door", "log", "votes", "desk")
-LONG: Final = ("peers", "years", "archive", "pages")
+LONG: Final = ("peers", "years", "archive", "pages", "import")
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
 SHORT: Final = (1, 3_000, 6_000, 4.0)
@@ -101,6 +102,8 @@ def main() -> int:
             if "pages" in parts:
                 sizes = SHORT_PROVINCE if options.short else FULL_PROVINCE
                 pages_measured(report, options.province or folder, *sizes)
+            if "import" in parts:
+                units_imported(report, folder / "import", 2 if options.short else 100)
     print(report.table())
     runs, events, many, _ = SHORT if options.short else FULL
     document = report.document(runs=runs, events=events, most=many, short=options.short)

@@ -11,6 +11,7 @@ from services.portal.desk.batches import find_batches
 from services.portal.desk.closing_preview import ClosingPreview, preview_closing
 from services.portal.desk.conference import cycle_in_conference
 from services.portal.desk.display_names import Names, task_title
+from services.portal.desk.import_cycle_kinds import open_imports
 from services.portal.desk.protests import contestable_scores, point_adjustments
 from services.portal.desk.step_tasks import task_for_step, with_due_steps_required
 from services.portal.desk.tasks import by_urgency
@@ -29,6 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
     from services.portal.desk.batches import Batch
+    from services.portal.desk.import_kinds import ImportKind
     from services.portal.desk.protests import ContestableScore
     from services.portal.desk.request_context import DeskRequest
     from services.portal.desk.tasks import Task
@@ -75,6 +77,11 @@ class CycleView:
     def is_authority(self) -> bool:
         """Whether the user is the cycle's authority."""
         return self.request.source == f"/authorities/{self.record.authority}"
+
+    @property
+    def imports(self) -> list[ImportKind]:
+        """The tables that the user can import for this year."""
+        return open_imports(self.request, self.cycle)
 
     @cached_property
     def board(self) -> Board:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import base64
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from fastapi import Request
 from starlette.datastructures import UploadFile
@@ -19,11 +19,15 @@ if TYPE_CHECKING:
 
     from thidua.excel.checking import Report
 
+T = TypeVar("T")
+
 XLSX: Final = MEDIA["xlsx"]
 ACCEPTED_EXTENSIONS: Final = ".xlsx,.xls,.ods,.csv"
 """The file extensions that the upload field accepts."""
 UPLOAD_FIELD: Final = "tep"
 """The name of the form field that carries the file."""
+PASTE_FIELD: Final = "noi-dung"
+"""The name of the form field for pasted rows, which count as a text file if no file is chosen."""
 _MULTIPART_OVERHEAD: Final = 20_000
 """The bytes allowed for multipart boundaries and other fields, in addition to the file."""
 _UPLOAD_TIMEOUT_SECONDS: Final = 60
@@ -37,8 +41,8 @@ class WorkbookReader:
     def __init__(self) -> None:
         self._busy = asyncio.Semaphore(_MAX_CONCURRENT_READS)
 
-    async def read(self, request: Request, check: Callable[[bytes], Report]) -> Report:
-        """Return the validation report for the uploaded file; raise WorkbookError if the upload is missing or times out."""
+    async def read(self, request: Request, check: Callable[[bytes], T]) -> T:
+        """Return what *check* makes of the uploaded file; raise WorkbookError if the upload is missing or times out."""
         try:
             async with asyncio.timeout(_UPLOAD_TIMEOUT_SECONDS):
                 raw = await _read_upload(request)
@@ -70,9 +74,9 @@ async def _read_upload(request: Request) -> bytes | None:
     try:
         async with Request(request.scope, receive).form(max_files=1, max_fields=4) as form:
             upload = form.get(UPLOAD_FIELD)
-            if not isinstance(upload, UploadFile):
-                return None
-            return await upload.read()
+            content = await upload.read() if isinstance(upload, UploadFile) else None
+            pasted = form.get(PASTE_FIELD)
+            return pasted.encode() if not content and isinstance(pasted, str) else content
     except (MultiPartException, KeyError, ValueError):
         return None
 

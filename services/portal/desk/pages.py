@@ -14,6 +14,7 @@ from services.portal.desk.dossiers_page import dossier_pages
 from services.portal.desk.form_page import form_pages
 from services.portal.desk.guide_pages import guide_pages
 from services.portal.desk.home_page import home_pages
+from services.portal.desk.import_page import import_pages
 from services.portal.desk.invitation_pages import invitation_pages
 from services.portal.desk.judge_upgrade import judge_upgrade_pages
 from services.portal.desk.keys import key_pages
@@ -53,6 +54,7 @@ def add_desk(
         year_end_pages(read_models, renderer, live),
         registry_pages(read_models, renderer, live),
         judge_upgrade_pages(read_models, renderer, live),
+        import_pages(read_models, renderer, live),
         batch_pages(read_models, renderer, live),
         recorded_workbook_pages(read_models, renderer, live),
         recording_pages(read_models, renderer, live),

@@ -68,7 +68,8 @@ def test_a_tenth_criterion_that_was_saved_as_the_first_is_found_by_its_name():
 
 def test_a_formula_that_gives_zero_has_a_result_in_an_xls_from_libreoffice():
     raw = (SAVED / "nhu-hien.xls").read_bytes()
-    zeroed = raw.replace(struct.pack("<d", 900 / 11), bytes(8))
+    sheet = next(sheet for sheet in open_book(raw).sheets if sheet.facts.results)
+    zeroed = raw.replace(struct.pack("<d", sheet.raw(*min(sheet.facts.results))), bytes(8))
     assert zeroed != raw
     assert [sheet.facts.broken for sheet in open_book(zeroed).sheets if sheet.facts.broken] == []
 

@@ -1,0 +1,143 @@
+"""
+The state of an import between requests. The server stores nothing, so the form carries the file's text.
+
+Tables with the same headings share one choice of columns, so a workbook with a sheet per cluster asks once.
+"""
+
+from __future__ import annotations
+
+import zlib
+from base64 import urlsafe_b64decode, urlsafe_b64encode
+from dataclasses import dataclass, replace
+from hashlib import sha256
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pydantic import TypeAdapter
+
+from services.portal.importing.cells import Grid
+from services.portal.importing.tables import find_tables, likely_tables
+from thidua.excel.faults import SheetCode, WorkbookError
+from thidua.excel.scanning import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Area, Bounds, column_letters
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.importing.tables import Field, Table
+
+GRIDS_FIELD: Final = "du-lieu"
+TABLES_FIELD: Final = "bang"
+SEEN_FIELD: Final = "da-xem"
+"""The digest of the choices with which the preview was shown. If they change, it is shown again."""
+_MAX_PACKED: Final = 350_000
+_MAX_UNPACKED: Final = 3_000_000
+_MAX_GRIDS: Final = 300
+_SAMPLE_LENGTH: Final = 40
+_GRIDS: Final = TypeAdapter(tuple[Grid, ...])
+
+
+def pack_grids(grids: tuple[Grid, ...]) -> str:
+    """Encode grids for a hidden field; raise ``WorkbookError`` if the form could not carry them."""
+    _check_size(grids)
+    text = _GRIDS.dump_json(grids)
+    packed = urlsafe_b64encode(zlib.compress(text)).decode()
+    if len(packed) > _MAX_PACKED or len(text) > _MAX_UNPACKED:
+        raise WorkbookError(SheetCode.SHEET_TOO_LARGE)
+    return packed
+
+
+def unpack_grids(packed: str) -> tuple[Grid, ...]:
+    """Decode the hidden field; raise ``WorkbookError`` if it is damaged or exceeds the limits of a file."""
+    try:
+        text = zlib.decompressobj().decompress(urlsafe_b64decode(packed), _MAX_UNPACKED)
+        grids = _GRIDS.validate_json(text)
+    except (ValueError, zlib.error):
+        raise WorkbookError(SheetCode.FILE_DAMAGED) from None
+    _check_size(grids)
+    return grids
+
+
+def _check_size(grids: Sequence[Grid]) -> None:
+    bounds = Bounds()
+    for grid in grids:
+        width = max(map(len, grid.rows), default=0)
+        if len(grids) > _MAX_GRIDS or len(grid.rows) > MAX_ROWS or width > MAX_COLUMNS:
+            limits = f"≤ {_MAX_GRIDS} bảng, {MAX_ROWS} dòng, {MAX_COLUMNS} cột, {MAX_CELLS} ô"
+            raise WorkbookError(SheetCode.SHEET_TOO_LARGE, limits)
+        bounds.element(len(grid.rows) * width)
+        for top, left, bottom, right in grid.merged:
+            if not (0 <= top <= bottom and 0 <= left <= right):
+                raise WorkbookError(SheetCode.FILE_DAMAGED)
+            bounds.merge(Area(top, left, bottom, right))
+
+
+class Layout(NamedTuple):
+    """The choice of columns for the tables that share their headings; ``number`` is the index of the first."""
+
+    number: int
+    table: Table
+
+    @property
+    def options(self) -> list[str]:
+        """The label of each column: its letter, and its heading or else its first value."""
+        table = self.table
+        body = range(table.first_row, len(table.grid.rows))
+        samples = (
+            heading or next(filter(None, (table.grid.text(row, column) for row in body)), "")
+            for column, heading in enumerate(table.headings)
+        )
+        return [
+            f"{column_letters(column)}: {text[:_SAMPLE_LENGTH]}"
+            for column, text in enumerate(samples, 1)
+        ]
+
+
+@dataclass(frozen=True)
+class TableChoice:
+    """All tables of a file with the user's choices applied, the indexes of the chosen ones, and their layouts."""
+
+    tables: list[Table]
+    chosen: list[int]
+    layouts: list[Layout]
+
+    @property
+    def chosen_tables(self) -> list[Table]:
+        """The tables to import."""
+        return [self.tables[index] for index in self.chosen]
+
+    def digest(self) -> str:
+        """Return a value that changes whenever the choices do."""
+        choices = [(table.first_row, sorted(table.columns.items())) for table in self.tables]
+        return sha256(repr((self.chosen, choices)).encode()).hexdigest()[:16]
+
+
+def choose_tables(
+    grids: Sequence[Grid], fields: Sequence[Field], typed: FormInput, *, one_sheet: bool
+) -> TableChoice:
+    """Propose tables and columns, and apply what the user chose instead."""
+    proposed = find_tables(grids, fields)
+    chosen = likely_tables(proposed, fields, one_sheet=one_sheet)
+    if TABLES_FIELD in typed:
+        chosen = [index for index in range(len(proposed)) if str(index) in typed[TABLES_FIELD]]
+    first_with: dict[tuple[str, ...], int] = {}
+    tables, layouts = list(proposed), {}
+    for index in chosen:
+        table = proposed[index]
+        number = first_with.setdefault(table.headings, index)
+        columns = {}
+        for field in fields:
+            text = typed.get(f"cot/{number}/{field.key}", (str(table.columns.get(field.key)),))[0]
+            if (column := _index(text, len(table.headings))) is not None:
+                columns[field.key] = column
+        row = _index(typed.get(f"dong-dau/{index}", ("",))[0], len(table.grid.rows) + 1)
+        tables[index] = replace(
+            table, columns=columns, first_row=row - 1 if row else table.first_row
+        )
+        layouts.setdefault(number, Layout(number, tables[index]))
+    return TableChoice(tables, chosen, list(layouts.values()))
+
+
+def _index(text: str, limit: int) -> int | None:
+    """Return the number in *text* if it is below *limit*."""
+    is_number = text.isascii() and text.isdecimal() and len(text) <= len(str(limit))
+    return int(text) if is_number and int(text) < limit else None
