@@ -60,7 +60,10 @@ def units_imported(report: Report, folder: Path, clusters: int) -> None:
         last = f"{served.url}/v1/units/XA-SO-{units}"
         wait_until(lambda: "CUM-" in httpx.get(last, timeout=60).text, "the read models")
         shown = time.perf_counter()
-        cpu = [sum(cpu_seconds(process) for process in group if process.is_running()) for group in (server, browser)]
+        cpu = [
+            sum(cpu_seconds(process) for process in group if process.is_running())
+            for group in (server, browser)
+        ]
     name = f"import of {units} units in {clusters} clusters, from file to pages"
     report.add(name, "s", [shown - started], at_most=TARGET_SECONDS)
     report.add("… reading and preview", "s", [previewed - started])
