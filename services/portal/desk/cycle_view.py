@@ -21,6 +21,7 @@ from services.reporting.projections.board import board, reached_milestones
 from services.reporting.projections.cycles import Cycle, cycle_of
 from services.reporting.projections.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.ranking import ranking
+from services.reporting.projections.records import recorders_for
 from services.reporting.projections.scores import protests, reports, sheets, teams
 from services.reporting.stages import Stage, cycle_stages
 from thidua.contracts import CONTRACTS
@@ -121,7 +122,19 @@ class CycleView:
     @property
     def is_recorder(self) -> bool:
         """Whether the user may record for other units in this year, as the cluster's secretary does."""
-        return bool(self.request.ledger.frame(self.cycle).recording.units_of(self.request.code))
+        return bool(self.represented)
+
+    @property
+    def represented(self) -> tuple[str, ...]:
+        """The units for which the user may record in this year."""
+        return self.request.ledger.frame(self.cycle).recording.units_of(self.request.code)
+
+    @property
+    def is_represented(self) -> bool:
+        """Whether another may record, or has recorded, on the user's behalf in this year."""
+        code, grants = self.request.code, self.request.ledger.frame(self.cycle).recording.grants
+        recorders = {recorder for recorder, unit in grants if unit == code}
+        return bool((recorders | recorders_for(self.request.read, self.cycle, code)) - {code})
 
     @cached_property
     def tasks(self) -> tuple[Task, ...]:

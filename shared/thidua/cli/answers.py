@@ -237,6 +237,7 @@ def document_of(item: Item) -> dict[str, Any]:
         "hash": item.signed.hash if item.signed is not None else None,
         "answer": item.answer,
         **({} if item.correction is None else {"correction": item.correction}),
+        **item.paper,
     }
 
 

@@ -44,13 +44,14 @@ if TYPE_CHECKING:
 
 MAX_EVENTS = 1000
 """The maximum number of events in one file."""
+_ATTRIBUTES = ("correction", "onbehalfof", "document", "stated")
 
 app = typer.Typer(help="Ký và gửi sự kiện. / Sign and send events.", no_args_is_help=True)
 
 File = Annotated[
     Path,
     typer.Argument(
-        help='JSON file with "type", "subject", "data" and optionally "id" and "correction", or an "events" list of these; - for standard input.'
+        help='JSON file with "type", "subject", "data" and optionally "id", "correction", "onbehalfof", "document" and "stated", or an "events" list of these; - for standard input.'
     ),
 ]
 
@@ -172,7 +173,7 @@ def sign_event(
             event["subject"],
             event["data"],
             event_id=event.get("id"),
-            correction=event.get("correction"),
+            **{name: event.get(name) for name in _ATTRIBUTES},
         )
     )
 
@@ -208,7 +209,7 @@ def send_event(
                 event["data"],
                 event_id=event.get("id"),
                 again=True,
-                correction=event.get("correction"),
+                **{name: event.get(name) for name in _ATTRIBUTES},
             )
             for event in events
         ]

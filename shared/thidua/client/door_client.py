@@ -98,7 +98,7 @@ class Publisher:
         correction: str | None = None,
         onbehalfof: str | None = None,
         document: str | None = None,
-        stated: date | None = None,
+        stated: date | str | None = None,
     ) -> str:
         """
         Sign an event of the type *wire_type* and return it as a compact JWS.
@@ -116,7 +116,7 @@ class Publisher:
             "correction": correction,
             "onbehalfof": onbehalfof,
             "document": document,
-            "stated": stated and stated.isoformat(),
+            "stated": stated and str(stated),
         }
         payload = {
             "specversion": "1.0",

@@ -85,7 +85,7 @@ class NotDroppableError(RejectError):
 
 _SELECT_ITEMS: Final = """
 SELECT e.n, e.id, e.type, e.subject, e.data, e.time, e.service, e.state, e.answer, s.n, s.kid, s.service, s.seq, s.prev, s.hash, s.jws,
-  e.correction
+  e.correction, e.paper
 FROM events e LEFT JOIN signatures s ON s.hash = e.signed
 """
 _SELECT_SIGNATURES: Final = "SELECT n, kid, service, seq, prev, hash, jws FROM signatures"
@@ -184,6 +184,7 @@ class Outbox:
         event_id: str,
         time: datetime,
         correction: str | None = None,
+        paper: dict[str, str] | None = None,
     ) -> Item:
         """
         Store an event for sending. Once this returns, the event survives a killed process or a reboot.
@@ -191,13 +192,14 @@ class Outbox:
         Queueing the same id with the same content again returns the existing event. Raises ``IdUsedError`` if
         the content differs (unless the earlier event was dropped), ``NoTypeError`` if no service handles the
         type, and ``MalformedError`` if the data is too large. *correction* is the reason, if the event corrects
-        an earlier one.
+        an earlier one. *paper* holds the attributes of a record, as in :attr:`Item.paper`.
         """
         service = service_of(wire_type)
         if service is None:
             raise NoTypeError(wire_type)
         text = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
-        if (size := len(text.encode()) + _correction_reason_size_in_bytes(correction)) > MOST_DATA:
+        attributes = (json.dumps(item, ensure_ascii=False) for item in (correction, paper) if item)
+        if (size := len("".join((text, *attributes)).encode())) > MOST_DATA:
             raise MalformedError(
                 Code.TOO_LARGE,
                 "/data",
@@ -210,10 +212,10 @@ class Outbox:
             ).fetchone()
             if known != (None,):
                 item = _load_item(connection, *known)
-                if (
-                    item.says(wire_type, subject, json.loads(text))
-                    and item.correction == correction
-                ):
+                if item.says(wire_type, subject, json.loads(text)) and (
+                    item.correction,
+                    item.paper,
+                ) == (correction, paper or {}):
                     return item
                 if item.state is not State.DROPPED:
                     raise IdUsedError(event_id)
@@ -226,11 +228,12 @@ class Outbox:
                 service,
                 State.QUEUED,
                 correction,
+                json.dumps(paper) if paper else None,
             )
-            if correction is not None:
+            if correction is not None or paper:
                 connection.execute(f"PRAGMA user_version = {CORRECTIONS_VERSION}")
             cursor = connection.execute(
-                "INSERT INTO events (id, type, subject, data, time, service, state, correction) VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
+                "INSERT INTO events (id, type, subject, data, time, service, state, correction, paper) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?)",
                 values,
             )
             return _load_item(connection, cursor.lastrowid or 0)
@@ -384,12 +387,21 @@ class Outbox:
             ]
 
 
-def _correction_reason_size_in_bytes(correction: str | None) -> int:
-    return 0 if correction is None else len(json.dumps(correction, ensure_ascii=False).encode())
-
-
 def _item_from_row(row: tuple[Any, ...]) -> Item:
-    n, event_id, wire_type, subject, data, time, service, state, answer, *signed, correction = row
+    (
+        n,
+        event_id,
+        wire_type,
+        subject,
+        data,
+        time,
+        service,
+        state,
+        answer,
+        *signed,
+        correction,
+        paper,
+    ) = row
     return Item(
         n,
         event_id,
@@ -402,6 +414,7 @@ def _item_from_row(row: tuple[Any, ...]) -> Item:
         None if signed[0] is None else Version(*signed),
         None if answer is None or state == State.SIGNED else json.loads(answer),
         correction,
+        json.loads(paper or "{}"),
     )
 
 
@@ -469,6 +482,9 @@ def _sign_item(item: Item, publisher: Publisher) -> Version:
         time=item.time,
         event_id=item.id,
         correction=item.correction,
+        onbehalfof=item.paper.get("onbehalfof"),
+        document=item.paper.get("document"),
+        stated=item.paper.get("stated"),
     )
     event_hash = parse_jws(jws).hash
     return Version(item.n, publisher.kid, item.service, head.seq + 1, head.hash, event_hash, jws)

@@ -85,6 +85,8 @@ class Item:
     answer: dict[str, Any] | None = None
     correction: str | None = None
     """The reason, if the event corrects an earlier one."""
+    paper: dict[str, str] = field(default_factory=dict)
+    """The envelope attributes ``onbehalfof``, ``document`` and ``stated``, as far as the event has them."""
 
     @property
     def is_unsent(self) -> bool:

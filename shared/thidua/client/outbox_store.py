@@ -36,7 +36,7 @@ MOVED: Final = "moved-to-sqlite3"
 """The last record of a migrated journal. Release 0.1.0 stops at this record and asks for an upgrade."""
 _SCHEMA_VERSION: Final = 1
 CORRECTIONS_VERSION: Final = 2
-"""The version of an outbox that holds a correction. Release 0.2.0 refuses it, because it would drop the reason."""
+"""The version of an outbox that holds a correction or a record. Release 0.2.0 refuses it, because it would drop their attributes."""
 _LOCK_TIMEOUT: Final = 60.0
 """Seconds to wait for another process's lock on the database; a change takes milliseconds."""
 UNSENT_STATES: Final = "state IN ('queued', 'signed', 'stuck')"
@@ -44,7 +44,7 @@ _SCHEMA: Final = f"""
 CREATE TABLE events (
   n INTEGER PRIMARY KEY, id TEXT NOT NULL, type TEXT NOT NULL, subject TEXT NOT NULL, data TEXT NOT NULL, time TEXT NOT NULL,
   service TEXT NOT NULL, state TEXT NOT NULL, signed TEXT REFERENCES signatures (hash), answer TEXT,
-  correction TEXT
+  correction TEXT, paper TEXT
 );
 CREATE INDEX events_by_id ON events (id);
 CREATE INDEX events_unsent ON events (n) WHERE {UNSENT_STATES};
@@ -117,7 +117,8 @@ class OutboxStore:
                 if version > CORRECTIONS_VERSION:
                     raise NewerOutboxError(f"{STORE} {version}")
                 if version:
-                    _add_correction_column(connection)
+                    _add_column(connection, "correction")
+                    _add_column(connection, "paper")
             self._created = bool(version)
         self._created = self._created and exists
         return self._created
@@ -152,20 +153,20 @@ def _connect_to_sqlite(database: Path | str) -> sqlite3.Connection:
     return connection
 
 
-def _add_correction_column(connection: sqlite3.Connection) -> None:
-    """Add the ``correction`` column to an outbox database of release 0.2.0. That release can still use the file afterwards."""
-    query = "SELECT 1 FROM pragma_table_info('events') WHERE name = 'correction'"
-    if connection.execute(query).fetchone() is None:
+def _add_column(connection: sqlite3.Connection, name: str) -> None:
+    """Add a column to the events in an outbox of release 0.2.0. That release can still use the file afterwards."""
+    query = "SELECT 1 FROM pragma_table_info('events') WHERE name = ?"
+    if connection.execute(query, (name,)).fetchone() is None:
         connection.execute("BEGIN IMMEDIATE")
         # Another process may have added it while this one waited for the lock.
-        if connection.execute(query).fetchone() is None:
-            connection.execute("ALTER TABLE events ADD COLUMN correction TEXT")
+        if connection.execute(query, (name,)).fetchone() is None:
+            connection.execute(f"ALTER TABLE events ADD COLUMN {name} TEXT")
         connection.execute("COMMIT")
 
 
 def _import_journal_state(connection: sqlite3.Connection, journal_state: Holding) -> None:
     connection.executemany(
-        "INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL)",
+        "INSERT INTO events VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, NULL, NULL)",
         (
             (
                 item.n,

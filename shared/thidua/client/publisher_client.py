@@ -12,7 +12,7 @@ import time
 import uuid
 from contextlib import suppress
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
@@ -146,6 +146,9 @@ class PublisherClient:
         check: bool = True,
         again: bool = False,
         correction: str | None = None,
+        onbehalfof: str | None = None,
+        document: str | None = None,
+        stated: date | str | None = None,
     ) -> Item:
         """
         Queue an event and try once to send it. Return the item with its receipt, or still queued.
@@ -153,7 +156,8 @@ class PublisherClient:
         Pass an ``event_id`` if the program may be killed: publishing the same id again is idempotent. A
         dropped event stays dropped unless *again* is true. Raises ``FormFaultsError`` with all schema errors
         before anything is queued (unless ``check=False``), and ``IdUsedError`` for a known id with different
-        content. To correct an earlier event, publish it again and give the reason as *correction*.
+        content. To correct an earlier event, publish it again and give the reason as *correction*. To record
+        a unit's paper under a grant, pass *onbehalfof*, *document* and *stated*, as for ``Publisher.sign``.
         """
         item = self.queue(
             wire_type,
@@ -163,6 +167,9 @@ class PublisherClient:
             check=check,
             again=again,
             correction=correction,
+            onbehalfof=onbehalfof,
+            document=document,
+            stated=stated,
         )
         with suppress(
             RetryError
@@ -180,10 +187,15 @@ class PublisherClient:
         check: bool = True,
         again: bool = False,
         correction: str | None = None,
+        onbehalfof: str | None = None,
+        document: str | None = None,
+        stated: date | str | None = None,
     ) -> Item:
         """Queue an event for the next flush. Raises the same errors as ``publish``."""
+        given = {"onbehalfof": onbehalfof, "document": document, "stated": stated}
+        paper = {name: str(value) for name, value in given.items() if value is not None}
         if check:
-            checked_form(wire_type, subject, data, correction=correction)
+            checked_form(wire_type, subject, data, correction=correction, **paper)
         item = self.outbox.queue(
             wire_type,
             subject,
@@ -191,6 +203,7 @@ class PublisherClient:
             event_id=event_id or str(uuid.uuid4()),
             time=self.now(),
             correction=correction,
+            paper=paper,
         )
         if item.state is State.DROPPED and again:
             return self.outbox.reopen(item.n)

@@ -76,10 +76,23 @@ class FormFaultsError(RejectError):
         self.faults = faults
 
 
-def checked_form(wire_type: str, subject: str, data: Any, *, correction: str | None = None) -> None:
+def checked_form(
+    wire_type: str,
+    subject: str,
+    data: Any,
+    *,
+    correction: str | None = None,
+    **attributes: str | None,
+) -> None:
     """Validate an event against its schema; raise ``FormFaultsError`` with every error if it is invalid."""
     errors = form_faults(
-        {"type": wire_type, "subject": subject, "data": data, "correction": correction}
+        {
+            "type": wire_type,
+            "subject": subject,
+            "data": data,
+            "correction": correction,
+            **attributes,
+        }
     )
     if errors:
         raise FormFaultsError(errors)

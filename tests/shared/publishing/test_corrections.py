@@ -1,10 +1,11 @@
-"""The reason of a correction reaches the signed event through the outbox, packages and event files."""
+"""The attributes of a correction or a record reach the signed event through the outbox, packages and event files."""
 
 from __future__ import annotations
 
 import json
 import sqlite3
 from contextlib import closing
+from datetime import date
 
 import pytest
 
@@ -87,3 +88,24 @@ def test_an_event_file_gives_the_reason(desk):
     assert desk.run("event", "send", str(path)).code == 0
     [event] = json.loads(desk.run("outbox", "list", "--all", "--json").out)["events"]
     assert event["correction"] == REASON
+
+
+def test_an_event_file_gives_the_attributes_of_a_record(desk):
+    paper = {"onbehalfof": "SOB", "document": "Số 12/BC ngày 18/3/2024", "stated": "2024-03-20"}
+    path = desk.folder / desk.event()
+    event = json.loads(path.read_bytes())
+    path.write_text(json.dumps(event | paper | {"stated": "20/3/2024"}))
+    assert desk.run("event", "send", str(path)).code == 3
+    path.write_text(json.dumps(event | paper))
+    assert paper.items() <= payload_of(desk.run("event", "sign", str(path)).out.strip()).items()
+
+
+def test_the_outbox_keeps_and_signs_the_attributes_of_a_record(tmp_path):
+    sender, event = client(tmp_path, PretendDoor()), (TYPES["units"], SUBJECT, {"unit": "SOB"})
+    options = {"event_id": "r", "check": False, "onbehalfof": "SOB", "document": "Số 12/BC"}
+    sender.publish(*event, stated=date(2024, 3, 20), **options)
+    [item] = Outbox(tmp_path).items
+    assert payload_of(item.signed.jws)["stated"] == "2024-03-20"
+    assert (payload_of(item.signed.jws)["onbehalfof"], stored_version(tmp_path)) == ("SOB", 2)
+    with pytest.raises(IdUsedError):
+        sender.publish(*event, stated=date(2024, 3, 21), **options)
