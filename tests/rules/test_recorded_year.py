@@ -2,17 +2,20 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
 
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.sandbox import JUDGES
-from tests.audit.played import played
+from services.tools.scenarios.player import Player
+from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
+from tests.audit.played import PureDoor, played
 from tests.rules.recorded_year import AUTHORITY, CYCLE, ENTERED, recorded_year
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
+from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.deciding.log_index import Knowledge, recorded_event
 from thidua.log import read_entry
@@ -56,9 +59,20 @@ def test_a_service_that_skips_other_services_events_still_knows_every_record(tmp
     assert len(knowledge.fold.cycle(CYCLE).records) == len(records)
 
 
-@pytest.mark.parametrize(
-    "attribute", [{"onbehalfof": "LCA"}, {"document": "Số 1/CV"}, {"stated": date(2020, 1, 2)}]
-)
-def test_each_attribute_needs_judge_version_3(attribute, tmp_path_factory):
-    opened = events_of(SEED, tmp_path_factory.getbasetemp())[0]
-    assert (opened.since, opened._replace(**attribute).since) == (1, 3)
+@pytest.mark.parametrize("version", [1, 2])
+def test_earlier_judge_versions_refuse_the_grant_and_each_attribute(version, tmp_path):
+    seed = read_scenario(SEED)
+    opened = next(line for line in seed.lines if line.type == u.CycleOpened.TYPE)
+    changes = (
+        {"onbehalfof": "LCA"},
+        {"document": "Số 1/CV"},
+        {"stated": date(2020, 1, 2)},
+        {"type": r.RecordingGranted.TYPE, "data": {"recorder": AUTHORITY, "units": ["LCA"]}},
+    )
+    lines = tuple(
+        opened.model_copy(update={**change, "expect": "TYPE_UNKNOWN"}) for change in changes
+    )
+    scenario = replace(seed, lines=lines, numbers=tuple(range(len(lines))))
+    founding = replace(plan_sandbox_log(scenario, tmp_path), judges=version)
+    played_lines = Player(scenario, PureDoor(founding), founding.root, founding.root_kid).play()
+    assert (played_lines.recorded, played_lines.refused) == (0, len(changes))

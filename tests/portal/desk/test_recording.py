@@ -163,6 +163,8 @@ async def test_one_person_enters_last_year_in_four_confirmations_and_a_unit_disp
     assert (totals["LCH"], totals["LCA"], totals["SLA"]) == ("99.5", "98.0", "95.5")
 
     unit = Clerk(desk, "SLA")
+    assert unit.overview in await unit.get("/ban-lam-viec/SLA")
+    assert clerk.overview in await clerk.get(f"/ban-lam-viec/{AUTHORITY}/dieu-hanh/{CYCLE}")
     await unit.sign(await unit.link(unit.overview, "kien-nghi"), {"reason": "Gửi ngày 17/3"})
     assert "Kết quả đang có kiến nghị" in await unit.get(f"/nam/{CYCLE}/xep-hang")
     assert len(await unit.sign(f"{unit.overview}/xac-nhan")) == 3
