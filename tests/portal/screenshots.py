@@ -6,7 +6,6 @@ Usage: ``python -m tests.portal.screenshots FOLDER [NAME ...]``; names select so
 
 from __future__ import annotations
 
-import re
 import shutil
 import sys
 from pathlib import Path
@@ -16,6 +15,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 from playwright.sync_api import sync_playwright
 
+from tests.portal.desk.navigation import find_form
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
 from tests.shared.browser.fixtures import PROGRAMS
 
@@ -32,7 +32,7 @@ VIEWPORTS: Final = ((360, 740), (1366, 768))
 SCREENS: Final = {
     "score-sheet-submitted": {
         "unit-desk": f"{DESK}/CBG",
-        "chair-desk": f"{DESK}/LCH/dieu-hanh/{CYCLE}",
+        "chair-desk": f"{DESK}/LCH",
         "progress": f"/nam/{CYCLE}",
         "form": None,
     },
@@ -59,8 +59,11 @@ def is_event(word: str) -> Callable[[Line], bool]:
 
 def form_path(desk: OpenDesk, line: Line) -> str:
     """Return the path of the form in which a scenario line's publisher would enter it."""
-    home = httpx.get(desk.url(f"{DESK}/{line.publisher}"), timeout=60).text
-    return re.findall(rf'href="({DESK}/[^"]+/{line.type.split(".")[2]}\.[^"]+)"', home)[0]
+
+    def get(path: str) -> str:
+        return httpx.get(desk.url(path), timeout=60).text
+
+    return find_form(get, line.publisher, line.type.split(".")[2], line.subject)
 
 
 def open_page(playwright: Playwright) -> Page:

@@ -91,8 +91,6 @@ class _SetupPages(DeskPages):
     async def submit(self, request: Request, code: str) -> Response:
         """Show the submitted form again with its errors, or show the review of its events."""
         typed = await read_form(request)
-        if typed is None:
-            return Response(status_code=413)
         return await asyncio.to_thread(self._review, code, typed)
 
     def _review(self, code: str, typed: FormInput) -> Response:
