@@ -67,7 +67,7 @@ async function signAll() {
   document.querySelector("h1").textContent = t("Đã ghi vào sổ", "Recorded");
   for (const node of document.querySelectorAll("#buttons, #tried, #progress, .key")) node.hidden = true;
   document.getElementById("after").hidden = false;
-  report(`${t("Đã ghi tất cả", "All are recorded")} (${events.length})`, "confirmation");
+  report(`${t("Đã ghi tất cả", "All are recorded")} (${events.length})`, "result");
 }
 
 for (const details of review.querySelectorAll("details[data-type]")) {
