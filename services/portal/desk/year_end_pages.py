@@ -111,7 +111,7 @@ class _Pages(DeskPages):
             **form.template_context(),
             **context,
         )
-        response.status_code = 422 if form.errors else 200
+        response.status_code = 422 if form.errors and EDIT_FIELD not in typed else 200
         return response
 
     def _render_review(
