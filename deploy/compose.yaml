@@ -1,4 +1,4 @@
-# The whole stack on one machine. `deploy/up` creates the secrets and starts it; docs/settings.md describes each setting.
+# The whole stack on one machine. Start it with `docker compose up` or `deploy/up`; docs/settings.md describes each setting.
 # Only the site, the door and the voting page are published, and only on the loopback address. With the `tls` profile,
 # only the proxy is published.
 name: thidua
@@ -19,7 +19,6 @@ x-service: &service
   mem_limit: ${THIDUA_MEMORY:-512m}
   pids_limit: 128
   tmpfs: ["/tmp:size=64m,mode=1777"]
-  configs: &authorities [&authorities_file {source: store_authorities, target: /store_authorities.pem}]
   depends_on: &founded
     # Not required, because Redis may be external; see REDIS_CONTAINERS.
     redis: {condition: service_healthy, required: false}
@@ -45,7 +44,7 @@ x-service: &service
     start_interval: 2s
 
 x-environment: &environment
-  THIDUA_ORIGIN: ${THIDUA_ORIGIN:?name of the log, see deploy/.env.example}
+  THIDUA_ORIGIN_FILE: /run/secrets/origin
   THIDUA_LOG_LEVEL: ${THIDUA_LOG_LEVEL:-info}
   # Empty disables tracing. Your collector must join the `backend` network, which has no outbound access.
   THIDUA_OTLP_ENDPOINT: ${THIDUA_OTLP_ENDPOINT:-}
@@ -62,7 +61,7 @@ services:
     command:
       - redis-server
       - --aclfile
-      - /run/secrets/redis_users
+      - /run/secrets/redis_users.acl
       - --dir
       - /data
       - --appendonly
@@ -86,8 +85,9 @@ services:
       - "yes"
       - --latency-monitor-threshold
       - "100"
-    secrets: [redis_users, redis_operator_password]
-    volumes: ["redis-data:/data"]
+    volumes: ["redis-data:/data", "${THIDUA_SECRETS:-./secrets}/mounts/redis:/run/secrets:ro"]
+    depends_on: &provisioned
+      provision: {condition: service_completed_successfully}
     networks: [backend]
     # Rewriting the append-only file forks the server, which needs about 1.7 times maxmemory.
     mem_limit: ${REDIS_MEMORY:-1g}
@@ -126,11 +126,12 @@ services:
       - log_min_duration_statement=500
       - -c
       - log_lock_waits=on
-    secrets:
-      - postgres_password
+    volumes:
+      - postgres-17-data:/var/lib/postgresql/data
+      - ${THIDUA_SECRETS:-./secrets}/mounts/postgres:/run/secrets:ro
       # The first start creates the roles and the read-model database; the projector creates the tables.
-      - {source: postgres_roles, target: /docker-entrypoint-initdb.d/10-roles.sql}
-    volumes: ["postgres-17-data:/var/lib/postgresql/data"]
+      - ${THIDUA_SECRETS:-./secrets}/mounts/postgres-init:/docker-entrypoint-initdb.d:ro
+    depends_on: *provisioned
     tmpfs: ["/tmp:size=64m,mode=1777", "/run/postgresql:size=1m,mode=3777,uid=999,gid=999"]
     networks: [database]
     mem_limit: ${POSTGRES_MEMORY:-768m}
@@ -146,7 +147,8 @@ services:
       start_period: 120s
       start_interval: 500ms
 
-  # Initialises the log on the first start and does nothing on later ones; it never overwrites a log.
+  # Initialises the log on the first start and does nothing on later ones; it never overwrites a log. Without the
+  # authority's name it prints a link and waits for the set-up form, which it serves through `site`.
   init:
     <<: *service
     restart: "no"
@@ -156,18 +158,18 @@ services:
       target: thidua
       args: &built {BASE: "${PYTHON_IMAGE:-python:3.13-slim}", SOURCE: "${IMAGE_SOURCE:-}", LICENCE: "${IMAGE_LICENCE:-NOASSERTION}"}
     entrypoint: [thidua]
-    command: [init, --once, --home, /founding]
+    command: [log, set-up, --home, /founding, --host, 0.0.0.0, --port, "8000", --public-url, "http://127.0.0.1:${PAGES_PORT:-8080}"]
     environment:
       <<: *environment
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_init
-      THIDUA_AUTHORITY: ${THIDUA_AUTHORITY:?code of the authority, see deploy/.env.example}
-      THIDUA_AUTHORITY_NAME: ${THIDUA_AUTHORITY_NAME:?name of the authority, see deploy/.env.example}
+      THIDUA_AUTHORITY: ${THIDUA_AUTHORITY:-}
+      THIDUA_AUTHORITY_NAME: ${THIDUA_AUTHORITY_NAME:-}
       THIDUA_AUTHORITY_NAME_EN: ${THIDUA_AUTHORITY_NAME_EN:-}
       THIDUA_FOUNDED_AT: ${THIDUA_FOUNDED_AT:-}
-    secrets: [redis_url_init]
-    volumes: ["${THIDUA_SECRETS:-./secrets}/founding:/founding"]
-    networks: [backend]
+    volumes: ["${THIDUA_SECRETS:-./secrets}/founding:/founding", "${THIDUA_SECRETS:-./secrets}/mounts/init:/run/secrets:ro"]
+    networks: [backend, setup]
     depends_on:
+      <<: *provisioned
       redis: {condition: service_healthy, required: false}
     healthcheck: {disable: true}
 
@@ -181,14 +183,14 @@ services:
       THIDUA_MAX_BATCH: ${THIDUA_MAX_BATCH:-100}
       THIDUA_MAX_BODY: ${THIDUA_MAX_BODY:-4194304}
       THIDUA_WAIT_MOST: ${THIDUA_WAIT_MOST:-30}
-      THIDUA_SIGNING_KEY_FILE: /run/secrets/door_key
+      THIDUA_SIGNING_KEY_FILE: /run/secrets/door.pem
       THIDUA_EVIDENCE_FOLDER: /evidence
       THIDUA_EVIDENCE_MAX_BYTES: ${THIDUA_EVIDENCE_MAX_BYTES:-52428800}
       THIDUA_EVIDENCE_QUOTA: ${THIDUA_EVIDENCE_QUOTA:-5368709120}
       THIDUA_EVIDENCE_TYPES: ${THIDUA_EVIDENCE_TYPES:-pdf,png,jpg,heic,webp,tiff,docx,xlsx,pptx,odt,ods}
       THIDUA_EVIDENCE_SCAN: ${THIDUA_EVIDENCE_SCAN:-}
       THIDUA_EVIDENCE_DAYS: ${THIDUA_EVIDENCE_DAYS:-7}
-      THIDUA_SIGNATURE_ROOTS: /signature_roots.pem
+      THIDUA_SIGNATURE_ROOTS: /run/secrets/signature_roots.pem
       THIDUA_BODY_SECONDS: ${THIDUA_BODY_SECONDS:-20}
       THIDUA_RATE_EVENTS: ${THIDUA_RATE_EVENTS:-1000}
       THIDUA_RATE_BYTES: ${THIDUA_RATE_BYTES:-10485760}
@@ -197,9 +199,7 @@ services:
       THIDUA_CLIENT_SUBJECT_HEADER: ${THIDUA_CLIENT_SUBJECT_HEADER:-}
       THIDUA_PUBLISHER_TOKENS_FILE: /run/secrets/publisher_tokens
       THIDUA_PAGE_ORIGINS: ${THIDUA_PAGE_ORIGINS:-}
-    secrets: [redis_url_door, door_key, publisher_tokens]
-    configs: [*authorities_file, {source: signature_roots, target: /signature_roots.pem}]
-    volumes: ["evidence:/evidence", "archive:/archive:ro"]
+    volumes: ["evidence:/evidence", "archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/door:/run/secrets:ro"]
     networks: [backend, edge]
     ports: ["127.0.0.1:${DOOR_PORT:-8081}:8000"]
 
@@ -209,9 +209,8 @@ services:
     environment:
       <<: *environment
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_units
-      THIDUA_SIGNING_KEY_FILE: /run/secrets/units_key
-    secrets: [redis_url_units, units_key]
-    volumes: ["archive:/archive:ro"]
+      THIDUA_SIGNING_KEY_FILE: /run/secrets/units.pem
+    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/units:/run/secrets:ro"]
     networks: [backend]
 
   ballots:
@@ -220,10 +219,9 @@ services:
     environment:
       <<: *environment
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_ballots
-      THIDUA_SIGNING_KEY_FILE: /run/secrets/ballots_key
+      THIDUA_SIGNING_KEY_FILE: /run/secrets/ballots.pem
       THIDUA_DOOR_URL: ${THIDUA_DOOR_URL:-}
-    secrets: [redis_url_ballots, ballots_key]
-    volumes: ["archive:/archive:ro"]
+    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/ballots:/run/secrets:ro"]
     networks: [backend, edge]
     ports: ["127.0.0.1:${VOTING_PORT:-8083}:8000"]
 
@@ -233,9 +231,8 @@ services:
     environment:
       <<: *environment
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_pledges
-      THIDUA_SIGNING_KEY_FILE: /run/secrets/pledges_key
-    secrets: [redis_url_pledges, pledges_key]
-    volumes: ["archive:/archive:ro"]
+      THIDUA_SIGNING_KEY_FILE: /run/secrets/pledges.pem
+    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/pledges:/run/secrets:ro"]
     networks: [backend]
 
   # The only writer of the read models.
@@ -246,8 +243,7 @@ services:
       <<: *environment
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_projector
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url
-    secrets: [redis_url_projector, database_url]
-    volumes: ["archive:/archive:ro"]
+    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/projector:/run/secrets:ro"]
     networks: [backend, database]
     depends_on: &projected
       <<: *founded
@@ -261,15 +257,14 @@ services:
       <<: *environment
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_archive
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
-      THIDUA_SIGNING_KEY_FILE: /run/secrets/reporting_key
+      THIDUA_SIGNING_KEY_FILE: /run/secrets/reporting.pem
       THIDUA_ROOT_SPKI_FILE: /run/secrets/root_spki
       THIDUA_REDIS_FOLDER: /redis
       THIDUA_WITNESSES: /run/secrets/witnesses
       # Trimming is safe because every process mounts the archive and reads older entries from it at startup.
       THIDUA_REDIS_ENTRIES: ${THIDUA_REDIS_ENTRIES:-100000}
-    secrets: [redis_url_archive, database_url_reader, reporting_key, root_spki, witnesses]
     # Redis's volume is mounted to report its free space, since a full disk stops Redis.
-    volumes: ["archive:/archive", "redis-data:/redis:ro"]
+    volumes: ["archive:/archive", "redis-data:/redis:ro", "${THIDUA_SECRETS:-./secrets}/mounts/archive:/run/secrets:ro"]
     networks: [backend, database, edge]
     depends_on: *projected
 
@@ -284,8 +279,7 @@ services:
       THIDUA_VOTING_PAGE: ${THIDUA_VOTING_PAGE:-/}
       THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-}
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
-    secrets: [database_url_reader]
-    volumes: ["archive:/archive:ro"]
+    volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/web:/run/secrets:ro"]
     networks: [database, edge]
     depends_on:
       <<: *projected
@@ -308,11 +302,9 @@ services:
       THIDUA_CLIENT_SUBJECT_HEADER: ${THIDUA_CLIENT_SUBJECT_HEADER:-}
     volumes: ["./proxy:/etc/thidua-proxy:ro"]
     tmpfs: ["/tmp:size=256m,mode=1777"]
-    networks: [edge]
+    # It waits for no other container, because it also serves the set-up form.
+    networks: [edge, setup]
     ports: ["127.0.0.1:${PAGES_PORT:-8080}:8080"]
-    depends_on:
-      web: {condition: service_healthy}
-      door: {condition: service_healthy}
     mem_limit: 384m
     pids_limit: 32
     stop_grace_period: 15s
@@ -329,6 +321,10 @@ services:
   proxy:
     <<: *site
     profiles: [tls]
+    networks: [edge]
+    depends_on:
+      web: {condition: service_healthy}
+      door: {condition: service_healthy}
     volumes: ["./proxy:/etc/thidua-proxy:ro", "${THIDUA_SECRETS:-./secrets}/tls:/tls:ro"]
     ports:
       - "${TLS_ADDRESS:-0.0.0.0}:${PAGES_TLS_PORT:-443}:8443"
@@ -358,17 +354,17 @@ services:
     pids_limit: 16
     healthcheck: {disable: true}
 
-  # Run first, and only by deploy/up: creates the missing secrets and makes the user that reads each its owner.
+  # Runs first at every start: creates the missing secrets, keeps existing ones, and fills each container's folder in secrets/mounts.
   provision:
     <<: *guarded
-    profiles: [provision]
     image: ${THIDUA_IMAGE:-thidua:dev}
     restart: "no"
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE]
-    command: [provision, /secrets]
+    command: [provision, /secrets, --mounts]
     environment:
-      THIDUA_ORIGIN: ${THIDUA_ORIGIN:?name of the log, see deploy/.env.example}
+      # Empty keeps the name of an existing log, and gives a new log a random one.
+      THIDUA_ORIGIN: ${THIDUA_ORIGIN:-}
       REDIS_ADDRESS: ${REDIS_ADDRESS:-}
       POSTGRES_ADDRESS: ${POSTGRES_ADDRESS:-}
     volumes: ["${THIDUA_SECRETS:-./secrets}:/secrets"]
@@ -391,7 +387,7 @@ services:
       THIDUA_ACCESS_LIST: /redis_users.acl
       THIDUA_ARCHIVE_DIR: /archive
     secrets: [redis_url_operator]
-    configs: *authorities
+    configs: &authorities [{source: store_authorities, target: /store_authorities.pem}]
     volumes:
       - ${THIDUA_SECRETS:-./secrets}/publishers:/publishers
       - ${THIDUA_SECRETS:-./secrets}/redis_users.acl:/redis_users.acl
@@ -407,7 +403,8 @@ services:
     profiles: [vault]
     image: ${THIDUA_IMAGE:-thidua:dev}
     restart: "no"
-    entrypoint: [thidua, vault]
+    # Publishing an erasure reads the log's name from a variable only.
+    entrypoint: [sh, -c, 'THIDUA_ORIGIN=$$(cat /run/secrets/origin) exec thidua vault "$$@"', vault]
     working_dir: /vault
     tmpfs: ["/tmp:size=64m,mode=1777"]
     environment:
@@ -416,7 +413,7 @@ services:
       THIDUA_OPERATOR_URL_FILE: /run/secrets/redis_url_vault
       THIDUA_URL: http://door:8000
       THIDUA_OUTBOX: /vault/outbox
-    secrets: [redis_url_vault]
+    secrets: [redis_url_vault, origin]
     configs: *authorities
     volumes: ["vault:/vault", "archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/founding:/founding:ro"]
     networks: [backend]
@@ -488,6 +485,7 @@ networks:
   backend: {internal: "${STORES_INTERNAL:-true}"}
   database: {internal: "${STORES_INTERNAL:-true}"}
   edge: {}
+  setup: {internal: true}
 
 volumes:
   redis-data: {}
@@ -497,31 +495,12 @@ volumes:
   vault: {}
   prometheus-data: {}
 
+# Only the containers that are run manually mount single files, which exist by then.
 configs:
   store_authorities: {file: "${THIDUA_SECRETS:-./secrets}/store_authorities.pem"}
-  signature_roots: {file: "${THIDUA_SECRETS:-./secrets}/signature_roots.pem"}
 
 secrets:
-  redis_users: {file: "${THIDUA_SECRETS:-./secrets}/redis_users.acl"}
-  redis_operator_password: {file: "${THIDUA_SECRETS:-./secrets}/redis_operator_password"}
+  origin: {file: "${THIDUA_SECRETS:-./secrets}/origin"}
   redis_url_operator: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_operator"}
-  redis_url_init: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_init"}
-  redis_url_door: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_door"}
-  redis_url_units: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_units"}
-  redis_url_ballots: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_ballots"}
-  redis_url_pledges: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_pledges"}
-  redis_url_projector: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_projector"}
-  redis_url_archive: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_archive"}
   redis_url_vault: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_vault"}
-  door_key: {file: "${THIDUA_SECRETS:-./secrets}/founding/keys/door.pem"}
-  publisher_tokens: {file: "${THIDUA_SECRETS:-./secrets}/publisher_tokens"}
-  units_key: {file: "${THIDUA_SECRETS:-./secrets}/founding/keys/units.pem"}
-  ballots_key: {file: "${THIDUA_SECRETS:-./secrets}/founding/keys/ballots.pem"}
-  pledges_key: {file: "${THIDUA_SECRETS:-./secrets}/founding/keys/pledges.pem"}
-  reporting_key: {file: "${THIDUA_SECRETS:-./secrets}/founding/keys/reporting.pem"}
-  root_spki: {file: "${THIDUA_SECRETS:-./secrets}/root_spki"}
-  witnesses: {file: "${THIDUA_SECRETS:-./secrets}/witnesses"}
-  postgres_password: {file: "${THIDUA_SECRETS:-./secrets}/postgres_password"}
-  postgres_roles: {file: "${THIDUA_SECRETS:-./secrets}/postgres_roles.sql"}
   database_url: {file: "${THIDUA_SECRETS:-./secrets}/database_url"}
-  database_url_reader: {file: "${THIDUA_SECRETS:-./secrets}/database_url_reader"}

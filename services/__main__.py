@@ -131,6 +131,9 @@ def provision(
     postgres: Annotated[
         str, typer.Option(help="Address of an external PostgreSQL.", envvar="POSTGRES_ADDRESS")
     ] = "",
+    mounts: Annotated[
+        bool, typer.Option(help="Also fill the folder that each container mounts.")
+    ] = False,
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
     from services.tools.operations.provision import Provision, check_log_name  # noqa: PLC0415 - not needed to run a service
@@ -143,8 +146,11 @@ def provision(
     except RejectError as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(1) from None
-    for name in Provision(folder, owned, *stores).create_missing_secrets():
+    secrets = Provision(folder, owned, *stores)
+    for name in secrets.create_missing_secrets():
         typer.echo(name)
+    if mounts:
+        secrets.fill_mounts(origin)
 
 
 def _run_all() -> int:

@@ -14,6 +14,7 @@ import httpx
 
 from services.tools.scenarios.format import read_scenario
 from tests.deploy.first_event import prove_first_event
+from tests.deploy.fresh_clone import prove_fresh_clone
 from tests.deploy.from_serve import prove_from_serve
 from tests.deploy.manual import BACKUP, LOST, TLS, TRIMMING, run_manual
 from tests.deploy.named_faults import prove_named_faults
@@ -49,6 +50,7 @@ NO_ENGINE: Final = (
 )
 PROOFS: Final = {
     "first-event": prove_first_event,
+    "fresh-clone": prove_fresh_clone,
     "from-serve": prove_from_serve,
     "upgrade": prove_upgrade,
     "named-faults": prove_named_faults,

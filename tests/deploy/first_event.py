@@ -61,8 +61,8 @@ def _all(stack: Stack) -> list[str]:
 
 
 def _running(stack: Stack) -> list[str]:
-    # The init container has exited, as expected.
-    return [*stack.compose("ps", "--services", "--status", "running").split(), "init"]
+    # The one-shot containers have exited, as expected.
+    return [*stack.compose("ps", "--services", "--status", "running").split(), "provision", "init"]
 
 
 def _first_event(stack: Stack) -> str:

@@ -10,6 +10,7 @@ import pytest
 import yaml
 
 from services.tools.operations.health import DECIDING, PROCESSES
+from services.tools.operations.secret_mounts import SECRETS_BY_MOUNT
 from services.tools.operations.store_address import POSTGRES_EXAMPLE, REDIS_EXAMPLE
 from tests.deploy.stack import DEPLOY, variables
 
@@ -28,6 +29,13 @@ IMAGE = (DEPLOY / "Dockerfile").read_text(encoding="utf-8")
 
 def words(command: list[str]) -> str:
     return " ".join(command)
+
+
+def mounted_secrets(name: str) -> set[str]:
+    """Return the names of the files in a container's ``/run/secrets``."""
+    mounts = re.findall(r"/mounts/(\w+):/run/secrets:ro", str(SERVICES[name].get("volumes")))
+    files = {secret.rpartition("/")[2] for mount in mounts for secret in SECRETS_BY_MOUNT[mount]}
+    return files | set(SERVICES[name].get("secrets", ()))
 
 
 def test_every_process_of_ours_has_its_container_and_the_stores_theirs() -> None:
@@ -92,7 +100,12 @@ def test_the_stores_are_reached_by_who_needs_them_alone_and_never_by_what_the_wo
     None
 ):
     inside = {"internal": "${STORES_INTERNAL:-true}"}
-    assert COMPOSE["networks"] == {"backend": inside, "database": inside, "edge": {}}
+    assert COMPOSE["networks"] == {
+        "backend": inside,
+        "database": inside,
+        "edge": {},
+        "setup": {"internal": True},
+    }
 
     def on(network: str) -> set[str]:
         return {name for name, one in SERVICES.items() if network in one.get("networks", [])}
@@ -108,8 +121,7 @@ def test_the_stores_are_reached_by_who_needs_them_alone_and_never_by_what_the_wo
         *("door", "ballots", "web", "archive", "operator", "prometheus"),
         *("site", "proxy"),
     }
-    for name in ("site", "proxy"):
-        assert SERVICES[name]["networks"] == ["edge"]
+    assert on("setup") == {"init", "site"}
 
 
 def test_no_container_starts_before_what_it_needs_is_healthy_and_the_log_is_founded() -> None:
@@ -121,7 +133,9 @@ def test_no_container_starts_before_what_it_needs_is_healthy_and_the_log_is_foun
         assert SERVICES[name]["depends_on"]["postgres"] == HEALTHY_IF_HERE
     for name in ("web", "door"):
         assert SERVICES["proxy"]["depends_on"][name] == {"condition": "service_healthy"}
-    assert SERVICES["init"]["depends_on"] == {"redis": HEALTHY_IF_HERE}
+    provisioned = {"provision": {"condition": "service_completed_successfully"}}
+    assert SERVICES["init"]["depends_on"] == {"redis": HEALTHY_IF_HERE, **provisioned}
+    assert all(SERVICES[name]["depends_on"] == provisioned for name in STORES)
 
 
 def test_redis_answers_after_the_fsync_and_evicts_nothing() -> None:
@@ -155,9 +169,9 @@ def test_backups_and_keys_go_to_two_places_and_nothing_of_it_starts_by_itself() 
 
 
 KEYS = {
-    "door": "door_key",
-    "archive": "reporting_key",
-    **{name: f"{name}_key" for name in DECIDING},
+    "door": "door.pem",
+    "archive": "reporting.pem",
+    **{name: f"{name}.pem" for name in DECIDING},
 }
 DATABASE = {
     "projector": "database_url",
@@ -168,7 +182,7 @@ DATABASE = {
 
 def test_a_service_gets_its_own_key_and_address_and_nobody_elses() -> None:
     for name in PROCESSES:
-        given = {one for one in SERVICES[name]["secrets"] if isinstance(one, str)}
+        given = mounted_secrets(name) - {"origin", "store_authorities.pem", "signature_roots.pem"}
         expected = {one[name] for one in (KEYS, DATABASE) if name in one}
         if name != "web":
             expected.add(f"redis_url_{name}")
@@ -186,7 +200,9 @@ def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> No
             volumes.add("evidence:/evidence")
         if name == "archive":
             volumes.add("redis-data:/redis:ro")
-        assert set(SERVICES[name]["volumes"]) == volumes
+        assert {
+            volume for volume in SERVICES[name]["volumes"] if "/mounts/" not in volume
+        } == volumes
 
 
 def test_secrets_come_from_files_alone() -> None:
@@ -221,12 +237,23 @@ def test_both_images_say_their_version_source_and_licence() -> None:
 
 
 def test_whoever_reads_a_store_can_be_told_which_authority_to_trust() -> None:
-    for service in SERVICES.values():
-        given = str(service.get("secrets", []))
-        if "redis_url" in given or "database_url" in given:
-            one = service["configs"][0]
-            assert one["target"] in REDIS_EXAMPLE
-            assert one["target"] in POSTGRES_EXAMPLE
+    path = "/store_authorities.pem"
+    assert all(path in example for example in (REDIS_EXAMPLE, POSTGRES_EXAMPLE))
+    assert f"ln --symbolic /run/secrets{path} {path}" in IMAGE
+    for name, service in SERVICES.items():
+        files = mounted_secrets(name)
+        if any("_url" in file for file in files):
+            assert path[1:] in files or service["configs"][0]["target"] == path
+
+
+def test_a_fresh_clone_needs_no_settings_and_every_secret_that_is_read_is_mounted() -> None:
+    assert ":?" not in (DEPLOY / "compose.yaml").read_text(encoding="utf-8")
+    for name, service in SERVICES.items():
+        assert "profiles" in service or not {"secrets", "configs"} & service.keys(), name
+        read = re.findall(
+            r"/run/secrets/([\w.]+)", str([service.get("environment"), service.get("command")])
+        )
+        assert set(read) <= mounted_secrets(name), name
 
 
 def test_every_variable_of_the_compose_file_is_in_the_example_and_a_default_is_the_same() -> None:

@@ -86,6 +86,25 @@ def test_only_their_owner_reads_them(tmp_path: Path) -> None:
         assert allowed == (0o700 if path.is_dir() else readable), path
 
 
+def test_mounts_follow_edited_and_replaced_secrets_and_never_hold_the_root_key(
+    tmp_path: Path,
+) -> None:
+    provision, mounts = Provision(tmp_path, owned=False), tmp_path / "mounts"
+    provision.create_missing_secrets()
+    provision.fill_mounts("sandbox/thu")
+    (tmp_path / "witnesses").write_text("quorum none")
+    assert (mounts / "archive" / "witnesses").read_text() == "quorum none"
+
+    (tmp_path / "redis_url_door").unlink()
+    provision.create_missing_secrets()
+    provision.fill_mounts(None)
+    assert (mounts / "door" / "redis_url_door").samefile(tmp_path / "redis_url_door")
+    origin = (mounts / "web" / "origin").read_text()
+    provision.fill_mounts(None)
+    assert (origin.startswith("thidua/"), (tmp_path / "origin").read_text()) == (True, origin)
+    assert not list(mounts.rglob("root.pem"))
+
+
 def test_no_password_stands_in_the_access_list(tmp_path: Path) -> None:
     Provision(tmp_path, owned=False).create_missing_secrets()
     listed = (tmp_path / ACCESS_LIST).read_text()

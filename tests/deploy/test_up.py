@@ -19,7 +19,7 @@ echo "$*" >> "$TOLD"
 case $* in
   *"$REFUSED"*) echo "refused" >&2; exit 1 ;;
   *" config --services") printf 'proxy\n'; for _ in $(seq 1 20000); do echo "another-service"; done ;;
-  *" config --format json") printf '  "file": "%s/secrets/redis_users.acl"\n' "$HERE" ;;
+  *" config --format json") printf '  "file": "%s/secrets/redis_url_operator"\n' "$HERE" ;;
   *" ps --quiet $ELSEWHERE") ;;
   *" ps --quiet "*) echo 0a1b2c ;;
   *" port "*) echo 127.0.0.1:8443 ;;
@@ -58,7 +58,7 @@ def test_the_proxy_is_found_among_the_services_however_compose_writes_them(tmp_p
     assert "https://thidua.example:8443/" in done.stdout
 
 
-@pytest.mark.parametrize("given", ["acl load", "10-roles.sql"])
+@pytest.mark.parametrize("given", ["acl load", "postgres_roles.sql"])
 def test_users_and_roles_are_given_at_every_start_though_no_secret_was_made(
     tmp_path: Path, given: str
 ) -> None:
@@ -79,7 +79,9 @@ def test_nothing_is_started_or_stopped_when_the_settings_name_another_log(tmp_pa
     assert not [line for line in lines if " up " in line or " stop" in line or "restart" in line]
 
 
-@pytest.mark.parametrize(("store", "given"), [("redis", "acl load"), ("postgres", "10-roles.sql")])
+@pytest.mark.parametrize(
+    ("store", "given"), [("redis", "acl load"), ("postgres", "postgres_roles.sql")]
+)
 def test_a_store_without_a_container_here_has_its_users_from_whoever_runs_it(
     tmp_path: Path, store: str, given: str
 ) -> None:

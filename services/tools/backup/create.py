@@ -45,6 +45,7 @@ from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import redact_secrets
 from services.tools.operations.restore_log import archive_folder, check_tree
+from services.tools.operations.secret_mounts import MOUNTS
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
 from thidua.tlog.addresses import read_address
@@ -270,7 +271,10 @@ def back_up_keys(source: Path, target: Path, origin: str) -> KeysManifest:
     with Draft(target) as draft:
         for path in sorted(source.rglob("*")):
             # Secrets that were restored by copying such a folder still contain its manifest.
-            if path.is_file() and path not in (source / MANIFEST, source / SUM):
+            is_derived = path in (source / MANIFEST, source / SUM) or path.is_relative_to(
+                source / MOUNTS
+            )
+            if path.is_file() and not is_derived:
                 draft.copy(path, path.relative_to(source).as_posix())
         manifest = KeysManifest(
             origin=origin, made=format_instant(WallClock().now()), files=draft.files

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import re
+import secrets
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -84,6 +85,11 @@ class FoundingRecord:
         return cls(
             record.origin, record.entries, record.root_kid, record.root_spki, signer.public.vkey
         )
+
+
+def new_origin() -> str:
+    """Return a random log name. Signed events name their log, so two installations must not share a default."""
+    return f"thidua/{secrets.token_hex(6)}/p0"
 
 
 def has_example_domain(origin: str) -> bool:

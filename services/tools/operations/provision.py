@@ -16,13 +16,14 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
-from services.tools.operations.founding_record import FoundingRecord, has_example_domain
+from services.tools.operations.founding_record import FoundingRecord, has_example_domain, new_origin
 from services.tools.operations.init import (
     CHECKPOINT_KEY,
     RECORD,
     SIGNING_SERVICES,
     load_or_create_key,
 )
+from services.tools.operations.secret_mounts import MOUNTS, ORIGIN_FILE, link_mounts
 from services.tools.operations.store_address import StoreAddress, postgres_address, redis_address
 from thidua.contracts import SERVICES
 from thidua.errors import RejectError
@@ -259,6 +260,18 @@ class Provision:
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
+    def fill_mounts(self, origin: str | None) -> None:
+        """Store the log's name, which is *origin*, the existing log's or a random one, and fill each container's folder."""
+        home, stored = self.folder / FOUNDING, self.folder / ORIGIN_FILE
+        if not origin and (home / RECORD).exists():
+            origin = FoundingRecord.read(home).origin
+        if not origin and stored.exists():
+            # A set-up in progress keeps its name, but a discarded sandbox must not pass its own on.
+            earlier = stored.read_text(encoding="utf-8")
+            origin = None if earlier.startswith("sandbox/") else earlier
+        self._write_if_changed(ORIGIN_FILE, APPLICATION_UID, origin or new_origin())
+        link_mounts(self.folder)
+
     def _create_keys(self) -> None:
         home = self.folder / FOUNDING
         keys = home / "keys"
@@ -321,7 +334,7 @@ class Provision:
         return {
             path.relative_to(self.folder).as_posix(): path.read_bytes()
             for path in self.folder.rglob("*")
-            if path.is_file()
+            if path.is_file() and not path.is_relative_to(self.folder / MOUNTS)
         }
 
 

@@ -3,13 +3,12 @@
 from __future__ import annotations
 
 import re
-import secrets
 import unicodedata
 from typing import TYPE_CHECKING, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from services.tools.operations.founding_record import has_example_domain
+from services.tools.operations.founding_record import has_example_domain, new_origin
 from thidua.contracts.base import Code, Name
 from thidua.errors import RejectError
 from thidua.service.settings import Settings
@@ -40,11 +39,6 @@ class InvalidIdentityError(RejectError):
     def __init__(self, setting: str, value: str) -> None:
         super().__init__(f"{value!r}: {_FORMATS[setting]}")
         self.setting = setting
-
-
-def new_origin() -> str:
-    """Return a random log name. Signed events name their log, so two installations must not share a default."""
-    return f"thidua/{secrets.token_hex(6)}/p0"
 
 
 def code_from_name(name: str) -> str:

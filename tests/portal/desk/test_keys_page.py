@@ -142,7 +142,7 @@ def test_what_was_signed_before_a_cut_line_is_told_on_the_desk_and_the_key_close
     desk.is_cut = False
 
     page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
-    expect(page.locator("#pending")).to_contain_text("✓ đã ghi")
+    expect(page.locator("#pending")).to_contain_text("đã ghi nhận")
     expect(page.locator("#key button").first).to_be_attached()
     page.locator("#key button").first.click()
     expect(page.locator("#key")).to_contain_text("Chưa mở khóa")

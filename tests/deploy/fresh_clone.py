@@ -1,0 +1,141 @@
+"""Plain ``docker compose up`` at the root of a fresh clone prints a link that initialises a real log."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import subprocess
+import time
+from hashlib import sha256
+from typing import TYPE_CHECKING, Any, Final, TypeVar
+
+import httpx
+
+from tests.deploy.proof import require
+from tests.deploy.stack import DEPLOY, run
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from pathlib import Path
+
+    from tests.deploy.stack import Stack
+    from tests.deploy.steps import Steps
+
+BUILD_SECONDS: Final = 900
+T = TypeVar("T")
+
+
+def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
+    """Run the steps in a copy of the tracked files; only ports, images and the project's name are set."""
+    clone, output = stack.folder / "clone", stack.folder / "compose.out"
+    _copy_tracked_files(clone)
+    stack.write_settings()
+    environment = {
+        name: value for name, value in stack.environment().items() if name != "THIDUA_ENV_FILE"
+    }
+    environment |= {name: value for name, value in os.environ.items() if name.endswith("_IMAGE")}
+    environment |= {name: str(port) for name, port in stack.ports.items()}
+    environment |= {"THIDUA_IMAGE": stack.image, "PROXY_IMAGE": f"{stack.image}-proxy"}
+    with output.open("wb") as file:
+        compose = subprocess.Popen(
+            ["docker", "compose", "up"],
+            cwd=clone,
+            env=environment,
+            stdin=subprocess.DEVNULL,
+            stdout=file,
+            stderr=file,
+        )
+
+    def printed_link() -> re.Match[str] | None:
+        text = output.read_text(encoding="utf-8", errors="replace")
+        require(compose.poll() is None, text[-6000:])
+        return re.search(r"(http://\S+/cai-dat)#([\w-]{43})", text)
+
+    try:
+        with steps.step("docker compose up in a fresh clone prints the set-up link"):
+            form, secret = _wait_for(printed_link, "the set-up link").groups()
+        with steps.step(
+            "the form initialises the log, and the link becomes an invitation"
+        ) as notes:
+            _wait_for(lambda: "Tên cơ quan chủ trì" in _get(form).text, "the form")
+            reference = sha256(f"thidua-invitation\n{secret}".encode()).hexdigest()[:16]
+            headers, answers = (
+                {"authorization": f"Bearer {reference}"},
+                {"THIDUA_AUTHORITY_NAME": "Sở Nội vụ"},
+            )
+            path = httpx.post(form, json=answers, headers=headers, timeout=60).json()["invitation"]
+            invitation = _wait_for_invitation(stack.pages_url + path)
+            require(
+                (invitation["owner"], invitation["status"]) == ("/authorities/SNV", "open"),
+                invitation,
+            )
+            require("theo giấy mời" in _get(form).text, "the link does not lead to the first key")
+            notes.append(invitation["origin"])
+        compose.terminate()
+        compose.wait(120)
+        with steps.step("make up adopts that log, and the operator reissues the link"):
+            run(str(clone / "deploy" / "up"), environment=environment, seconds=BUILD_SECONDS)
+            require(_wait_for_invitation(stack.pages_url + path) == invitation, "another log")
+            link = _operator(
+                clone,
+                environment,
+                "operator",
+                "log",
+                "invite",
+                "--home",
+                "/secrets/founding",
+                "--url",
+                "http://door:8000",
+                "--pages-url",
+                "http://web:8000",
+            )
+            require("/tham-gia#" in link, link)
+            _wait_for(
+                lambda: _wait_for_invitation(stack.pages_url + path)["status"] == "revoked",
+                "the revocation",
+            )
+    finally:
+        compose.kill()
+        compose.wait()
+        # The containers' users own the secrets.
+        if (clone / "deploy" / "secrets").exists():
+            _operator(
+                clone, environment, "--entrypoint", "sh", "provision", "-c", "rm -rf /secrets/*"
+            )
+
+
+def _copy_tracked_files(clone: Path) -> None:
+    for name in run("git", "-C", str(DEPLOY.parent), "ls-files", "-z").split("\0"):
+        if name and not name.startswith(("tests/", "docs/")):
+            (clone / name).parent.mkdir(parents=True, exist_ok=True)
+            shutil.copy(DEPLOY.parent / name, clone / name)
+
+
+def _operator(clone: Path, environment: dict[str, str], *words: str) -> str:
+    compose = ("docker", "compose", "--file", str(clone / "deploy" / "compose.yaml"))
+    return run(*compose, "run", "--rm", "--no-deps", "--no-TTY", *words, environment=environment)
+
+
+def _wait_for(look: Callable[[], T | None], what: str) -> T:
+    """Poll for longer than other tests do, because the first start builds the images."""
+    deadline = time.monotonic() + BUILD_SECONDS
+    while not (result := look()):
+        require(time.monotonic() < deadline, f"timed out waiting for {what}")
+        time.sleep(1)
+    return result
+
+
+def _get(url: str) -> httpx.Response:
+    try:
+        return httpx.get(url, timeout=60)
+    except httpx.TransportError:
+        return httpx.Response(503)
+
+
+def _wait_for_invitation(url: str) -> dict[str, Any]:
+    def fetch() -> dict[str, Any] | None:
+        response = _get(url)
+        return response.json() if response.is_success else None
+
+    return _wait_for(fetch, "the invitation")
