@@ -153,10 +153,10 @@ class Stack:
         """Remove the containers, networks, volumes, secrets and images."""
         # The containers' users own the files in these folders, so delete them from inside a container.
         emptying = ("--entrypoint", "sh", "operator", "-c", "rm -rf /secrets/* /backups/* /keys/*")
-        for words in (
-            ("run", "--rm", "--no-TTY", *emptying),
-            ("--profile", "*", "down", "--volumes", "--remove-orphans", "--timeout", "5"),
-        ):
+        commands = [("--profile", "*", "down", "--volumes", "--remove-orphans", "--timeout", "5")]
+        if (self.folder / "secrets").exists():
+            commands.insert(0, ("run", "--rm", "--no-TTY", *emptying))
+        for words in commands:
             try:
                 self.compose(*words)
             except StackError as error:

@@ -90,7 +90,12 @@ class _InvitationPages(DeskPages):
             }
         return JSONResponse(body, headers=_NO_STORE)
 
-    def invite(self, code: str, cluster: Annotated[str, Query(alias="cum")] = "") -> Response:
+    def invite(
+        self,
+        code: str,
+        cluster: Annotated[str, Query(alias="cum")] = "",
+        unit: Annotated[str, Query(alias="don-vi")] = "",
+    ) -> Response:
         """Render the inviter's page: whom it can invite, and what became of earlier invitations."""
         with self.moments.reading() as read:
             request = self.visit(code, read)
@@ -99,6 +104,7 @@ class _InvitationPages(DeskPages):
             authority = code if is_authority else _home_of(ledger, code)
             clusters = ledger.registry(authority).clusters if is_authority else {}
             invitees = _invitees(request, cluster if cluster in clusters else "")
+            chosen = [invitee for invitee in invitees if invitee.source == f"/units/{unit}"]
             return self.page(
                 "invite.html",
                 f"{ROOT}/{code}/moi",
@@ -109,7 +115,7 @@ class _InvitationPages(DeskPages):
                 authority=authority,
                 clusters=clusters,
                 chosen_cluster=cluster,
-                invitees=invitees,
+                invitees=chosen or invitees,
                 is_available=ledger.folds["units"].version() >= InvitationIssued.SINCE,
                 time=_sandbox_time(ledger),
             )

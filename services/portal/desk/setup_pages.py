@@ -126,7 +126,8 @@ class _SetupPages(DeskPages):
 
     def _authority(self, code: str, read: ReadSnapshot) -> DeskRequest:
         desk = self.visit(code, read)
-        return require_found(desk if desk.source.startswith("/authorities/") else None, code)
+        require_found(code if desk.source.startswith("/authorities/") else None, code)
+        return desk
 
     def _render_choice(self, desk: DeskRequest, chosen: Mapping[str, str]) -> Response:
         return self.page(
@@ -173,9 +174,9 @@ def _years(desk: DeskRequest) -> range:
 def _chosen_setup(desk: DeskRequest, chosen: Mapping[str, str]) -> YearSetup | None:
     """Return the set-up of the chosen cycle, or ``None`` if the choice is incomplete."""
     cluster, year, template = (chosen.get(name) for name in (CLUSTER, YEAR, TEMPLATE))
-    if cluster not in desk.ledger.registry(desk.code).clusters or year not in map(
-        str, _years(desk)
-    ):
+    if cluster not in desk.ledger.registry(desk.code).clusters or year not in {
+        str(known) for known in _years(desk)
+    }:
         return None
     setup = YearSetup(desk, f"{desk.code}/{cluster}/{year}", None)
     if not setup.is_first_year:

@@ -96,8 +96,7 @@ def set_up(
     Compose runs this before the services. It changes nothing if the log exists. If the authority's name is
     given, it asks nothing and acts like thidua init --once.
     """
-    # Imported here because the other log commands need no web server.
-    from services.tools.setup.form import ask_in_browser  # noqa: PLC0415
+    from services.tools.setup.form import ask_in_browser  # noqa: PLC0415 - other log commands need no web server
 
     settings = Settings.from_environment()
     redis_url = settings.redis_url.get_secret_value()
