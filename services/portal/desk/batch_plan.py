@@ -8,7 +8,6 @@ recorded, so a repeat changes nothing and an interrupted batch continues where i
 from __future__ import annotations
 
 import json
-import re
 from dataclasses import dataclass
 from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -36,7 +35,6 @@ if TYPE_CHECKING:
 
 _ID_PREFIX: Final = "b."
 _ID_DIGEST_LENGTH: Final = 22
-_HASH: Final = re.compile(r'(?<=")[A-Za-z0-9_-]{43}(?=")')
 _MAX_PAYLOAD_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 1000
 """The size of a payload that still fits in a token after encoding and signing."""
 
@@ -54,13 +52,11 @@ class PlannedEvent:
     """
     An event that passed its dry run and is waiting to be signed.
 
-    ``envelope`` holds the attributes that the browser signs. ``placeholder`` stands for the event's hash
-    wherever a later event cites it. ``has_remote_effects`` is true if another service or subject reacts to
-    the event, which may happen after its receipt arrives.
+    ``envelope`` holds the attributes that the browser signs. ``has_remote_effects`` is true if another
+    service or subject reacts to the event, which may happen after its receipt arrives.
     """
 
     envelope: Mapping[str, Any]
-    placeholder: str
     files: tuple[BatchFile, ...]
     has_remote_effects: bool
 
@@ -79,8 +75,7 @@ class BatchPlan:
     A batch under construction, in which each event is dry-run against the state that the earlier ones leave.
 
     ``ledger`` is that state, and ``derived`` lists the events that the services would add. ``unchanged``
-    counts the events that were left out because they are already recorded. ``last_hash`` can be used in later
-    events to cite the event that was added last.
+    counts the events that were left out because they are already recorded.
     """
 
     def __init__(self, request: DeskRequest, at: datetime | None = None) -> None:
@@ -89,11 +84,9 @@ class BatchPlan:
         self.events: list[PlannedEvent] = []
         self.derived: list[Event] = []
         self.unchanged = 0
-        self.last_hash = ""
-        self.cited: set[str] = set()
         self._request = request
         self._earlier: dict[tuple[str, str], dict[str, _Earlier]] = {}
-        self._digest_by_hash: dict[str, str] = {}
+        self._added: set[str] = set()
 
     def add(
         self,
@@ -117,11 +110,8 @@ class BatchPlan:
             "data": data.model_dump(mode="json", exclude_unset=True, exclude_none=True),
         }
         text = json.dumps([self._request.source, occasion, content], sort_keys=True)
-        # A cited event has a placeholder before it is recorded and a hash afterwards.
-        text = _HASH.sub(lambda match: self._digest_by_hash.get(match[0], match[0]), text)
         digest = encode_base64url(sha256(text.encode()).digest())
-        if digest in self._digest_by_hash:
-            self.last_hash = digest
+        if digest in self._added:
             return None
         stem = f"{_ID_PREFIX}{digest[:_ID_DIGEST_LENGTH]}"
         earlier = self._recorded_events(subject, data.TYPE).get(stem)
@@ -134,20 +124,13 @@ class BatchPlan:
             # Nothing replaces a withdrawal, so only the judge knows whether its item is back.
             result = self._dry_run(envelope, digest)
             if not isinstance(result, Refused):
-                self._append(PlannedEvent(envelope, digest, tuple(files), result))
+                self.events.append(PlannedEvent(envelope, tuple(files), result))
+                self._added.add(digest)
                 return None
             if not is_recorded:
                 return result
-        if earlier is not None:
-            self.unchanged += 1
-            self.last_hash, self._digest_by_hash[earlier.hash] = earlier.hash, digest
+        self.unchanged += 1
         return None
-
-    def _append(self, event: PlannedEvent) -> None:
-        hashes = _HASH.findall(json.dumps(event.envelope))
-        self.cited.update(text for text in hashes if self._digest_by_hash.get(text) == text)
-        self.events.append(event)
-        self.last_hash = self._digest_by_hash[event.placeholder] = event.placeholder
 
     def _dry_run(self, envelope: Mapping[str, Any], event_hash: str) -> Refused | bool:
         """Apply an event to the ledger; return its refusal, or whether another service or subject reacts to it."""

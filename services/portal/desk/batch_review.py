@@ -98,7 +98,6 @@ def _to_json(value: object) -> str:
 def _for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any]:
     """Return an event's envelope, with instructions for the sender under ``sending``."""
     instructions = {
-        "placeholder": event.placeholder if event.placeholder in plan.cited else None,
         "remoteEffects": event.has_remote_effects,
         "files": [
             {"name": file.name, "unit": file.unit, "content": b64encode(file.content).decode()}

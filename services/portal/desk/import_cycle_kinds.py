@@ -207,7 +207,7 @@ def _rulebook(
     earlier: u.RulebookAdoptedV3 | None,
     reading: criteria.CriteriaReading,
     values: Mapping[str, Any],
-) -> EventData:
+) -> u.RulebookAdoptedV3:
     """Return the next rulebook: the imported table, with all other rules of the latest rulebook or the template."""
     ledger = context.request.ledger
     current = ledger.frame(context.subject).rulebook

@@ -120,7 +120,8 @@ def choose_tables(
     if TABLES_FIELD in typed:
         chosen = [index for index in range(len(proposed)) if str(index) in typed[TABLES_FIELD]]
     first_with: dict[tuple[str, ...], int] = {}
-    tables, layouts = list(proposed), {}
+    layouts: dict[int, Layout] = {}
+    tables = list(proposed)
     for index in chosen:
         table = proposed[index]
         number = first_with.setdefault(table.headings, index)

@@ -47,15 +47,8 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
 
 
 def _delimited_sheet(text: str) -> Sheet:
-    """Parse delimited text with tabs, or else with the separator that most of its lines contain."""
-    lines = [line for line in text.splitlines() if line.strip()]
-    separator = "\t"
-    if "\t" not in text:
-        # Names and decimal numbers contain commas too, but names put a space after them.
-        with_semicolon = sum(";" in line for line in lines)
-        with_comma = sum(bool(re.search(r",(?! )", line)) for line in lines)
-        if max(with_semicolon, with_comma) * 2 > len(lines):
-            separator = ";" if with_semicolon * 2 > len(lines) else ","
+    """Parse delimited text or pasted rows."""
+    separator = _separator([line for line in text.splitlines() if line.strip()])
     sheet, error = _parse_rows(text, separator)
     if error is not None and error.fault.code is SheetCode.FILE_DAMAGED and separator == "\t":
         # Word does not escape quotation marks in the rows that it copies.
@@ -63,6 +56,24 @@ def _delimited_sheet(text: str) -> Sheet:
     if error is not None:
         raise WorkbookError(error.fault.code, error.fault.expected, error.fault.given)
     return sheet
+
+
+def _separator(lines: list[str]) -> str:
+    """Return the separator that most lines contain, or a tab, which leaves plain lines whole."""
+    with_tab = sum("\t" in line for line in lines)
+    # Names contain commas too, but with a space after them, and rarely two in every line.
+    commas = {line.count(",") for line in lines}
+    is_regular = len(lines) > 1 and len(commas) == 1 and min(commas) > 1
+    counts = {
+        ";": sum(";" in line for line in lines),
+        ",": sum(is_regular or bool(re.search(r",(?! )", line)) for line in lines),
+    }
+    common = (
+        separator
+        for separator, count in counts.items()
+        if count > max(with_tab * 2, len(lines) / 2)
+    )
+    return next(common, "\t")
 
 
 def _sheet_grid(sheet: Sheet) -> Grid:

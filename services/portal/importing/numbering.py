@@ -96,6 +96,7 @@ class Outline:
             self.path.pop()
         parent = self.path[-1] if self.path else self.root
         position = len(parent.children) + 1
+        own: tuple[str, ...]
         if not is_numbered:
             own = (chr(ord("A") + (position - 1) % 26) if style == HEADING else str(position),)
         else:

@@ -84,7 +84,7 @@ def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ScoresReading
         item = source.items[node.key]
         named = by_name.get(_name_key(item.name), [])
         code = _match(node.code, named, scoring, by_number=node not in extras)
-        if code in scoring.lines:
+        if code is not None and code in scoring.lines:
             levels |= set(node.walk()) if item.row.cell(SCORE.key).text else set()
             _read_score(item, code, scoring, reading)
         elif code is None and item.row.cell(SCORE.key).text and not node.children:

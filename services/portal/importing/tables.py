@@ -158,7 +158,8 @@ def find_tables(grids: Iterable[Grid], fields: Sequence[Field]) -> list[Table]:
     tables: list[Table] = []
     for grid in grids:
         table = find_table(grid, fields)
-        if table.header is None and grid.caption is not None and tables:
+        is_signatures = any(map(is_signature_row, grid.rows[:1]))
+        if table.header is None and grid.caption is not None and tables and not is_signatures:
             before = tables[-1]
             if any(before.headings) and len(before.headings) == len(table.headings):
                 table = replace(table, headings=before.headings, columns=before.columns)

@@ -121,6 +121,7 @@ def short_name(name: str) -> str:
 def derive_code(name: str, taken: Container[str]) -> str:
     """Return an unused code made of a name's words; its first words shrink to initials until it fits."""
     words = plain_words(name).upper().split() or ["DV"]
+    stem = ""
     for shortened in range(len(words) + 1):
         initials = "".join(word if word.isdecimal() else word[0] for word in words[:shortened])
         stem = "-".join(filter(None, (initials, *words[shortened:])))

@@ -265,6 +265,21 @@ def test_an_error_in_a_unit_list_names_its_cell(rows, error):
     assert found.startswith(error)
 
 
+@pytest.mark.parametrize(
+    ("text", "names"),
+    [
+        (
+            "Sở Văn hóa, Du lịch A\nSở Văn hóa, Du lịch B",
+            ["Sở Văn hóa, Du lịch A", "Sở Văn hóa, Du lịch B"],
+        ),
+        ("STT, Đơn vị, Cụm\n1, Xã A, Cụm 1", ["Xã A"]),
+        ("STT,Đơn vị\n1,Xã\tA\n2,Xã B", ["Xã A", "Xã B"]),
+    ],
+)
+def test_a_comma_or_tab_inside_a_name_is_not_a_separator(text, names):
+    assert [unit.name for unit in read_list(text.encode()).units] == names
+
+
 def test_a_legacy_font_is_converted():
     assert read_list("Së V¨n hãa Lµo Cai".encode()).units[0].name == "Sở Văn hóa Lào Cai"
 

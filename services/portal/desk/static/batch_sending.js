@@ -28,13 +28,6 @@ const INTERRUPTED = {
   title_en: "The server is not responding",
   fix_en: "Check your connection and press “Sign the rest”. Nothing is recorded twice.",
 };
-const RELOAD = {
-  code: "DUPLICATE_ID",
-  title_vi: "Một phần vừa được ghi từ trang khác",
-  fix_vi: "Hãy tải lại trang này để ký phần còn lại.",
-  title_en: "Part of this was just recorded from another page",
-  fix_en: "Reload this page to sign the rest.",
-};
 
 const pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
 const serviceOf = ({ type }) => type.split(".")[1];
@@ -83,7 +76,6 @@ export class BatchSender {
   constructor(origin, events) {
     this.origin = origin;
     this.remaining = [...events];
-    this.hashes = new Map();
     this.limit = MAX_EVENTS;
     this.awaitsReactions = false;
   }
@@ -134,12 +126,11 @@ export class BatchSender {
     let failure = null;
     results.forEach((result, index) => {
       const event = run[index];
-      const isDuplicate = result.code === "DUPLICATE_ID";
-      if (isRecorded(result) || (isDuplicate && !event.sending?.placeholder)) {
+      if (isRecorded(result) || result.code === "DUPLICATE_ID") {
         this.remaining.splice(this.remaining.indexOf(event), 1);
         this.awaitsReactions ||= event.sending?.remoteEffects === true;
       } else if (!CHAIN_CONFLICTS.includes(result.code)) {
-        failure ??= Object.assign(new Refused(isDuplicate ? RELOAD : result), { event });
+        failure ??= Object.assign(new Refused(result), { event });
       }
     });
     if (failure !== null) throw failure;
@@ -165,7 +156,7 @@ export class BatchSender {
     }
   }
 
-  /** Sign events as the next ones in the key's chain, with real hashes in place of the placeholders. */
+  /** Sign events as the next ones in the key's chain. */
   async sign(run, signer) {
     const service = serviceOf(run[0]);
     const kid = signer.kid.split("/").map(encodeURIComponent).join("/");
@@ -173,10 +164,8 @@ export class BatchSender {
     let head = body.heads[service].seq ? body.heads[service] : EMPTY_CHAIN;
     const time = new Date(Date.now() + (Math.abs(skew) > MAX_CLOCK_SKEW_MS ? skew : 0)).toISOString();
     const signed = [];
-    for (const { sending, ...envelope } of run) {
-      const event = JSON.parse(JSON.stringify(envelope), (_, value) => this.hashes.get(value) ?? value);
+    for (const { sending: _, ...event } of run) {
       const { token, hash } = await signEvent(signer, head, { origin: this.origin, time, ...event });
-      if (sending?.placeholder) this.hashes.set(sending.placeholder, hash);
       head = { seq: head.seq + 1, hash };
       signed.push({ token });
     }
