@@ -106,7 +106,9 @@ class Recorder:
         formatter = self.request.formatter
         attributes = record_attributes(unit, source)
         if unit is None or isinstance(attributes, list):
-            self.errors += attributes if unit else [FieldError(field, *_NO_OFFICER)]
+            self.errors += (
+                attributes if isinstance(attributes, list) else [FieldError(field, *_NO_OFFICER)]
+            )
             return False
         name = formatter.name(data.get("unit", unit))
         try:
@@ -243,8 +245,8 @@ class PledgeStep(Step):
             if not recorder.record(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/theme"):  # fmt: skip
                 return
         for unit, row in signers.items():
-            data = {"unit": unit, "version": version, "signer_role": values.get("signer_role")}
-            recorder.record(plan, unit, p.PledgeSigned, data, row, field=f"{UNITS}/{unit}/signed")
+            signed = {"unit": unit, "version": version, "signer_role": values.get("signer_role")}
+            recorder.record(plan, unit, p.PledgeSigned, signed, row, field=f"{UNITS}/{unit}/signed")
         if values.get("sent") and not recorder.errors:
             source = {**values, STATED.name: values["sent"]}
             recorder.record(plan, chair, p.PledgeSent, {"version": version}, source, field="sent")

@@ -169,7 +169,7 @@ def _remedy_tasks(visit: DeskRequest, position: int, event: Event) -> Iterator[T
         or not has_remedies(visit.ledger, kind)
     ):
         return
-    original = Original(position, data, event.document, event.stated and event.stated.isoformat())
+    original = Original(position, data, event.document, str(event.stated) if event.stated else None)
     # The recorder of a record changes it in the same capacity.
     is_own_record = event.document is not None and event.source == visit.source
     represented = (event.onbehalfof or visit.code) if is_own_record else None

@@ -135,6 +135,6 @@ def desks_that_can_correct(entry: TimelineEntry) -> list[str]:
         for kind, remedy in REMEDIES.items()
     ):
         return []
-    represented = entry.record and entry.record.unit
+    represented = entry.record.unit if entry.record else None
     codes = (entry.source.rpartition("/")[2], represented, entry.subject.partition("/")[0])
     return [code for code in dict.fromkeys(codes) if code]

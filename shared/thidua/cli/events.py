@@ -173,7 +173,7 @@ def sign_event(
             event["subject"],
             event["data"],
             event_id=event.get("id"),
-            **{name: event.get(name) for name in _ATTRIBUTES},
+            **{name: event[name] for name in _ATTRIBUTES if name in event},
         )
     )
 
@@ -209,7 +209,7 @@ def send_event(
                 event["data"],
                 event_id=event.get("id"),
                 again=True,
-                **{name: event.get(name) for name in _ATTRIBUTES},
+                **{name: event[name] for name in _ATTRIBUTES if name in event},
             )
             for event in events
         ]

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 ItemKey = tuple[object, ...]
 """An event class followed by the values of its key fields."""
 
-SUBMITTED_ONCE: Final = frozenset(
+SUBMITTED_ONCE: Final[frozenset[type[EventData]]] = frozenset(
     {
         u.ParticipationRegistered,
         u.PeriodReportedV2,

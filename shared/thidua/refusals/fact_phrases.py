@@ -281,6 +281,8 @@ MEMBERS: Final[tuple[Row, ...]] = (
      "a moment such as 2021-01-15T08:00:00+07:00"),
     ("Input should be a valid datetime", "thời điểm như 2021-01-15T08:00:00+07:00",
      "a moment such as 2021-01-15T08:00:00+07:00"),
+    ("Input should be a valid date in the format YYYY-MM-DD, {reason}", "ngày như 2021-01-15", "a date such as 2021-01-15"),
+    ("Input should be a valid date", "ngày như 2021-01-15", "a date such as 2021-01-15"),
     ("Input should have timezone info", "thời điểm có múi giờ, như 2021-01-15T08:00:00+07:00",
      "a moment with its zone, such as 2021-01-15T08:00:00+07:00"),
     ("Invalid JSON: {reason}", "JSON hợp lệ", "valid JSON"),
