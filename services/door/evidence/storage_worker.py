@@ -143,8 +143,9 @@ class StorageWorker:
         )
         self.store.put(upload.sha256, path)
         self.store.record_usage(use)
-        self.spool.delete_upload(upload)
+        # In this order, a concurrent request finds the file in at least one of the two places.
         self._cache_use(use)
+        self.spool.delete_upload(upload)
         log.info("evidence_kept", upload=upload.id, bytes=upload.size)
 
     def _cache_use(self, use: FileUsage) -> None:

@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from services.door.evidence.settings import EvidenceSettings
     from services.door.evidence.spool import Upload
     from services.door.evidence.storage_worker import StorageWorker
+    from services.door.evidence.store import FileUsage
     from services.door.evidence.tus import Checksum
     from thidua.client.evidence import UploadStatement
 
@@ -74,10 +75,10 @@ class UploadHandler:
 
     def upload_progress(self, name: str) -> tuple[int, int, int | None]:
         """Return an upload's received bytes, its total size and, if it is unfinished, its expiry time."""
-        stored = self._keeping.uses.get(name)
+        upload, stored = self._locate(name)
         if stored is not None:
             return stored.size, stored.size, None
-        upload = self._require_upload(name)
+        upload = upload or self._require_upload(name)
         return self._spool.bytes_received(upload), upload.size, upload.until_ms
 
     async def append(
@@ -111,7 +112,7 @@ class UploadHandler:
 
     def status(self, name: str) -> dict[str, Any]:
         """Return an upload's state: uploading, scanning, stored, recorded in the log, or refused with a reason."""
-        stored = self._keeping.uses.get(name)
+        upload, stored = self._locate(name)
         if stored is not None:
             key = stored.key
             refused = self._announcing.refused.get(key)
@@ -119,10 +120,9 @@ class UploadHandler:
             state = "recorded" if position else "unrecorded" if refused else "stored"
             return {"state": state, "position": position, "code": refused, "bytes": stored.size}
         rejection = self._spool.rejection_reason(name)
-        upload = self._spool.find(name)
         if upload is None and rejection is not None:
             return {"state": Fact.REFUSED, "problem": problem(rejection.code, rejection.facts)}
-        upload = self._require_upload(name)
+        upload = upload or self._require_upload(name)
         scanning = self._spool.completed_file_path(upload) is not None
         blocked_by = self._keeping.fault if scanning else None
         state = "scanning" if scanning else "uploading"
@@ -165,6 +165,11 @@ class UploadHandler:
         if checksum is not None and not written and not checksum.matches(digest.digest()):
             raise NotAdmittedError(Code.UPLOAD_CHECKSUM)
         return written
+
+    def _locate(self, name: str) -> tuple[Upload | None, FileUsage | None]:
+        """Look in the spool before the store, because the worker moves a file in that direction at any time."""
+        upload = self._spool.find(name)
+        return upload, self._keeping.uses.get(name)
 
     def _require_upload(self, name: str) -> Upload:
         upload = self._spool.find(name)
