@@ -159,6 +159,7 @@ class CycleView:
     def optional(self) -> list[Task]:
         """The other available actions, except protests, which are listed beside the points."""
         contested = {score.task.name for score in self.points}
+        contested |= {item["task"].name for item in self.adjustments if item["task"]}
         return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
 
     @property
@@ -235,10 +236,11 @@ class CycleView:
         """The user's scores that it can still protest."""
         return contestable_scores(self.request.read, self.request.code, self.tasks)
 
-    @property
+    @cached_property
     def adjustments(self) -> list[dict[str, Any]]:
-        """The user's bonus and minus points, while it can protest."""
-        return point_adjustments(self.request.read, self.request.code, self.points)
+        """The user's bonus and minus points, while it can protest them or its scores."""
+        items = point_adjustments(self.request.read, self.request.code, self.cycle, self.tasks)
+        return items if self.points or any(item["task"] for item in items) else []
 
     @cached_property
     def reopened(self) -> Ranking | None:

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 
 from services.reporting.projections.score_queries import ScoredCriterion, scores
 from thidua.contracts.base import format_points
+from thidua.contracts.scoring import AdjustmentProtested
 from thidua.contracts.units import ScoreProtestedV3
 
 if TYPE_CHECKING:
@@ -48,18 +49,18 @@ def contestable_scores(
 
 
 def point_adjustments(
-    read: ReadSnapshot, unit: str, points: Iterable[ContestableScore]
+    read: ReadSnapshot, unit: str, cycle: str, tasks: Iterable[Task]
 ) -> list[dict[str, Any]]:
-    """
-    Return a unit's bonus and penalty points in the years in which it can still contest its scores.
-
-    The argument *points* lists the scores that it can contest.
-    """
-    cycles = sorted({item.task.offer.subject for item in points})
-    scored = [scores(read, cycle, unit) for cycle in cycles]
+    """Return a unit's bonus and penalty points in a cycle, each with the ``task`` for protesting it or ``None``."""
+    protests = {
+        task.offer.data.adjustment: task
+        for task in tasks
+        if isinstance(task.offer.data, AdjustmentProtested)
+    }
+    own = scores(read, cycle, unit)
     return [
-        *(item for own in scored for item in own.adjustments),
-        *({**item, "kind": "minus"} for own in scored for item in own.deductions),
+        *({**item, "task": protests.get(item["adjustment"])} for item in own.adjustments),
+        *({**item, "kind": "deduction", "task": None} for item in own.deductions),
     ]
 
 

@@ -23,6 +23,7 @@ if TYPE_CHECKING:
 
 _NUMBER: Final = re.compile(r"-?(0|[1-9]\d*)(\.\d+)?")
 _HASH: Final = re.compile(r"[0-9a-f]{64}")
+_EXTENSION: Final = re.compile(r"(?<=.)\.[a-z][a-z0-9]{2,3}$")
 _MIN_GROUPED_DIGITS: Final = 5
 """The number of digits from which thousands separators are used; shorter numbers may be years."""
 _FILE_FIELDS: Final = frozenset({"evidence", "document", "documents"})
@@ -184,7 +185,8 @@ class _EventDescriber:
             # The desk and the store name a file after its hash, because its own name may identify a person.
             if not name or name[:8] == sha256[:8]:
                 name = f"{kind} ({number})" if len(items) > 1 else kind
-            files.append(CitedFile(sha256, name))
+            # The download gets the extension of the type that the store detected.
+            files.append(CitedFile(sha256, _EXTENSION.sub("", name)))
         return tuple(files)
 
     def _text(self, value: Any, path: tuple[str, ...]) -> str:

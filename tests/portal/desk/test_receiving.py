@@ -104,6 +104,19 @@ def test_the_answer_to_a_protest_shows_the_protest_and_the_contested_points(clie
     assert "Đơn vị tự chấm: 11,0" in text
 
 
+def test_a_deduction_links_to_a_protest_that_shows_it_and_takes_files(client):
+    unit, task = next(
+        (unit, task)
+        for unit in ("CBG", "DBN", "HGI", "LCA", "LCH", "LSN", "SLA")
+        for task in client.tasks(unit)
+        if task.event == "adjustment-protested"
+    )
+    assert f'{task.name}">Kiến nghị</a>' in client.get(f"{DESK}/{unit}").text
+    form = client.get(f"{DESK}/{unit}/{task.name}").text
+    assert 'class="answered" open' in form
+    assert 'data-name="evidence"' in form
+
+
 def test_every_answer_shares_its_keys_with_what_it_answers():
     latest = {contract.data.word(): contract.data for contract in CONTRACTS.values()}
     for answer, question in QUESTIONS.items():

@@ -95,6 +95,13 @@ def test_an_event_is_signed_sent_and_has_its_receipt(page: Page, door: Door) -> 
     assert ids(door) == ["e-1", "e-2"]
 
 
+def test_requests_to_the_door_carry_the_cookie_of_a_login_proxy(page: Page) -> None:
+    page.evaluate("document.cookie = 'login=1; path=/'")
+    with page.expect_request("**/v1/events") as sent:
+        sign(page, event("e-1"))
+    assert sent.value.header_value("cookie") == "login=1"
+
+
 def test_an_event_whose_answer_was_lost_is_found_after_the_page_was_closed(
     page: Page, door: Door
 ) -> None:

@@ -4,13 +4,13 @@ import { draftOf, tidyDrafts } from "./drafts.js";
 import { tellKey } from "./key_state.js";
 import { tellPending } from "./pending.js";
 import "./reminders.js";
-import { tellWaitingDrafts } from "./waiting_drafts.js";
+import { watchWaitingDrafts } from "./waiting_drafts.js";
 import { remember } from "./who.js";
 
 const { code } = document.getElementById("key").dataset;
 remember(code, document.getElementById("pending").dataset.name);
 tellKey();
 tellPending();
-tellWaitingDrafts();
+watchWaitingDrafts();
 tidyDrafts();
 for (const mark of document.querySelectorAll("[data-draft]")) mark.hidden = draftOf(mark.dataset.draft) === null;

@@ -88,7 +88,7 @@ async function show() {
 }
 
 /** Keep the list current for the unlocked key, retrying while the door is unreachable. */
-export function tellWaitingDrafts() {
+export function watchWaitingDrafts() {
   let timer = 0;
   const refresh = async () => {
     clearTimeout(timer);
