@@ -17,7 +17,7 @@ PASSPHRASE = "bốn từ dễ nhớ"
 DRAWN_MODULES = """(svg) => {
   const { x, width } = svg.viewBox.baseVal;
   const centres = Array.from({ length: width }, (_, index) => x + index + 0.5);
-  return centres.map((row) => centres.map((column) => +svg.firstChild.isPointInFill(new DOMPoint(column, row))).join(""));
+  return centres.map((row) => centres.map((column) => +svg.firstElementChild.isPointInFill(new DOMPoint(column, row))).join(""));
 }"""
 
 
