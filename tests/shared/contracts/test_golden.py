@@ -11,7 +11,7 @@ from pydantic import BaseModel
 
 from tests.shared.contracts.schemas import GOLDEN, SCHEMAS, contracts_document, shape
 from thidua.contracts import CONTRACTS, Scope, wire_names
-from thidua.contracts.envelope import read_envelope
+from thidua.contracts.envelope import Envelope, read_envelope
 from thidua.contracts.units import EvidenceStoredV2
 from thidua.text import is_nfc
 
@@ -81,11 +81,14 @@ def test_every_member_that_a_contract_has_is_shown_by_a_golden_example() -> None
         for value in values_in(read_envelope(payload(wire_type))):
             told = {name for name, one in value if one is not None and one not in ((), {})}
             shown.setdefault(type(value), set()).update(told & value.model_fields_set)
+    optional_attributes = {"cause", "seen", "correction", "onbehalfof", "document", "stated"}
     unseen = {
         f"{kind.__module__}.{kind.__name__}.{name}"
         for kind, members in shown.items()
         if kind.__module__.startswith("thidua.contracts")
-        for name in kind.model_fields.keys() - members - {"cause", "seen", "correction"}
+        for name in kind.model_fields.keys()
+        - members
+        - (optional_attributes if issubclass(kind, Envelope) else set())
     }
     assert unseen == set()
 
