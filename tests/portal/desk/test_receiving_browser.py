@@ -108,9 +108,11 @@ def test_each_submission_is_opened_by_its_receiver_and_not_by_another_cluster(
     sit_down("BNV", f"{DESK}/BNV/ho-so")
     opened = download(page, page.locator('a.file[data-file^="SOD"]'))
     assert opened.path().read_bytes() == dossier.read_bytes()
+    # This dossier is late, so it cannot qualify.
+    page.get_by_label("SOD, Kết quả").select_option("received")
     follow(page.get_by_role("button", name="Chọn “Đủ điều kiện”"))
     review_and_sign(page)
-    expect(page.locator("#outcome")).to_contain_text("12")
+    expect(page.locator("#outcome")).to_contain_text("(11)")
 
 
 def test_over_plain_http_a_page_warns_and_still_restores_an_old_draft(site, page):
