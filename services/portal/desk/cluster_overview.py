@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import TYPE_CHECKING, Final, Literal
 
-from services.portal.pages.paging import ListPage, paginate
+from services.portal.rendering.paging import ListPage, paginate
 from services.reporting.authority_work import waiting_work
 from services.reporting.name_order import name_key
 from services.reporting.projections.board import boards, reached_milestones

@@ -15,10 +15,10 @@ from services.portal.desk.next_year_setup import next_year_checklist
 from services.portal.desk.registry_tables import SearchText, cluster_members
 from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.documents.dossier import MAX_DOSSIER_BYTES
-from services.portal.pages.paging import PageNumber, paginate
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.timeline import timeline_entries
 from thidua.clock import local_day
 from thidua.deciding.duties import YEARS, subjects_of

@@ -15,10 +15,10 @@ from services.portal.desk.registry_tables import (
     unit_rows,
 )
 from services.portal.desk.request_context import ROOT, DeskPages
-from services.portal.pages.paging import PageNumber, paginate
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.paging import PageNumber, paginate
 from thidua.clock import local_day
 
 if TYPE_CHECKING:

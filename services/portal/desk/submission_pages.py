@@ -9,10 +9,9 @@ from fastapi.responses import RedirectResponse
 
 from services.portal.desk.report_archive import attachments, file_stem, report_texts, stored_hashes
 from services.portal.desk.request_context import ROOT, DeskPages
-from services.portal.desk.submissions import current_reports, submissions_at
+from services.portal.desk.submissions import current_reports, desks_that_can_correct, submissions_at
 from services.portal.documents.dossier import MAX_DOSSIER_BYTES
 from services.portal.documents.provenance import Provenance
-from services.portal.pages.audit_pages import desks_that_can_correct
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter

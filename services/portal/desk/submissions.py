@@ -4,17 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.portal.pages.event_fields import cited_files, describe_event, document_kind
+from services.portal.desk.event_fields import cited_files, describe_event, document_kind
 from services.reporting.name_order import name_key
 from services.reporting.projections.period_reports import period_reports
 from services.reporting.projections.scores import reports
 from services.reporting.projections.timeline import timeline_entries_at
+from thidua.contracts import CONTRACTS
+from thidua.contracts.remedies import REMEDIES, Remedy
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
+    from services.portal.desk.event_fields import CitedFile, EventField
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.pages.event_fields import CitedFile, EventField
     from services.portal.rendering.formatting import Formatter
     from services.reporting.projections.timeline import TimelineEntry
     from services.reporting.snapshot import ReadSnapshot
@@ -67,3 +69,22 @@ def current_reports(
     rows = [row for row in rows if unit in {None, row["unit"]}]
     rows.sort(key=lambda row: (name_key(formatter.name(row["unit"])), row["rx"]))
     return submissions_at(live, read, formatter, (row["position"] for row in rows))
+
+
+def desks_that_can_correct(entry: TimelineEntry) -> list[str]:
+    """
+    Return the codes of those who can correct or withdraw a log entry: its publisher, a represented unit and the authority.
+
+    The list is empty if the entry was refused or replaced, or if entries of its type cannot be changed.
+    """
+    if entry.outcome != "recorded" or entry.replaced is not None:
+        return []
+    published = CONTRACTS[entry.type].data
+    if not any(
+        issubclass(kind, published) and isinstance(remedy, Remedy)
+        for kind, remedy in REMEDIES.items()
+    ):
+        return []
+    represented = entry.record.unit if entry.record else None
+    codes = (entry.source.rpartition("/")[2], represented, entry.subject.partition("/")[0])
+    return [code for code in dict.fromkeys(codes) if code]

@@ -10,7 +10,8 @@ from fastapi.responses import HTMLResponse
 from services.archive.check_results import read_checks, status_indicators
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.api.sealed import sealed_entry
-from services.portal.pages.event_fields import describe_payload
+from services.portal.desk.event_fields import describe_payload
+from services.portal.desk.submissions import desks_that_can_correct
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
@@ -22,14 +23,11 @@ from services.reporting.projections.corrections import corrections_of
 from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.refused import refused_at
 from services.reporting.projections.timeline import (
-    TimelineEntry,
     entries_by_outcome,
     find_timeline_entry,
     timeline_entries,
     timeline_entries_at,
 )
-from thidua.contracts import CONTRACTS
-from thidua.contracts.remedies import REMEDIES, Remedy
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
@@ -119,22 +117,3 @@ def audit_pages(
             )
 
     return routes
-
-
-def desks_that_can_correct(entry: TimelineEntry) -> list[str]:
-    """
-    Return the codes of those who can correct or withdraw a log entry: its publisher, a represented unit and the authority.
-
-    The list is empty if the entry was refused or replaced, or if entries of its type cannot be changed.
-    """
-    if entry.outcome != "recorded" or entry.replaced is not None:
-        return []
-    published = CONTRACTS[entry.type].data
-    if not any(
-        issubclass(kind, published) and isinstance(remedy, Remedy)
-        for kind, remedy in REMEDIES.items()
-    ):
-        return []
-    represented = entry.record.unit if entry.record else None
-    codes = (entry.source.rpartition("/")[2], represented, entry.subject.partition("/")[0])
-    return [code for code in dict.fromkeys(codes) if code]

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.portal.pages.paging import PageNumber, paginate
 from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.name_order import name_key
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.cycles import cycle_of, cycles, milestones

@@ -14,11 +14,11 @@ from services.portal.pages.documents import document_files, document_pages
 from services.portal.pages.excel_pages import excel_pages
 from services.portal.pages.home_page import home_page
 from services.portal.pages.open_data_pages import open_data_files, open_data_pages
-from services.portal.pages.paging import PageNumber, paginate
 from services.portal.pages.search_pages import search_pages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.cycles import all_cycles
 from services.reporting.projections.imported_awards import imported_awards_of

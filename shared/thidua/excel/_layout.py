@@ -38,7 +38,7 @@ def is_total_row(texts: Iterable[str]) -> bool:
     """Return whether a row's first label names a total, such as ``Tổng cộng (I+II)``."""
     labels = [text for text in texts if not _NUMBER.fullmatch(text)]
     # A total may be numbered like a section, in a cell of its own.
-    label = next((text for text in labels if len(text.strip(" .)")) > 3), "")  # noqa: PLR2004
+    label = next((text for text in labels if len(text.strip(" .)")) > 3), "")  # noqa: PLR2004 - shorter cells are numbering
     return _TOTAL.fullmatch(plain_words(label)) is not None
 
 
