@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from fastapi import FastAPI
 
+from services.access.guard import Access
 from services.archive.app import ArchiveComponent
 from services.archive.metrics import ArchiveMetrics
 from services.archive.settings import ReportingSettings
@@ -39,5 +40,6 @@ def create_app(settings: ReportingSettings | None = None) -> FastAPI:
         sandbox=settings.is_sandbox,
         voting_page=page,
         branding=Branding.from_settings(settings),
+        access=Access.from_settings(settings),
     )
     return app

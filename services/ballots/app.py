@@ -6,9 +6,13 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 from pydantic import Field
 
+from services.access.guard import PUBLIC, Access, Guard
+from services.access.readers import Directory
+from services.access.settings import AccessSettings
 from services.ballots.domain import JUDGE
 from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
 from services.ballots.page.site import page_routes, respond_immediately
+from thidua.clock import WallClock
 from thidua.deciding.log_index import moment
 from thidua.service.app import ServiceSettings, deciding_app
 
@@ -24,7 +28,7 @@ if TYPE_CHECKING:
     from thidua.service.loop import Judging
 
 
-class BallotsSettings(ServiceSettings):
+class BallotsSettings(ServiceSettings, AccessSettings):
     """The settings common to all deciding services, plus the public URL of the door (ingestion gateway)."""
 
     door_url: Annotated[str, Field(pattern=r"^(https?://[A-Za-z0-9.:\[\]-]+)?$")] = ""
@@ -38,6 +42,7 @@ def voting_page(
     origin: str,
     sandbox: bool,
     door_url: str = "",
+    access: Access = PUBLIC,
 ) -> list[tuple[str, ASGIApp]]:
     """Return the routes of the voting page, which read the service's current state."""
 
@@ -59,7 +64,15 @@ def voting_page(
             for running_ballot in find_running_ballots(get_knowledge().fold)
         ]
 
-    return page_routes(setup_document, vote_document, running_documents, door_url, respond)
+    async def directory() -> Directory:
+        knowledge = get_knowledge()
+        fold = knowledge.fold
+        authorities = dict.fromkeys((fold.founder, *fold.registry(fold.founder).authorities))
+        now = moment(knowledge.clock_ms) if sandbox else WallClock().now()
+        return Directory([fold.registry(code) for code in authorities], now)
+
+    routes = page_routes(setup_document, vote_document, running_documents, door_url, respond)
+    return [(path, Guard(route, access, directory)) for path, route in routes]
 
 
 def create_app(settings: BallotsSettings | None = None) -> AsgiFastStream:
@@ -74,6 +87,7 @@ def create_app(settings: BallotsSettings | None = None) -> AsgiFastStream:
             origin=origin,
             sandbox=sandbox,
             door_url=door_url,
+            access=Access.from_settings(settings),
         )
 
     return deciding_app(JUDGE, settings, pages)

@@ -13,6 +13,7 @@ from fastapi.responses import JSONResponse
 from redis.exceptions import RedisError
 from starlette.middleware.cors import CORSMiddleware
 
+from services.access.guard import Access, Guard
 from services.door.door import Door
 from services.door.draft_routes import draft_routes
 from services.door.drafts import Drafts
@@ -22,6 +23,7 @@ from services.door.log_reader import PAGE
 from services.door.redis_streams import PublisherStreams
 from services.door.routes import build_openapi, install_error_handlers, publisher_routes
 from services.door.settings import DoorSettings
+from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
 from thidua.log import Names
 from thidua.log.clock_watch import keep_watch
 from thidua.log.entry_index import EntryIndex
@@ -124,13 +126,14 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     )
     app.state.broker = broker
     app.state.leave = door.receipts.wake_waiters_for_shutdown
+    app.add_middleware(Guard, Access.from_settings(settings), door.current_directory)
     if settings.page_origins:
-        # No cookies are used for authentication: an event is accepted by its signature alone.
+        # Cookies are not allowed, so another origin cannot use a visitor's session.
         app.add_middleware(
             CORSMiddleware,
             allow_origins=settings.page_origins.split(),
             allow_methods=["GET", "POST"],
-            allow_headers=["content-type", "prefer"],
+            allow_headers=["content-type", "prefer", ACCESS_HEADER, CLIENT_TOKEN_HEADER],
         )
 
     app.include_router(evidence_routes(door, settings))

@@ -8,12 +8,13 @@ only after it has been stored.
 
 from __future__ import annotations
 
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from typing import TYPE_CHECKING, Final, Literal, TypeVar
 
 import structlog
 from redis.exceptions import RedisError
 
+from services.access.readers import Directory, check_unit_active
 from services.door.admission import (
     AuthenticatedEvent,
     NotAdmittedError,
@@ -34,7 +35,7 @@ from services.door.responses import (
     pending_response,
     with_validation_errors,
 )
-from thidua.clock import format_ms
+from thidua.clock import WallClock, format_ms, from_ms, local_day
 from thidua.deciding.batch import dry_run
 from thidua.log import Admission, Admitted, ClockJumped, Drain, Fenced, GateClosed, InboxFull
 from thidua.refusals import Code
@@ -84,6 +85,17 @@ class Door:
         self.metrics = metrics or DoorMetrics()
         self.tracing = tracing
 
+    def directory(self) -> Directory:
+        """Return the registries as far as this replica has read the log."""
+        now = from_ms(self.receipts.clock_ms) if self.sandbox else WallClock().now()
+        return Directory(self.receipts.registries(), now)
+
+    async def current_directory(self) -> Directory:
+        """Return the registries after reading to the end of the log, so that a new key works at once."""
+        with suppress(RedisError, OSError):
+            await self.reading.catch_up()
+        return self.directory()
+
     async def authenticate_tokens(
         self, tokens: Sequence[bytes]
     ) -> list[AuthenticatedEvent | NotAdmittedError]:
@@ -99,8 +111,21 @@ class Door:
         if any(self.receipts.event_key(kid) is None for kid in kids):
             await self.reading.catch_up()
         keys = {kid: self.receipts.event_key(kid) for kid in kids}
-        results |= authenticate_events(parsed_tokens, tokens, keys, self.origin)
+        directory = self.directory()
+        for index, event in authenticate_events(parsed_tokens, tokens, keys, self.origin).items():
+            results[index] = event
+            if isinstance(event, AuthenticatedEvent) and (key := keys[event.kid]):
+                results[index] = self._ended_unit_error(event, key.owner, directory) or event
         return _values_by_index(results)
+
+    def _ended_unit_error(
+        self, event: AuthenticatedEvent, owner: str, directory: Directory
+    ) -> NotAdmittedError | None:
+        """Keep the events of a unit that no longer exists out of the log, which would store even refused ones."""
+        # In a sandbox, the event's own time advances the clock.
+        now = max(directory.now, event.time) if self.sandbox else directory.now
+        denied = check_unit_active(owner, directory.registries, local_day(now))
+        return None if denied is None else NotAdmittedError(*denied, event=event.hash)
 
     async def authenticate_with_client(
         self, tokens: Sequence[bytes], client: Client, arrival: str | None

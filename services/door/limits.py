@@ -2,17 +2,15 @@
 
 from __future__ import annotations
 
-import hashlib
 import math
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from hmac import compare_digest
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from services.access.publisher_tokens import lacks_token
 from services.door.admission import NotAdmittedError
 from services.door.certificate_subject import common_name
-from thidua.errors import SettingsError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 
@@ -104,46 +102,12 @@ class ClientAuthentication:
 
     def check(self, publisher: str, client: Client, event: str) -> None:
         """Raise :class:`NotAdmittedError` unless *client* has the credentials required of *publisher*."""
-        digests = self.tokens.get(publisher)
-        if digests is not None:
-            presented = _token_digest(client.token or "")
-            if not any([compare_digest(presented, digest) for digest in digests]):  # noqa: C419 - compare all, so that timing leaks nothing
-                raise _unauthenticated_error(publisher, "Authorization", Shape.BEARER, event)
+        if lacks_token(self.tokens, publisher, client.token):
+            raise _unauthenticated_error(publisher, "Authorization", Shape.BEARER, event)
         if self.subjects and common_name(client.subject) != publisher:
             raise _unauthenticated_error(
                 publisher, "client certificate", Shape.CN(publisher), event
             )
-
-
-def read_tokens(text: str) -> dict[str, tuple[bytes, ...]]:
-    """
-    Parse the publisher token file and return the digests of each publisher's tokens.
-
-    Each line holds a publisher code and a token; a code may have several equally valid tokens. The
-    :class:`SettingsError` raised for a bad line gives its number, never its content.
-    """
-    tokens: dict[str, tuple[bytes, ...]] = {}
-    for number, line in enumerate(text.splitlines(), 1):
-        parts = line.split()
-        if not parts or parts[0].startswith("#"):
-            continue
-        if len(parts) != 2 or len(parts[1]) < 16:  # noqa: PLR2004 - a code and an unguessable token
-            raise SettingsError(
-                "THIDUA_PUBLISHER_TOKENS",
-                f"line {number}: expected a publisher's code and a token of at least 16 characters",
-            )
-        tokens[parts[0]] = (*tokens.get(parts[0], ()), _token_digest(parts[1]))
-    return tokens
-
-
-def parse_bearer_token(header: str | None) -> str | None:
-    """Return the token in an ``Authorization: Bearer`` header (RFC 6750), if any."""
-    scheme, _, token = (header or "").partition(" ")
-    return token.strip() if scheme.lower() == "bearer" else None
-
-
-def _token_digest(token: str) -> bytes:
-    return hashlib.sha256(token.encode()).digest()
 
 
 def _unauthenticated_error(

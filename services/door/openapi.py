@@ -362,6 +362,7 @@ RECEIPT_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
         Code.CHAIN_FORK,
         Code.KEY_EXPIRED,
         Code.INVITATION_ENDED,
+        Code.SIGN_IN_REQUIRED,
         Code.BUSY,
     ),
 }
@@ -385,5 +386,5 @@ PAGE_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
         },
     },
     304: {"description": "Không đổi / not modified", "headers": _ETAG_HEADER},
-    **problem_responses(Code.REQUEST_INVALID, Code.NOT_FOUND, Code.BUSY),
+    **problem_responses(Code.REQUEST_INVALID, Code.NOT_FOUND, Code.SIGN_IN_REQUIRED, Code.BUSY),
 }

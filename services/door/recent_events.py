@@ -139,6 +139,10 @@ class RecentEvents:
         """Return an authority's registry of units and keys, or ``None`` if the log has no entries for that authority."""
         return self._registries.get(authority)
 
+    def registries(self) -> list[Registry]:
+        """Return the registries of all authorities."""
+        return list(self._registries.values())
+
     def terms(self, subject: str) -> Terms:
         """
         Return the terminology, such as role names, of the cluster named in an event subject.

@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Final
 
 from starlette.requests import ClientDisconnect
 
+from services.access.credentials import read_credentials
 from services.door.admission import NotAdmittedError, parse_token
-from services.door.limits import Client, parse_bearer_token
+from services.door.limits import Client
 from thidua.errors import MalformedError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
@@ -106,7 +107,7 @@ def read_preferred_wait(prefer: str | None) -> float:
 def read_client(request: Request, subject_header: str) -> Client:
     """Return the client credentials in a request's headers."""
     subject = request.headers.get(subject_header) if subject_header else None
-    return Client(parse_bearer_token(request.headers.get("authorization")), subject)
+    return Client(read_credentials(request.headers).client_token, subject)
 
 
 def check_idempotency_key(key: str, token: bytes) -> None:

@@ -190,7 +190,9 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
         summary="Đầu chuỗi của khóa / a key's chain heads",
         response_model=Heads,
         # NOT_FOUND also for a name with a line break, which matches no route.
-        responses=problem_responses(Code.REQUEST_INVALID, Code.NOT_FOUND, Code.BUSY),
+        responses=problem_responses(
+            Code.REQUEST_INVALID, Code.NOT_FOUND, Code.SIGN_IN_REQUIRED, Code.BUSY
+        ),
     )
     async def head_of(
         kid: Annotated[str, Path(pattern=KID, examples=["LCA/2021-1"])],

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from typing import Annotated
 
-from pydantic import Field, SecretStr
+from pydantic import Field
 
+from services.access.settings import AccessSettings
 from services.door.evidence.settings import EvidenceSettings
-from services.door.limits import ClientAuthentication, read_tokens
+from services.door.limits import ClientAuthentication
 
 
-class DoorSettings(EvidenceSettings):
+class DoorSettings(EvidenceSettings, AccessSettings):
     """The settings of one gateway replica, including the inherited settings for evidence files."""
 
     max_batch: Annotated[int, Field(ge=1, le=1000)] = 100
@@ -29,8 +30,6 @@ class DoorSettings(EvidenceSettings):
     """Maximum number of entries in an inbox before the door reports that it is busy; 0 means no limit."""
     trace_share: Annotated[float, Field(ge=0, le=1)] = 1.0
     """Fraction of events that are traced if a collector is configured; the other services follow the door's choice."""
-    publisher_tokens: SecretStr | None = None
-    """Bearer tokens, one publisher code and token per line; use ``THIDUA_PUBLISHER_TOKENS_FILE``."""
     client_subject_header: Annotated[str, Field(pattern=r"^[A-Za-z0-9-]{0,60}$")] = ""
     """Header in which the TLS proxy passes the client certificate's subject; if empty, no certificate is required."""
 
@@ -40,5 +39,4 @@ class DoorSettings(EvidenceSettings):
     @property
     def client_authentication(self) -> ClientAuthentication:
         """The credentials required of clients. Raises :class:`SettingsError` if the token list is malformed."""
-        tokens = "" if self.publisher_tokens is None else self.publisher_tokens.get_secret_value()
-        return ClientAuthentication(read_tokens(tokens), subjects=bool(self.client_subject_header))
+        return ClientAuthentication(self.token_digests, subjects=bool(self.client_subject_header))

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, TypeVar
 
+from services.access.credentials import CURRENT
+from services.access.readers import check_client_token, check_unit_active
 from services.door.admission import NotAdmittedError
 from thidua.client.evidence import (
     MOST_SECONDS,
@@ -12,6 +14,7 @@ from thidua.client.evidence import (
     UploadStatement,
     heard,
 )
+from thidua.clock import local_day
 from thidua.errors import MalformedError, SignatureError
 from thidua.refusals import Code
 from thidua.signing import VerifyingKey
@@ -34,8 +37,9 @@ async def verify_statement(
 
     A key that may only prepare drafts is accepted too. Raise :class:`NotAdmittedError` if verification fails.
     """
+    credentials = CURRENT.get()
     try:
-        statement, jws = heard(header, kind)
+        statement, jws = heard(credentials.statement or header, kind)
     except MalformedError as error:
         facts: dict[str, object] = {
             "path": error.path,
@@ -62,4 +66,10 @@ async def verify_statement(
     if not now - _SKEW_SECONDS <= statement.exp <= now + MOST_SECONDS + _SKEW_SECONDS:
         facts = {"given": statement.exp, "expected": f"{now} … {now + MOST_SECONDS}"}
         raise NotAdmittedError(Code.STATEMENT_EXPIRED, facts)
+    directory = door.directory()
+    if denied := (
+        check_unit_active(key.owner, directory.registries, local_day(directory.now))
+        or check_client_token(key.owner, door.proofs.tokens, credentials.client_token)
+    ):
+        raise NotAdmittedError(*denied)
     return statement, key

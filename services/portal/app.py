@@ -10,6 +10,7 @@ import structlog
 from fastapi import FastAPI
 from sqlalchemy.exc import SQLAlchemyError
 
+from services.access.guard import Access
 from services.archive.store import SealedLog
 from services.portal.metrics import WebMetrics
 from services.portal.rendering.branding import Branding
@@ -77,5 +78,6 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
         sandbox=settings.is_sandbox,
         voting_page=voting_page,
         branding=Branding.from_settings(settings),
+        access=Access.from_settings(settings),
     )
     return app

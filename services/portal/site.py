@@ -12,7 +12,9 @@ from fastapi.responses import FileResponse
 from fastapi.staticfiles import StaticFiles
 from starlette.exceptions import HTTPException
 
+from services.access.guard import PUBLIC, Access, Guard
 from services.portal.api.routes import add_api
+from services.portal.desk.access_pages import PortalGate
 from services.portal.desk.ledger import LiveLedger
 from services.portal.desk.pages import add_desk
 from services.portal.documents.ballot_archives import BallotArchiveCache
@@ -92,13 +94,20 @@ def add_site(
     sandbox: bool,
     voting_page: str = "",
     branding: Branding | None = None,
+    access: Access = PUBLIC,
 ) -> None:
     """
     Add the API under ``/v1``, the pages under ``/`` and ``/en/``, and their error handlers to *app*.
 
     *voting_page* is the public URL of the ballots service; if it is empty, no page links to it.
     """
-    renderer = Renderer(archive, sandbox=sandbox, voting_page=voting_page, branding=branding)
+    renderer = Renderer(
+        archive,
+        sandbox=sandbox,
+        voting_page=voting_page,
+        branding=branding,
+        members_only=access.members_only,
+    )
     moments = ReadModelProvider(engine, archive)
     app.state.moments = moments
     boxes = BallotArchiveCache(
@@ -121,6 +130,8 @@ def add_site(
         return renderer.fault(request.url.path, document)
 
     add_error_handlers(app, render_error_page)
+    gate = PortalGate(moments, renderer, app.state.ledger)
+    app.add_middleware(Guard, access, gate.directory, gate.render_denial)
 
     @app.middleware("http")
     async def add_security_headers(

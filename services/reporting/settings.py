@@ -7,12 +7,12 @@ from typing import Annotated, Final
 
 from pydantic import Field, field_validator
 
-from thidua.service.settings import Settings
+from services.access.settings import AccessSettings
 
 _IMAGE_SUFFIXES: Final = (".png", ".jpg", ".jpeg", ".svg")
 
 
-class ArchiveReaderSettings(Settings):
+class ArchiveReaderSettings(AccessSettings):
     """The settings of processes that only read the archive (projector and portal): common settings plus its location."""
 
     archive_dir: Path = Path("thidua-archive")

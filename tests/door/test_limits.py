@@ -10,14 +10,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import SecretStr
 
+from services.access.credentials import parse_bearer_token
+from services.access.publisher_tokens import read_tokens
 from services.door.admission import NotAdmittedError
 from services.door.limits import (
     BURST_SECONDS,
     Client,
     ClientAuthentication,
     RateLimiter,
-    parse_bearer_token,
-    read_tokens,
 )
 from services.door.settings import DoorSettings
 from tests.door.stack import AUTHORITY, REAL, DoorStack, running_service, running_stack

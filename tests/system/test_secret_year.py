@@ -1,4 +1,4 @@
-"""The seed year with every ballot in secret: the same outcome, an archive that proves it, and no secret anywhere."""
+"""The seed year, members-only and with every ballot in secret: the same outcome, an archive that proves it, and no secret anywhere."""
 
 from __future__ import annotations
 
@@ -23,6 +23,7 @@ from services.tools.scenarios.secret_ballots import (
 from tests.conftest import SEED
 from tests.system.searching import TRACES, Seen, receiving, seen_in
 from thidua.audit.secret_ballots import archives_in, hold_archives
+from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient
 from thidua.voting.verifying import verify_archive
 
@@ -96,6 +97,7 @@ def secret_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SecretYear
     with receiving(folder / TRACES) as traces, pytest.MonkeyPatch.context() as environment:
         for name, value in TRACING.items():
             environment.setenv(name, value.format(traces))
+        environment.setenv("THIDUA_ACCESS", "members")
         with sandbox(scenario, folder) as box:
             year = SecretYear(box, traces)
             year.play()
@@ -130,13 +132,32 @@ def test_the_year_in_secret_ends_as_the_worked_example_says(secret_year: SecretY
 def test_the_pages_tell_of_each_ballot_how_many_of_its_voters_confirmed_that_they_found_their_vote(
     secret_year: SecretYear,
 ) -> None:
-    with httpx.Client(base_url=secret_year.box.system.url("reporting"), timeout=60) as reader:
+    box = secret_year.box
+    auth = ClientProof(access=box.operator.session).auth
+    with httpx.Client(base_url=box.system.url("reporting"), timeout=60, auth=auth) as reader:
         for name, checked in zip(BALLOTS, (5, 6, 7, 4), strict=True):
             told = reader.get(f"/v1/cycles/{CYCLE}/ballots/{name}").json()["data"]
             assert told["checked"] == {"checked": checked, "of": 7}
             for path in ("", "/bien-ban"):
                 page = reader.get(f"/nam/{CYCLE}/bo-phieu/{name}{path}").text
                 assert f"{checked}/7" in page.partition("tìm thấy trong hòm")[2][:60]
+
+
+@pytest.mark.parametrize(
+    ("process", "path"),
+    [
+        ("reporting", f"/v1/cycles/{CYCLE}/ballots"),
+        ("door", "/v1/publishers/LCA/receipts"),
+        ("ballots", f"/bo-phieu/cuoc.json?nam={CYCLE}&phieu=phieu-1"),
+    ],
+)
+def test_every_process_answers_members_only(
+    secret_year: SecretYear, process: str, path: str
+) -> None:
+    url = secret_year.box.system.url(process) + path
+    session = {"thidua-access": secret_year.box.operator.session()}
+    assert httpx.get(url).status_code == 401
+    assert httpx.get(url, headers=session, timeout=60).status_code == 200
 
 
 def test_every_ballot_of_the_log_holds_by_its_own_proof(secret_year: SecretYear) -> None:

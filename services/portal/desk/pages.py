@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 from fastapi import FastAPI
 from fastapi.responses import HTMLResponse
 
+from services.portal.desk.access_pages import access_pages
 from services.portal.desk.batch_page import batch_pages
 from services.portal.desk.conference_page import conference_pages
 from services.portal.desk.dossier_queue_page import dossier_queue_pages
@@ -45,6 +46,7 @@ def add_desk(
     # The first matching route wins, so fixed paths come before those that start with a unit code.
     routers = (
         script_routes(ROOT),
+        access_pages(read_models, renderer, live),
         key_pages(ROOT, POLICY, read_models, renderer, live),
         submission_pages(read_models, renderer, live),
         invitation_pages(read_models, renderer, live),

@@ -10,6 +10,7 @@ from fastapi.responses import HTMLResponse
 from services.portal.history_cache import capture_as_of
 from services.portal.pages.audit_pages import audit_pages
 from services.portal.pages.cycle_pages import cycle_pages
+from services.portal.pages.decided_results import decided_results_page
 from services.portal.pages.documents import document_files, document_pages
 from services.portal.pages.excel_pages import excel_pages
 from services.portal.pages.home_page import home_page
@@ -80,6 +81,7 @@ def add_pages(
     add(open_data_files(moments))
     for language, prefix in (("vi", ""), ("en", "/en")):
         add(home_page(moments, renderer, language), prefix)
+        add(decided_results_page(moments, renderer, language), prefix)
         add(_registry_pages(moments, renderer, language), prefix)
         add(_log_pages(moments, renderer, language), prefix)
         add(audit_pages(moments, archive, renderer, language), prefix)

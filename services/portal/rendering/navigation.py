@@ -2,6 +2,9 @@
 
 from typing import Final
 
+DECIDED_RESULTS: Final = "/ket-qua"
+SIGN_IN: Final = "/dang-nhap"
+
 SITE_PAGES: Final = {
     "/": ("Kết quả", "Results"),
     "/ban-lam-viec": ("Bàn làm việc", "Desk"),
@@ -30,3 +33,14 @@ CYCLE_PAGES: Final = {
     "/kiem-tra": ("Kiểm tra phong trào", "Inspections"),
 }
 """The navigation links of a cycle's pages: Vietnamese and English labels by path suffix."""
+
+
+def site_pages(*, members_only: bool, is_anonymous: bool) -> dict[str, tuple[str, str]]:
+    """Return the header's links for a visitor."""
+    if is_anonymous:
+        return {
+            DECIDED_RESULTS: SITE_PAGES["/"],
+            SIGN_IN: ("Đăng nhập", "Sign in"),
+            "/tro-giup": SITE_PAGES["/tro-giup"],
+        }
+    return SITE_PAGES | ({SIGN_IN: ("Đăng xuất", "Sign out")} if members_only else {})

@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi.responses import HTMLResponse
 from jinja2 import ChoiceLoader, Environment, PackageLoader, StrictUndefined
 
+from services.access.guard import READER
 from services.portal.rendering.branding import LOGO_URL, Branding
 from services.portal.rendering.formatting import Formatter
-from services.portal.rendering.navigation import CYCLE_PAGES, SITE_PAGES, VERIFICATION_PAGES
+from services.portal.rendering.navigation import CYCLE_PAGES, VERIFICATION_PAGES, site_pages
 from services.portal.rendering.page_route import current_address
 from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.units import authorities
@@ -37,9 +38,11 @@ class Renderer:
         sandbox: bool,
         voting_page: str = "",
         branding: Branding | None = None,
+        members_only: bool = False,
     ) -> None:
         self.branding = branding or Branding()
         self.sandbox = sandbox
+        self._members_only = members_only
         self._voting_page = voting_page
         self._archive = archive
         self._templates = Environment(
@@ -107,6 +110,8 @@ class Renderer:
         common = dict.fromkeys(
             ("followed", "cycle", "source", "sealed", "address", "site_authority")
         )
+        reader = READER.get()
+        is_anonymous = self._members_only and reader is None
         return self._templates.get_template(template).render(
             {
                 **common,
@@ -117,7 +122,12 @@ class Renderer:
                 "voting_page": self._voting_page,
                 "logo_url": LOGO_URL,
                 "contact": self.branding.contact,
-                "site_pages": SITE_PAGES,
+                "members_only": self._members_only,
+                "reader": reader,
+                "is_anonymous": is_anonymous,
+                "site_pages": site_pages(
+                    members_only=self._members_only, is_anonymous=is_anonymous
+                ),
                 "verification_pages": VERIFICATION_PAGES,
                 "cycle_pages": CYCLE_PAGES,
                 "next_table": count(1).__next__,

@@ -160,7 +160,7 @@ def ballots_of(read: ReadSnapshot, cycle: str) -> list[Ballot]:
 
 
 def ballot_details(read: ReadSnapshot, cycle: str, ballot: str) -> BallotDetails | None:
-    """Return a ballot with its votes and counts. Signed votes are hidden while the ballot is open."""
+    """Return a ballot with its votes and counts. Signed votes are listed once the ballot has closed."""
     row = read.first(ballots, cycle=cycle, ballot=ballot)
     if row is None:
         return None

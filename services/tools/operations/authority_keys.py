@@ -88,6 +88,7 @@ def authority_keys(
             raise WrongKeyOwnerError(request.key.owner, publisher.source)
     confirm(*requests, compared=compared)
     with closing(DoorClient(url)) as door:
+        door.sign_in(publisher)
         publisher.heads["units"] = door.head(publisher.kid, "units")
         status = door.status()
         now = parse_instant(status["clock"]) if status.get("sandbox") else None

@@ -69,6 +69,7 @@ def correct_clock(
         return
     publisher = root_publisher(home, root_key)
     with closing(DoorClient(url)) as door:
+        door.sign_in(publisher)
         publisher.heads["units"] = door.head(publisher.kid, "units")
         authority = publisher.source.rpartition("/")[2]
         reply = door.send(

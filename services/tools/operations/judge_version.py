@@ -68,6 +68,7 @@ def judge_version(
     """
     publisher = root_publisher(home, root_key)
     with closing(DoorClient(url)) as door:
+        door.sign_in(publisher)
         publisher.heads[UNITS] = door.head(publisher.kid, UNITS)
         steps = [
             step

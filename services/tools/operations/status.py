@@ -24,7 +24,7 @@ from services.tools.operations.health import (
     HealthSnapshot,
     assess_health,
 )
-from thidua.cli.answers import AsJson, Exit, note, show
+from thidua.cli.answers import AsJson, Exit, identity, note, show
 from thidua.clock import WallClock, parse_instant, to_ms
 from thidua.errors import RetryError
 from thidua.service.embedded_redis import LOOPBACK
@@ -102,18 +102,19 @@ class HealthPoller:
             )
         now = WallClock().now_ms() / 1000
         last = None if self.marker is None else read_marker(self.marker)
+        figures = {
+            process: parse_metrics(page.text)
+            for process, answer in metrics.items()
+            if (page := answer.result()) is not None and page.is_success
+        }
         parked_page = parked.result()
         return HealthSnapshot(
             ready={process: readiness for process, (_, readiness) in urls.items()},
-            figures={
-                process: parse_metrics(page.text)
-                for process, answer in metrics.items()
-                if (page := answer.result()) is not None and page.is_success
-            },
+            figures=figures,
             door=status.result(),
             archive=archive.result(),
             entries=(entries.result() or {}).get("data"),
-            parked=None if parked_page is None else len(parked_page["data"]),
+            parked=_parked_count(figures) if parked_page is None else len(parked_page["data"]),
             now=now,
             backup_hours=_backup_age_hours(self.marker, last, now),
             backup_asked=self.marker is not None,
@@ -290,13 +291,19 @@ def parked_list(
     """
     url = f"{reporting.rstrip('/')}/v1/parked"
     try:
-        answer = httpx.get(url, timeout=TIMEOUT).raise_for_status()
+        answer = httpx.get(url, timeout=TIMEOUT, auth=identity().proof().auth).raise_for_status()
         entries: list[dict[str, Any]] = answer.json()["data"]
     except (httpx.HTTPError, ValueError, KeyError, TypeError) as error:
         raise ReportingUnavailableError(url, type(error).__name__) from None
     lines = [f"{entry['position']}\t{entry['reason']}" for entry in entries]
     show({"parked": entries}, lines or ["không có / none"], as_json=as_json)
     raise typer.Exit(Exit.FAILED if entries else Exit.GOOD)
+
+
+def _parked_count(figures: Mapping[str, Figures]) -> int | None:
+    """Return the number of parked entries from the metrics, because a members-only API needs credentials."""
+    counts = (values.get(("thidua_parked_entries", "")) for values in figures.values())
+    return max((int(count) for count in counts if count is not None), default=None)
 
 
 def _get_if_reachable(http: httpx.Client, url: str) -> httpx.Response | None:

@@ -20,7 +20,8 @@ from services.tools.scenarios.processes import System
 from services.tools.scenarios.secret_ballots import Desk, voting_questions_by_topic
 from services.units.domain import JUDGE as UNITS
 from thidua.audit.rejudging import Rejudged, Rejudging
-from thidua.client.door_client import DoorClient
+from thidua.client.client_proof import ClientProof
+from thidua.client.door_client import DoorClient, Publisher
 from thidua.contracts import SERVICES
 from thidua.errors import ThiduaError
 from thidua.log import Entry, Names
@@ -60,6 +61,13 @@ class Sandbox:
     site: str = ""
     """The site's URL, or an empty string if no port was requested."""
 
+    @property
+    def operator(self) -> Publisher:
+        """The holder of the root key, as whom the tools read a members-only sandbox."""
+        founding = self.founding
+        source = f"/authorities/{founding.authority}"
+        return Publisher(founding.origin, source, founding.root_kid, founding.root)
+
     def play(self, on_progress: Callable[[int, int, str], None] = lambda *_: None) -> None:
         """Submit all of the scenario's events through the ingestion gateway."""
         door = DoorClient(self.system.url("door"))
@@ -75,6 +83,7 @@ class Sandbox:
         player = Player(
             self.scenario, door, self.founding.root, self.founding.root_kid, on_progress
         )
+        door.sign_in(self.operator)
         player.keys = self.system.folder / "keys"
 
         def fetch_setup(cycle: str, ballot: str) -> dict[str, Any]:
@@ -109,7 +118,11 @@ class Sandbox:
     def _get_json(self, path: str, **params: str) -> dict[str, Any]:
         """Return a JSON response of the reporting API; raise ``ReportingRequestError`` if the request fails."""
         try:
-            answer = httpx.get(self.system.url("reporting") + path, params=params, timeout=60)
+            url, auth = (
+                self.system.url("reporting") + path,
+                ClientProof(access=self.operator.session).auth,
+            )
+            answer = httpx.get(url, params=params, timeout=60, auth=auth)
             return dict(answer.raise_for_status().json())
         except httpx.HTTPError as error:
             raise ReportingRequestError(path, error) from error

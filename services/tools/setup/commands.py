@@ -24,6 +24,7 @@ from services.tools.setup.identity import (
 )
 from services.tools.setup.link import SETUP_PATH, InvitationLink
 from thidua.cli.answers import note
+from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL
 from thidua.client.key_request import KeyRequest
@@ -148,8 +149,11 @@ def invite(
     """
     publisher = root_publisher(home, root_key)
     authority = publisher.source.rpartition("/")[2]
-    invitations = _read_invitations(f"{pages_url.rstrip('/')}/ban-lam-viec/{authority}/moi.json")
+    invitations = _read_invitations(
+        f"{pages_url.rstrip('/')}/ban-lam-viec/{authority}/moi.json", publisher
+    )
     with closing(DoorClient(url)) as door:
+        door.sign_in(publisher)
         publisher.heads["units"] = door.head(publisher.kid, "units")
         if confirm is not None:
             key = _key_with_check_code(invitations, publisher.origin, confirm)
@@ -165,9 +169,12 @@ def invite(
     typer.echo(link.url(public_url))
 
 
-def _read_invitations(url: str) -> list[dict[str, Any]]:
+def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
+    auth = ClientProof(access=publisher.session).auth
     try:
-        invitations: list[dict[str, Any]] = httpx.get(url, timeout=30).raise_for_status().json()
+        invitations: list[dict[str, Any]] = (
+            httpx.get(url, timeout=30, auth=auth).raise_for_status().json()
+        )
     except (httpx.HTTPError, ValueError):
         raise PagesUnavailableError(url) from None
     return invitations

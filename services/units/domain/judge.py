@@ -170,6 +170,10 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return invitations.judge_invitation_accepted(data, context)
         case u.InvitationRevoked():
             return invitations.judge_invitation_revoked(data, context)
+        case u.ReadTokenIssued():
+            return keys.judge_read_token_issued(data, context)
+        case u.ReadTokenRevoked():
+            return keys.judge_read_token_revoked(data, context)
         case u.DelegateAppointed():
             return keys.judge_delegate_appointed(data, context)
         case u.PersonalDataErased():

@@ -1,4 +1,4 @@
-"""Rules for signing keys, delegates and direct Redis access. A key can never be registered twice."""
+"""Rules for signing keys, read tokens, delegates and direct Redis access. A key can never be registered twice."""
 
 from __future__ import annotations
 
@@ -74,6 +74,26 @@ def judge_key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement
             "needed": Fact.ANOTHER_ACTIVE_KEY,
         }
         return Refused(Code.STATE_FORBIDS, facts)
+    return Recorded()
+
+
+def judge_read_token_issued(data: u.ReadTokenIssued, context: RegistryContext) -> Judgement:
+    """Validate a new read token: no authority may have issued it before, and it must not have expired."""
+    if any(data.digest in registry.read_tokens for registry in context.all):
+        return Refused(Code.ALREADY_DONE, {"what": Fact.READ_TOKEN})
+    if data.valid_to is not None and data.valid_to < context.day:
+        facts = {"given": str(data.valid_to), "expected": Fact.FROM_DAY(context.day)}
+        return Refused(Code.DATE_INVALID, facts)
+    return Recorded()
+
+
+def judge_read_token_revoked(data: u.ReadTokenRevoked, context: RegistryContext) -> Judgement:
+    """Validate the revocation of a read token by the authority that issued it."""
+    token = context.registry.read_tokens.get(data.digest)
+    if token is None:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.READ_TOKEN, "given": data.digest})
+    if token.is_revoked:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.READ_TOKEN_REVOCATION})
     return Recorded()
 
 

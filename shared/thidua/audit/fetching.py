@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 
 from thidua.audit.verified_archive import HeldFolder, hold
+from thidua.client._access import is_challenge
 from thidua.errors import RetryError
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import MOST_NOTE_BYTES, Checkpoint, read_checkpoint
@@ -44,18 +45,33 @@ class ArchiveAwayError(RetryError):
         super().__init__(f"{url}: không lấy được / cannot be fetched: {reason}")
 
 
+class _AccessDeniedError(ArchiveAwayError):
+    """The archive is for members only, and the credentials are missing or no longer valid."""
+
+    remedy = (
+        "Sổ chỉ dành cho thành viên: cần khóa hoặc mã xem (read_token_file) còn hiệu lực. / "
+        "The log is for members only: use a valid key or read token (read_token_file)."
+    )
+
+
 def fetch(
-    url: str, folder: Path, policy: Policy, transport: httpx.BaseTransport | None = None
+    url: str,
+    folder: Path,
+    policy: Policy,
+    transport: httpx.BaseTransport | None = None,
+    *,
+    auth: httpx.Auth | None = None,
 ) -> HeldFolder:
     """
     Download the new part of the archive at *url* into *folder*, and verify the copy against *policy*.
 
     Raises ``ArchiveFaultError`` if verification fails or the download does not extend the local copy, and
     :class:`ArchiveAwayError` if the server is unavailable. An interrupted download resumes where it stopped.
+    A members-only installation needs *auth*, such as ``ClientProof.auth``.
     """
     local_size = _count_local_log_entries(folder, policy)
     with httpx.Client(
-        base_url=url.rstrip("/") + "/", timeout=SECONDS, transport=transport
+        base_url=url.rstrip("/") + "/", timeout=SECONDS, transport=transport, auth=auth
     ) as client:
         newest = read_checkpoint(_download(client, CHECKPOINT, MOST_NOTE_BYTES))
         policy.check(newest)
@@ -113,6 +129,8 @@ def _download_if_exists(client: httpx.Client, path: str, max_bytes: int) -> byte
         with client.stream("GET", path) as response:
             if response.status_code == HTTPStatus.NOT_FOUND:
                 return None
+            if is_challenge(response.status_code, response.headers):
+                raise _AccessDeniedError(f"{client.base_url}{path}", "HTTP 401")
             if response.status_code != HTTPStatus.OK:
                 raise ArchiveAwayError(f"{client.base_url}{path}", f"HTTP {response.status_code}")
             for chunk in response.iter_bytes():

@@ -1,7 +1,7 @@
 /** Signing keys in this browser: stored encrypted copies, and the key that is currently unlocked. */
 
 import { isSealed, readKeyFile, sealKeyFile } from "./pkcs8.js";
-import { openKey } from "./signing.js";
+import { openKey, publicHalfOf } from "./signing.js";
 import { everything, keep, kept, remove, renew } from "./store.js";
 
 /** Return whether the page can store and use keys, which browsers allow only over HTTPS or on localhost. */
@@ -83,13 +83,14 @@ export const SHORTEST = 12;
 /**
  * Unlock the key in a PEM file if it is listed in `known`, and store an encrypted copy.
  *
- * `known` lists keys as `{ kid, source, alg, spki, use }`. If the file is not encrypted, the stored copy is encrypted with
- * `passphrase`. Throws a Fault with the path "key" or "passphrase".
+ * `known` lists keys as `{ kid, source, alg, spki, use }`, or is a function that looks them up by public key. If the
+ * file is not encrypted, the stored copy is encrypted with `passphrase`.
+ * Throws a Fault with the path "key" or "passphrase".
  */
 export async function openKeyFile(root, pem, passphrase, known) {
   await startSession();
   const raw = await readKeyFile(pem, passphrase);
-  const signer = await openKey(raw, known);
+  const signer = await openKey(raw, Array.isArray(known) ? known : await known(await publicHalfOf(raw)));
   await keepCopy(root, signer, isSealed(pem) ? pem : await sealKeyFile(raw, passphrase));
   raw.fill(0);
   sessionStorage.setItem(SESSION_MARKER, "1");

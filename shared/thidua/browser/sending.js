@@ -5,6 +5,7 @@
  */
 
 import { Refused, Unanswered } from "./faults.js";
+import { hasSession, renewSession } from "./session.js";
 import { signEvent } from "./signing.js";
 import { everything, keep, kept, remove } from "./store.js";
 
@@ -69,6 +70,7 @@ const CHANGED = {
 export function signAndSend({ door, origin, event, called = null }, signer) {
   const service = serviceOf(event.type);
   return withKeyLock(signer.kid, async () => {
+    if (hasSession()) await renewSession(origin, signer);
     for (const waiting of await pendingEvents(origin)) {
       const ofThisChain = waiting.kid === signer.kid && waiting.service === service;
       if (ofThisChain && waiting.event.id !== event.id) await settle({ ...waiting, door }, signer);
@@ -245,7 +247,7 @@ async function requestJson(door, path, away, options = {}) {
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), REQUEST_TIMEOUT_MS);
   try {
-    // The door ignores cookies, but an office's login proxy in front of it needs them.
+    // Cookies carry the session, and an office's login proxy may need its own.
     const response = await fetch(`${door}${path}`, { ...options, signal: timeout.signal, credentials: "same-origin", cache: "no-store" });
     const ahead = Date.parse(response.headers.get("date")) - Date.now();
     return [response.status, await response.json(), ahead || 0];

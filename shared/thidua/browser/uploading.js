@@ -52,7 +52,7 @@ export async function storeFile({ door, origin, unit, subject }, file, signer, p
   const ask = (method, path, headers = {}, body = undefined) =>
     requestWithRetries(door, method, path, clock, body, async (exp) => {
       const { token } = await signDocument(signer, "thidua-upload+jws", { aud: origin, unit, subject, hash, size, name, exp });
-      return { ...TUS, ...headers, authorization: `Thidua ${token}` };
+      return { ...TUS, ...headers, "thidua-authorization": `Thidua ${token}` };
     });
   const place = (await ask("POST", UPLOADS, { "upload-length": `${size}` })).headers.get("location");
   let have = -1;
@@ -82,7 +82,7 @@ export async function storeFile({ door, origin, unit, subject }, file, signer, p
 async function fetchEvidence({ door, origin }, sha256, what, signer, read) {
   const headers = async (exp) => {
     const { token } = await signDocument(signer, "thidua-download+jws", { aud: origin, hash: sha256, exp });
-    return { authorization: `Thidua ${token}` };
+    return { "thidua-authorization": `Thidua ${token}` };
   };
   try {
     return await read(await requestWithRetries(door, "GET", `/v1/evidence/${sha256}${what}`, { ahead: 0 }, undefined, headers));

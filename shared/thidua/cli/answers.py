@@ -90,6 +90,7 @@ def identity(
     policy: Path | None = None,
     custody: Path | None = None,
     key_store: str | None = None,
+    read_token_file: Path | None = None,
 ) -> Identity:
     """Resolve a command's settings from flags, the environment, the project file and the user's file."""
     given: dict[str, str | None] = {
@@ -100,6 +101,7 @@ def identity(
         "url": url,
         "outbox": None if outbox is None else str(outbox),
         "door_key": door_key,
+        "read_token_file": None if read_token_file is None else str(read_token_file),
         "archive": archive,
         "policy": None if policy is None else str(policy),
         "custody": None if custody is None else str(custody),

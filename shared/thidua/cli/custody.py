@@ -153,7 +153,7 @@ def read_log(settings: Identity, cycle: str, *, judged: bool = False) -> Read:
     accept or refuse an event.
     """
     archive, policy = settings.need("archive"), Path(settings.need("policy"))
-    verified = held_log(archive, policy, settings.custody_folder)
+    verified = held_log(archive, policy, settings.custody_folder, auth=settings.proof().auth)
     points = entry_points(group="thidua.judges") if judged else ()
     judges: tuple[Any, ...] = tuple(point.load() for point in points)
     return Read(verified, told_of(cycle, events_in(verified, judges)), bool(judges))

@@ -58,6 +58,17 @@ def verify_folder(
         list[Path] | None,
         typer.Option(help="Signed disclosure of personal data to check against its commitments."),
     ] = None,
+    *,
+    download: Annotated[
+        str | None,
+        typer.Option(
+            help="First download the archive at this URL into the folder, or update the copy."
+        ),
+    ] = None,
+    read_token_file: Annotated[
+        Path | None,
+        typer.Option(help="File with a read token, for downloading a members-only archive."),
+    ] = None,
 ) -> None:
     """
     Kiểm tra kho lưu, ngoại tuyến. / Verify an archive, offline.
@@ -65,6 +76,8 @@ def verify_folder(
     Exit 0 only if every check ran and passed; 4 if a check failed; 9 if something could not be checked.
     """
     try:
+        if download is not None:
+            _download(download, folder, policy, read_token_file)
         if not folder.is_dir():
             raise ArchiveUnreadableError(str(folder), "không phải thư mục / is not a folder")
         trust_policy = policy_in(policy, folder)
@@ -88,6 +101,15 @@ def verify_folder(
         typer.echo(report(verified))
     if not verified.holds:
         raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
+
+
+def _download(url: str, folder: Path, policy: Path, read_token_file: Path | None) -> None:
+    # Imported here, so that offline verification loads no HTTP client.
+    from thidua.audit.fetching import fetch  # noqa: PLC0415
+    from thidua.cli.answers import identity  # noqa: PLC0415
+
+    settings = identity(read_token_file=read_token_file)
+    fetch(url, folder, policy_in(policy, folder), auth=settings.proof().auth)
 
 
 def report(found: Verified) -> str:

@@ -1,4 +1,4 @@
-"""Client credentials for the door (ingestion gateway): a bearer token and a TLS client certificate, read from files."""
+"""Client credentials: a bearer token, a TLS client certificate, and access to a members-only installation."""
 
 from __future__ import annotations
 
@@ -9,10 +9,12 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
+from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER, is_challenge
 from thidua.errors import RejectError
 from thidua.text_files import as_utf8
 
 if TYPE_CHECKING:
+    from collections.abc import Callable, Generator
     from pathlib import Path
 
 _TOKEN: Final = re.compile(r"[\x21-\x7e]+")
@@ -36,11 +38,18 @@ class ClientProof:
     """
     A bearer token and a TLS context with a client certificate, both optional.
 
-    Without either, only the event's signature authenticates the publisher.
+    Without either, only the event's signature authenticates the publisher. ``access`` returns a read
+    token or a signed session; it is called only if a members-only installation asks for one.
     """
 
     token: str | None = field(default=None, repr=False)
     tls: ssl.SSLContext | None = None
+    access: Callable[[], str] | None = field(default=None, repr=False, compare=False)
+
+    @property
+    def auth(self) -> httpx.Auth:
+        """The httpx ``auth`` argument, which sends the bearer token and signs in when the server requires it."""
+        return _Authentication(self)
 
     @property
     def headers(self) -> dict[str, str]:
@@ -51,6 +60,24 @@ class ClientProof:
     def verify(self) -> ssl.SSLContext | bool:
         """The httpx ``verify`` argument: the TLS context with the client certificate, or ``True`` for the defaults."""
         return self.tls or True
+
+
+class _Authentication(httpx.Auth):
+    """An httpx authentication flow that fetches new credentials on each challenge, which renews a session."""
+
+    def __init__(self, proof: ClientProof) -> None:
+        self._proof = proof
+        self._access: str | None = None
+
+    def auth_flow(self, request: httpx.Request) -> Generator[httpx.Request, httpx.Response, None]:
+        if self._proof.token is not None:
+            request.headers[CLIENT_TOKEN_HEADER] = self._proof.token
+        if self._access is not None:
+            request.headers[ACCESS_HEADER] = self._access
+        response = yield request
+        if self._proof.access is not None and is_challenge(response.status_code, response.headers):
+            request.headers[ACCESS_HEADER] = self._access = self._proof.access()
+            yield request
 
 
 def read_token(path: Path) -> str:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import json
 import uuid
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import UTC, date, datetime
 from typing import TYPE_CHECKING, Any
 
 import httpx
 
+from thidua.client._access import sign_session
 from thidua.client.client_proof import ClientProof
 from thidua.clock import format_instant
 from thidua.contracts import service_of
@@ -86,6 +87,10 @@ class Publisher:
     kid: str
     key: SigningKey
     heads: dict[str, ChainHead] = field(default_factory=dict)
+
+    def session(self) -> str:
+        """Return a value for the ``Thidua-Access`` header, which permits reading for an hour."""
+        return sign_session(self.origin, self.kid, self.key)
 
     def sign(
         self,
@@ -185,8 +190,18 @@ class DoorClient:
     def __init__(self, url: str, *, timeout: float = 30.0, proof: ClientProof = _NO_PROOF) -> None:
         self.url = url.rstrip("/")
         self._http = httpx.Client(
-            base_url=self.url, timeout=timeout, headers=proof.headers, verify=proof.verify
+            base_url=self.url,
+            timeout=timeout,
+            headers=proof.headers,
+            verify=proof.verify,
+            auth=proof.auth,
         )
+        self._proof = proof
+
+    def sign_in(self, publisher: Publisher) -> None:
+        """Read a members-only installation with *publisher*'s key, unless other credentials were given."""
+        if self._proof.access is None:
+            self._http.auth = replace(self._proof, access=publisher.session).auth
 
     def send(self, jws: str, *, wait: int = 10, arrival: datetime | None = None) -> Reply:
         """Send one event and wait for the decision on it. *arrival* sets a simulated arrival time in a sandbox (a test log)."""

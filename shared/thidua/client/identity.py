@@ -13,6 +13,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from thidua.client._access import sign_session
 from thidua.client.client_proof import ClientProof, read_certificate, read_token
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.outbox import Outbox
@@ -39,6 +40,7 @@ NAMES: Final = (
     "custody",
     "key_store",
     "token_file",
+    "read_token_file",
     "certificate_file",
     "certificate_key_file",
 )
@@ -52,6 +54,7 @@ _PATH_SETTINGS: Final = frozenset(
         "policy",
         "custody",
         "token_file",
+        "read_token_file",
         "certificate_file",
         "certificate_key_file",
     }
@@ -68,6 +71,7 @@ _DESCRIPTIONS: Final = {
     "key_passphrase_file": "tệp có câu mật khẩu của khóa riêng / the file with the private key's passphrase",
     "archive": "kho lưu của sổ, thư mục hoặc địa chỉ / the log's archive, a folder or an address",
     "policy": "tệp chính sách nhận bằng đường khác / the policy file, obtained through a separate channel",
+    "read_token_file": "sổ chỉ dành cho thành viên, cần tệp mã xem hoặc key_file và kid / a members-only log needs a read token's file, or key_file and kid",
     "door_key": "khóa công khai của cổng tiếp nhận (SPKI) / the door's public key (SPKI)",
 }
 
@@ -175,6 +179,10 @@ class Identity:
     state_home: Path = Path("~/.local/state")
     ask: Callable[[Path], str] | None = None
     """A callback that prompts the user for the passphrase of a key file."""
+    _keys: dict[Path, SigningKey] = field(
+        default_factory=dict, init=False, repr=False, compare=False
+    )
+    """The keys read so far, so that a passphrase is asked for once."""
 
     def need(self, name: str) -> str:
         """Return a required setting; raise ``UnsetError`` if it is missing or ``SettingValueError`` if invalid."""
@@ -219,7 +227,10 @@ class Identity:
 
     def key(self) -> SigningKey:
         """Load the private key; raise ``UnsetError`` or ``KeyFileError`` on failure."""
-        return read_key(Path(self.need("key_file")).expanduser(), self.passphrase)
+        path = Path(self.need("key_file")).expanduser()
+        if path not in self._keys:
+            self._keys[path] = read_key(path, self.passphrase)
+        return self._keys[path]
 
     def passphrase(self, path: Path) -> str:
         """Return the passphrase for the key file *path*: the first line of the passphrase file, or else prompt for it."""
@@ -232,10 +243,10 @@ class Identity:
 
     def publisher(self) -> Publisher:
         """Build the event signer from the settings; raise ``UnsetError`` or ``KeyFileError`` on failure."""
-        path = Path(self.need("key_file")).expanduser()
+        self.need("key_file")
         names = (self.need("origin"), self.need("source"), self.need("kid"))
         # Check the other settings first, so that the user does not type a passphrase in vain.
-        return Publisher(*names, read_key(path, self.passphrase))
+        return Publisher(*names, self.key())
 
     def proof(self) -> ClientProof:
         """Load the configured bearer token and client certificate; raise :class:`ProofFileError` on failure."""
@@ -246,7 +257,14 @@ class Identity:
         return ClientProof(
             None if token is None else read_token(token),
             None if certificate is None else read_certificate(certificate, key),
+            self._read_access,
         )
+
+    def _read_access(self) -> str:
+        """Return the read token if one is configured, and otherwise a session signed with the key."""
+        if "read_token_file" in self.values or "key_file" not in self.values:
+            return read_token(Path(self.need("read_token_file")).expanduser())
+        return sign_session(self.need("origin"), self.need("kid"), self.key())
 
     def door(self) -> DoorClient:
         """Create an HTTP client for the ingestion gateway; raise ``SettingValueError`` or :class:`ProofFileError` on failure."""

@@ -16,7 +16,7 @@ from datetime import UTC, date, datetime
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua.client.door_client import DoorBusyError, DoorUnreachableError
+from thidua.client.door_client import DoorBusyError, DoorClient, DoorUnreachableError
 from thidua.client.outbox import State
 from thidua.client.outbox_state import IN_LOG
 from thidua.client.validation import checked_form
@@ -27,7 +27,7 @@ from thidua.refusals import Code
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-    from thidua.client.door_client import DoorClient, Publisher, Reply
+    from thidua.client.door_client import Publisher, Reply
     from thidua.client.outbox import Item, Outbox, Version
 
 BATCH: Final = 50
@@ -135,6 +135,11 @@ class PublisherClient:
     """The (key id, service) chains for which this client has confirmed that the log matches the outbox."""
     _unconfirmed_chains: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
     """The chains that could not be confirmed against the log; the next flush checks them again."""
+
+    def __post_init__(self) -> None:
+        # Programs may pass their own replacement for the door's client.
+        if isinstance(self.door, DoorClient):
+            self.door.sign_in(self.publisher)
 
     def publish(
         self,

@@ -69,7 +69,7 @@ class EvidenceClient:
     on_wait: Callable[[str], None] = lambda _reason: None
     """A callback that receives the reason for a stall, once per stall."""
     proof: ClientProof = field(default_factory=ClientProof)
-    """The client credentials. Only the certificate is used, because the signed statement replaces the bearer token."""
+    """The client credentials that the operator requires in addition to the signed statement."""
 
     def put(
         self,
@@ -87,7 +87,9 @@ class EvidenceClient:
         """
         statement = upload_of(path, aud=self.origin, unit=unit, subject=subject, exp=0)
         deadline = time.monotonic() + self.patience
-        with httpx.Client(base_url=self.url, timeout=60.0, verify=self.proof.verify) as http:
+        with httpx.Client(
+            base_url=self.url, timeout=60.0, verify=self.proof.verify, auth=self.proof.auth
+        ) as http:
             while True:
                 created = self._request_with_retries(
                     http, statement, "POST", UPLOADS, {"upload-length": str(statement.size)}
@@ -133,10 +135,12 @@ class EvidenceClient:
 
     @staticmethod
     def has_at(url: str, sha256: str, proof: ClientProof | None = None) -> bool:
-        """Return whether the store at *url* has a file with this hash that passed the malware scan. No key is required."""
+        """Return whether the store at *url* has a file with this hash that passed the malware scan."""
         try:
-            verify = (proof or ClientProof()).verify
-            response = httpx.head(f"{url}/v1/evidence/{sha256}", timeout=30.0, verify=verify)
+            proof = proof or ClientProof()
+            response = httpx.head(
+                f"{url}/v1/evidence/{sha256}", timeout=30.0, verify=proof.verify, auth=proof.auth
+            )
         except httpx.HTTPError as error:
             raise DoorUnreachableError(url, str(error) or type(error).__name__) from error
         if response.status_code not in (200, 404):
@@ -156,7 +160,12 @@ class EvidenceClient:
         address = f"{self.url}/v1/evidence/{sha256}"
         try:
             with httpx.stream(
-                "GET", address, headers=headers, timeout=60.0, verify=self.proof.verify
+                "GET",
+                address,
+                headers=headers,
+                timeout=60.0,
+                verify=self.proof.verify,
+                auth=self.proof.auth,
             ) as response:
                 if response.is_error:
                     response.read()

@@ -68,6 +68,7 @@ Proof = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{60,1200}$")]
 ErasureGround = Literal["request", "purpose-fulfilled", "retention-over", "decision", "agreement"]
 """The legal ground for an erasure: a request, purpose fulfilled, retention expired, an authority's decision, or agreement."""
 KeyUse = Literal["sign", "prepare"]
+_TokenDigest = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{43}$")]
 """A key's purpose: signing events, or preparing drafts for another key to sign."""
 SignatureState = Literal["trusted", "intact", "revoked", "partial", "changed", "unreadable"]
 """The verification result of a digital signature in a file; :class:`EvidenceStoredV2` explains each value."""
@@ -487,6 +488,32 @@ class InvitationRevoked(RegistryEvent):
     SINCE: ClassVar[int] = 3
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
     invitation: Kid
+
+
+class ReadTokenIssued(RegistryEvent):
+    """
+    An auditor or a program may read a members-only installation, until the end of *valid_to* if that is given.
+
+    *digest* is the base64url SHA-256 digest of a secret token, which is handed over outside the log. A read
+    token can neither publish nor open evidence files.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.read-token-issued.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    digest: _TokenDigest
+    name: Name
+    purpose: Literal["auditor", "program"]
+    valid_to: date | None = None
+
+
+class ReadTokenRevoked(RegistryEvent):
+    """A read token is revoked for good."""
+
+    TYPE: ClassVar[str] = "thidua.units.read-token-revoked.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    digest: _TokenDigest
 
 
 class DelegateAppointed(RegistryEvent):
@@ -1280,6 +1307,8 @@ UnitsRegistryEvent = (
     | InvitationIssued
     | InvitationAccepted
     | InvitationRevoked
+    | ReadTokenIssued
+    | ReadTokenRevoked
     | DelegateAppointed
     | PersonalDataErased
     | AccessGranted

@@ -17,13 +17,17 @@ from thidua.tlog.faults import ArchiveFaultError
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
+    import httpx
+
     from thidua.contracts import Event
     from thidua.deciding import Judge
 
 COPY: Final = "log"
 
 
-def held_log(archive: str, policy: Path, copies: Path) -> HeldFolder:
+def held_log(
+    archive: str, policy: Path, copies: Path, *, auth: httpx.Auth | None = None
+) -> HeldFolder:
     """
     Open the archive at a path or URL and verify it against the *policy* file.
 
@@ -35,7 +39,9 @@ def held_log(archive: str, policy: Path, copies: Path) -> HeldFolder:
     trust_policy = policy_in(policy, folder)
     if trust_policy.root_spki is None:
         raise ArchiveFaultError(str(policy), "the root key (#root …)", "none")
-    return fetch(archive, folder, trust_policy) if "://" in archive else hold(folder, trust_policy)
+    if "://" in archive:
+        return fetch(archive, folder, trust_policy, auth=auth)
+    return hold(folder, trust_policy)
 
 
 def events_in(held: HeldFolder, judges: Sequence[Judge[Any]] = ()) -> Iterator[Event]:

@@ -15,6 +15,7 @@ from thidua.contracts import recording as r
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn
 from thidua.deciding import _invitations
+from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import with_grant_change
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
@@ -240,6 +241,12 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             return _invitations.accepted(registry, data)
         case u.InvitationRevoked():
             return _invitations.revoked(registry, data.invitation)
+        case u.ReadTokenIssued():
+            token = ReadToken(data.name, data.purpose, data.valid_to)
+            return replace(registry, read_tokens={**registry.read_tokens, data.digest: token})
+        case u.ReadTokenRevoked():
+            token = replace(registry.read_tokens[data.digest], is_revoked=True)
+            return replace(registry, read_tokens={**registry.read_tokens, data.digest: token})
         case u.DelegateAppointed():
             return replace(
                 registry,

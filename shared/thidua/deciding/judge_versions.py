@@ -295,6 +295,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "A unit can register its key by invitation, which is single-use, lasts seven days and can be revoked.",
         ),
         Change(
+            "Cơ quan chủ trì cấp và thu hồi mã xem cho kiểm toán hoặc phần mềm, dùng khi sổ chỉ dành cho thành viên.",
+            "The authority issues and revokes read tokens, with which auditors and programs read a members-only installation.",
+        ),
+        Change(
             "Kết quả biểu quyết giơ tay hoặc bỏ phiếu giấy được ghi một lần, trong hoặc sau hội nghị, cùng ý kiến thảo luận và kết luận.",
             "A show of hands or a paper count is recorded in one step, during or after the conference, with the discussion and conclusions.",
         ),

@@ -19,6 +19,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import TitleV3
+from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import Recording
 from thidua.words.terms import Terms, by_name
 
@@ -192,6 +193,8 @@ class Registry:
     """Invitations by the id of their one-time key. These keys are not in ``keys``, because they represent nobody."""
     shared: frozenset[tuple[str, str]] = frozenset()
     referenced: Mapping[str, str] = field(default_factory=dict)
+    read_tokens: Mapping[str, ReadToken] = field(default_factory=dict)
+    """Read tokens by digest, including revoked ones."""
     imported_awards: frozenset[tuple[str, int, str]] = frozenset()
     """The unit, year and reference of each award that was imported from earlier records."""
 

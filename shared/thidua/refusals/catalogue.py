@@ -50,6 +50,9 @@ class Code(StrEnum):
     KEY_UNKNOWN = "KEY_UNKNOWN"
     KEY_EXPIRED = "KEY_EXPIRED"
     KEY_PREPARES = "KEY_PREPARES"
+    SIGN_IN_REQUIRED = "SIGN_IN_REQUIRED"
+    READ_TOKEN_INVALID = "READ_TOKEN_INVALID"  # noqa: S105 - a code
+    UNIT_ENDED = "UNIT_ENDED"
     INVITATION_ENDED = "INVITATION_ENDED"
     INVITATION_ONLY = "INVITATION_ONLY"
     SIGNATURE_INVALID = "SIGNATURE_INVALID"
@@ -471,13 +474,13 @@ _ROWS: Final = (
         retry=True,
         vi=(
             "Máy gửi chưa chứng minh được mình là ai",
-            "Ngoài chữ ký, sự kiện của “{publisher}” cần: {expected}.",
-            "Kiểm tra mã truy cập hoặc chứng thư máy khách do người vận hành cấp rồi gửi lại đúng nội dung này.",
+            "Ngoài chữ ký, “{publisher}” cần: {expected}.",
+            "Kiểm tra mã truy cập hoặc chứng thư máy khách do người vận hành cấp rồi gửi lại đúng nội dung này. Trên trình duyệt, nhập mã truy cập ở trang Đăng nhập.",
         ),
         en=(
             "The client is not authenticated",
-            "In addition to the signature, an event of “{publisher}” needs: {expected}.",
-            "Check the token or the client certificate the operator gave you and send the same event again.",
+            "In addition to the signature, “{publisher}” needs: {expected}.",
+            "Check the token or the client certificate the operator gave you and send the same event again. In a browser, enter the token on the sign-in page.",
         ),
     ),
     _define_refusal(
@@ -511,6 +514,54 @@ _ROWS: Final = (
             "The key is no longer valid",
             "Key “{kid}” was replaced or revoked.",
             "Sign again with a valid key of the unit.",
+        ),
+    ),
+    _define_refusal(
+        Code.SIGN_IN_REQUIRED,
+        Stage.ANSWERED,
+        401,
+        retry=True,
+        vi=(
+            "Cần đăng nhập",
+            "Nội dung này chỉ dành cho thành viên. Chưa đăng nhập, hoặc phiên làm việc đã hết hạn.",
+            "Mở khóa ký ở trang Đăng nhập. Phần mềm gửi phiên đã ký hoặc mã xem trong “Thidua-Access”.",
+        ),
+        en=(
+            "Sign in first",
+            "This is for members only. You are not signed in, or your session has expired.",
+            "Unlock your key on the sign-in page. A program sends a signed session or a read token in “Thidua-Access”.",
+        ),
+    ),
+    _define_refusal(
+        Code.READ_TOKEN_INVALID,
+        Stage.ANSWERED,
+        401,
+        vi=(
+            "Mã xem không có hiệu lực",
+            "Mã xem này bị gõ sai, đã hết hạn hoặc đã bị thu hồi.",
+            "Chép lại đủ cả mã, hoặc đề nghị cơ quan chủ trì cấp mã mới.",
+        ),
+        en=(
+            "The read token is not valid",
+            "This read token is mistyped, has expired or was revoked.",
+            "Copy the whole token again, or ask the authority for a new one.",
+        ),
+    ),
+    _define_refusal(
+        Code.UNIT_ENDED,
+        Stage.ANSWERED,
+        401,
+        "given",
+        "date",
+        vi=(
+            "Đơn vị không còn hoạt động",
+            "Đơn vị “{given}” đã giải thể, sáp nhập hoặc chia tách từ {date}, nên khóa của đơn vị không dùng được nữa.",
+            "Dùng khóa của đơn vị kế thừa, hoặc liên hệ cơ quan chủ trì.",
+        ),
+        en=(
+            "The unit no longer exists",
+            "Unit “{given}” was dissolved, merged or split on {date}, so its keys no longer work.",
+            "Use a key of its successor, or contact the authority.",
         ),
     ),
     _define_refusal(

@@ -96,6 +96,8 @@ class Fact(Phrase):
     PENDING_KEY = "a key that awaits the inviter's confirmation", "khóa chờ nơi mời xác nhận"
     HAS_OPEN_INVITATION = "{unit} has an unused invitation", "{unit} còn giấy mời chưa dùng"
     DELEGATE_OF = "delegate {delegate} of {unit}", "người đại diện {delegate} của {unit}"
+    READ_TOKEN = "read token", "mã xem"
+    READ_TOKEN_REVOCATION = "revocation of the read token", "việc thu hồi mã xem này"
     REDIS_ACCESS = "access", "quyền kết nối trực tiếp", "direct access"
     REDIS_ACCESS_OF = "access of {unit}", "quyền kết nối trực tiếp của {unit}"
     COMMITMENT = "commitment", "cam kết"

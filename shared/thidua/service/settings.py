@@ -63,6 +63,8 @@ class Settings(BaseSettings):
     database_url: SecretStr = SecretStr("sqlite+aiosqlite:///thidua.sqlite3")
     archive_url: str | None = None
     """URL of the archive (the reporting service's ``/archive/``), from which entries trimmed from the log are read."""
+    read_token: SecretStr | None = None
+    """The read token for ``archive_url`` in a members-only installation; use ``THIDUA_READ_TOKEN_FILE``."""
     archive_dir: Path | None = None
     """Folder of the archive, if it is accessible locally; takes precedence over ``archive_url``."""
     otlp_endpoint: Annotated[str, Field(pattern=r"^https?://[^\s@]+$")] | None = None

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from typing import TYPE_CHECKING, Protocol
 
+from thidua.client._access import ACCESS_HEADER
 from thidua.errors import LogTrimmedError
 from thidua.log.entry import Entry, read_entry
 from thidua.log.names import Names
@@ -58,8 +59,14 @@ class SealedSite:
     """A log archive served over HTTP by the reporting service or a mirror."""
 
     def __init__(
-        self, url: str, origin: str, transport: httpx.AsyncBaseTransport | None = None
+        self,
+        url: str,
+        origin: str,
+        transport: httpx.AsyncBaseTransport | None = None,
+        *,
+        read_token: str = "",
     ) -> None:
+        self._headers = {ACCESS_HEADER: read_token} if read_token else {}
         self.url = url.rstrip("/")
         self.origin = origin
         self._transport = transport
@@ -82,7 +89,7 @@ class SealedSite:
             raise ArchiveUnreadableError(str(error.request.url), str(error)) from None
 
     async def _download_archive_file(self, client: httpx.AsyncClient, path: str) -> bytes:
-        response = await client.get(f"{self.url}/{path}")
+        response = await client.get(f"{self.url}/{path}", headers=self._headers)
         return response.raise_for_status().content
 
 
@@ -165,7 +172,8 @@ def whole_log(client: Redis, settings: Settings) -> WholeLog:
     if settings.archive_dir is not None:
         sealed = SealedFolder(settings.archive_dir, settings.origin)
     elif settings.archive_url:
-        sealed = SealedSite(settings.archive_url, settings.origin)
+        token = settings.read_token.get_secret_value() if settings.read_token else ""
+        sealed = SealedSite(settings.archive_url, settings.origin, read_token=token)
     return WholeLog(client, Names(settings.partition), sealed)
 
 

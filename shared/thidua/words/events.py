@@ -161,6 +161,16 @@ _ROWS: Final = {
         "{who} thu hồi giấy mời {invitation}",
         "{who} revoked the invitation {invitation}",
     ),
+    "units.read-token-issued": (
+        "cấp mã xem",
+        "{who} cấp mã xem cho {name}",
+        "{who} issued a read token to {name}",
+    ),
+    "units.read-token-revoked": (
+        "thu hồi mã xem",
+        "{who} thu hồi một mã xem",
+        "{who} revoked a read token",
+    ),
     "units.delegate-appointed": (
         "cử người đại diện",
         "{unit} cử người đại diện: {role_vi}",

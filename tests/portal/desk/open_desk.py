@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from fastapi import FastAPI
 
+from services.access.guard import Access
 from services.archive.store import Archive, SealedLog
 from services.door.responses import logged_event_response
 from services.portal.desk.dry_run import run_event
@@ -58,6 +59,7 @@ class OpenDesk(Served):
 
     voting_page = ""
     """The URL of the voting page, which this server does not have."""
+    members_only = False
 
     def __init__(
         self,
@@ -125,7 +127,10 @@ class OpenDesk(Served):
         self._site = FastAPI(docs_url=None, redoc_url=None)
         archive, page = SealedLog(folder / "archive"), self.voting_page
         self._ledger = LiveLedger(archive)
-        add_site(self._site, engine, archive, sandbox=self.is_sandbox, voting_page=page)
+        access = Access(self.members_only, origin)
+        add_site(
+            self._site, engine, archive, sandbox=self.is_sandbox, voting_page=page, access=access
+        )
 
     def url(self, path: str) -> str:
         """Return the URL of a page."""

@@ -270,7 +270,7 @@ def test_a_key_is_opened_as_soon_as_the_line_is_back(page: Page, desk: OpenDesk)
     expect(page.locator("#key")).not_to_be_empty()
 
     expect(page.locator("#file-key")).to_be_visible()
-    with losing(page, "da-dang-ky.json"):
+    with losing(page, "dang-nhap/khoa/"):
         page.locator("#file-key").set_input_files(desk.keys / "LSN.pem")
         page.locator("#file-words").fill(WORDS)
         page.locator("#file [type=submit]").first.click()

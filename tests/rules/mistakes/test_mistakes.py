@@ -49,6 +49,8 @@ EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (u.InvitationIssued,): _KEYS,
     (u.InvitationAccepted,): _KEYS,
     (u.InvitationRevoked,): _KEYS,
+    (u.ReadTokenIssued,): _KEYS,
+    (u.ReadTokenRevoked,): _KEYS,
     (u.AccessGranted,): _KEYS,
     (u.AccessRevoked,): _KEYS,
     (s.ElectionDrafted,): _SECRET,

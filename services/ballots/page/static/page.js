@@ -6,13 +6,22 @@ import { answered, choice, fields } from "./choosing.js";
 import { Encrypting } from "./encrypting.js";
 import { browserWarning } from "./environment.js";
 import { Fault, Unanswered } from "./faults.js";
+import { openAmong } from "./keys.js";
 import { listing } from "./listing.js";
 import { registering } from "./registering.js";
 import { refuse, say, show } from "./screens.js";
+import { hasSession, renewSession } from "./session.js";
 import { FOREIGN, readSetup } from "./setup.js";
 import { at, both, BROKEN, CLOSED, decision, FOREIGN_KEY, holders, made, MALFORMED, moment, tell } from "./words.js";
 
 const SMALL_ROLL_SIZE = 9;
+
+/** Whether the ballot is on the screen; from then on the voter's choices must not be lost to a redirect. */
+let isStarted = false;
+
+function signInFirst() {
+  location.replace(`/dang-nhap?${new URLSearchParams({ ve: location.pathname + location.search })}`);
+}
 
 async function fetchJson(address) {
   let answer;
@@ -25,6 +34,7 @@ async function fetchJson(address) {
     throw new Unanswered({ code: address });
   }
   if (answer.status >= 500) throw new Unanswered({ code: address });
+  if (answer.status === 401 && !isStarted) signInFirst();
   if (!answer.ok) throw new Error(typeof document.title_vi === "string" ? document.title_vi : `HTTP ${answer.status}`);
   return document;
 }
@@ -109,6 +119,9 @@ async function begin() {
     if (error instanceof Fault) return refuse(error.path === FOREIGN ? FOREIGN_KEY : MALFORMED, error.message, { instead: true });
     return refuse(["Không lấy được cuộc bỏ phiếu này.", "This ballot could not be loaded."], error.message, { instead: true });
   }
+  isStarted = true;
+  const unlocked = hasSession() ? await openAmong(setup.keys) : null;
+  if (unlocked !== null) await renewSession(setup.origin, unlocked);
   showHeader(setup);
   say();
   if (setup.state === "closed") {

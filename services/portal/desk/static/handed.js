@@ -33,7 +33,7 @@ async function request(origin, signer, method, name = "", body = "") {
   for (;;) {
     const exp = Math.floor((Date.now() + ahead) / 1000) + GOOD_SECONDS;
     const { token } = await signDocument(signer, "thidua-request+jws", { aud: origin, request: `${method} ${path}`, hash, exp });
-    const headers = { authorization: `Thidua ${token}`, "content-type": "application/json" };
+    const headers = { "thidua-authorization": `Thidua ${token}`, "content-type": "application/json" };
     const response = await fetch(path, { method, headers, body: body || undefined, cache: "no-store", credentials: "same-origin" }).catch(() => null);
     if (response === null && pauses.length > 0) {
       await new Promise((resolve) => setTimeout(resolve, pauses.shift()));

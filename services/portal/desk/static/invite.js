@@ -3,34 +3,14 @@
 import { newOneTimeKey } from "./invitation_link.js";
 import { showOwnKey } from "./key_here.js";
 import { checkCode, possession } from "./key_line.js";
-import { at, onSubmit, origin, root, tell, tellFault, time, words } from "./key_parts.js";
-import { openStoredKey, watchKey } from "./keys.js";
+import { at, onSubmit, origin, root, tell, time, words } from "./key_parts.js";
+import { watchKey } from "./keys.js";
 import { momentOf } from "./problems.js";
 import { drawQrCode } from "./qr_code.js";
-import { signAndSend } from "./sending.js";
+import { withOwnKey } from "./registry_signing.js";
 
 const VALID_MS = 7 * 24 * 3600 * 1000;
 const ALREADY_ENDED = "STATE_FORBIDS";
-
-/** Run `work` with a function that signs and sends one event; report errors, and return whether all was recorded. */
-async function withOwnKey(work) {
-  const signer = await openStoredKey(root);
-  if (signer?.source !== words.inviter || signer.use === "prepare") {
-    tell("outcome", signer === null ? words.closed : words.notYours, true);
-    return false;
-  }
-  const called = document.querySelector("h1").textContent;
-  const publish = (type, subject, data) =>
-    signAndSend({ door: "", origin, called, event: { id: crypto.randomUUID(), type: `thidua.units.${type}`, subject, time, data } }, signer);
-  tell("outcome", words.signing);
-  try {
-    await work(publish, signer);
-    return true;
-  } catch (error) {
-    tellFault("outcome", error);
-    return false;
-  }
-}
 
 async function revoke(publish, element) {
   await publish("invitation-revoked.v1", element.dataset.authority, { invitation: element.dataset.invitation });
@@ -57,7 +37,7 @@ function addSlip(name, link) {
 onSubmit("invite", async ({ use }) => {
   const chosen = [...at("invite").querySelectorAll("[name=owner]:checked")];
   if (chosen.length === 0) return tell("outcome", words.noChoice, true);
-  const isComplete = await withOwnKey(async (publish) => {
+  const isComplete = await withOwnKey(words.inviter, async (publish) => {
     for (const [index, box] of chosen.entries()) {
       at("outcome").textContent = `${words.signing} ${index + 1}/${chosen.length}`;
       const owner = box.value;
@@ -82,7 +62,7 @@ onSubmit("invite", async ({ use }) => {
 
 for (const button of document.querySelectorAll("button[data-invitation]")) {
   button.addEventListener("click", async () => {
-    if (await withOwnKey((publish) => revoke(publish, button))) tell("outcome", words.revoked);
+    if (await withOwnKey(words.inviter, (publish) => revoke(publish, button))) tell("outcome", words.revoked);
   });
 }
 
@@ -91,7 +71,7 @@ for (const form of document.querySelectorAll("form[data-request]")) {
     const key = JSON.parse(form.dataset.request);
     const expected = (await checkCode({ ...key, origin })).replaceAll("-", "");
     if (heard.value.toUpperCase().replace(/[^A-Z]/g, "") !== expected) return tell("outcome", words.otherCode, true);
-    const isComplete = await withOwnKey(async (publish, signer) => {
+    const isComplete = await withOwnKey(words.inviter, async (publish, signer) => {
       if (!form.dataset.registered) await publish("key-registered.v2", form.dataset.authority, key);
       form.dataset.registered = "yes";
       // The signer's own key can sign nothing after its revocation, so it goes last.

@@ -10,6 +10,8 @@ import { forgetKey, keepCopy, keyState, openStoredKey, storedKeyFile } from "./k
 import { sealKeyFile } from "./pkcs8.js";
 import { momentOf } from "./problems.js";
 import { signAndSend } from "./sending.js";
+import { openSession } from "./session.js";
+import { needsSignIn, signIn } from "./signed_in.js";
 import { makeKey, openKey } from "./signing.js";
 
 const ACCEPTED = "thidua.units.invitation-accepted.v1";
@@ -57,6 +59,7 @@ async function showOwnKey(key, isPending, passphrase) {
     if (status !== "used") return showEnded(words.declined);
   }
   if (passphrase !== undefined) await openStoredKey(invitation.root, { kid: key.kid, passphrase });
+  await signIn();
   showOnly("joined");
   return at("joined").focus();
 }
@@ -97,7 +100,10 @@ onSubmit("join", async (fields) => {
   try {
     attempt ??= await prepare(fields.name.value, fields.first.value);
     const request = { door: "", origin: invitation.origin, event: attempt.event, called: document.querySelector("h1").textContent };
-    await signAndSend(request, await oneTimeSigner(secret, invitation));
+    const signer = await oneTimeSigner(secret, invitation);
+    // The one-time key's session permits only the door's lookups for this event.
+    if (needsSignIn()) await openSession(invitation.origin, signer);
+    await signAndSend(request, signer);
   } catch (error) {
     const isRefused = error instanceof Refused && attempt !== null;
     if (isRefused) {

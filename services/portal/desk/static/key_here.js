@@ -1,10 +1,9 @@
 /** Key status on key pages that need the user's own key, with in-place unlocking so that the input is preserved. */
 
 import { attendOpening, offerKeys } from "./key_opening.js";
-import { at, registered, tell, words } from "./key_parts.js";
+import { at, tell, words } from "./key_parts.js";
 
 attendOpening({
-  registered: async () => (await registered()).keys,
   say: (text, wrong) => tell("outcome", text, wrong),
   opened: () => at("own-key").focus(),
 });

@@ -1,8 +1,10 @@
 /** The two ways to unlock a key on any signing page: from this browser's stored copy or from the key file. */
 
-import { openKeyFile, openStoredKey, SHORTEST } from "./keys.js";
+import { askUntilAnswered } from "./asking.js";
+import { keyState, openKeyFile, openStoredKey, SHORTEST } from "./keys.js";
 import { isSealed } from "./pkcs8.js";
 import { sentences } from "./problems.js";
+import { signIn } from "./signed_in.js";
 
 const at = (id) => document.getElementById(id);
 
@@ -16,11 +18,12 @@ export function offerKeys(kept, called) {
 }
 
 /**
- * Set up both unlock forms. `registered` returns all keys in the log, `say(text, isWrong)` shows a message,
- * and `opened` is called once a key is unlocked.
+ * Set up both unlock forms. `say(text, isWrong)` shows a message, and `opened` is called once a key is unlocked
+ * and, in a members-only installation, the user is signed in.
  */
-export function attendOpening({ registered, say, opened }) {
-  const { root, ...words } = at("closed").dataset;
+export function attendOpening({ say, opened }) {
+  const { root, lookup, ...words } = at("closed").dataset;
+  const registrations = async (spki) => (await askUntilAnswered(`${lookup}/${spki}`, say)).keys;
   const faults = { passphrase: words.wrongPassphrase, key: words.noKey };
 
   const attend = (id, work) =>
@@ -33,7 +36,7 @@ export function attendOpening({ registered, say, opened }) {
       try {
         const wrong = await work(at(id).elements);
         if (wrong) say(wrong, true);
-        else opened();
+        else await signIn().then(opened);
       } catch (error) {
         // Treat an unreadable file, such as one on a removed USB stick, as an invalid key.
         const path = error instanceof DOMException ? "key" : error.path;
@@ -47,7 +50,8 @@ export function attendOpening({ registered, say, opened }) {
   const useless = (key) => (key === undefined ? words.unregistered : key.status === "active" ? "" : words.ended);
 
   attend("stored", async ({ "stored-kid": kid, "stored-words": typed }) => {
-    const wrong = useless((await registered()).find((one) => one.kid === kid.value));
+    const copy = (await keyState(root)).kept.find((key) => key.kid === kid.value);
+    const wrong = useless((await registrations(copy?.spki)).find((key) => key.kid === kid.value));
     if (wrong) return wrong;
     await openStoredKey(root, { kid: kid.value, passphrase: typed.value });
     typed.value = "";
@@ -61,7 +65,7 @@ export function attendOpening({ registered, say, opened }) {
     // The stored copy is only as secure as its passphrase.
     if (!isSealed(pem) && typed.value.normalize("NFC").length < SHORTEST) return words.setWords;
     if (typed.value === "") return words.noWords;
-    const known = (await registered()).filter((one) => useless(one) === "");
+    const known = async (spki) => (await registrations(spki)).filter((key) => useless(key) === "");
     try {
       await openKeyFile(root, pem, typed.value, known);
     } catch (error) {

@@ -1,8 +1,8 @@
 /** The key status on every desk page: the unlocked key and its owner, or a form to unlock one in place. */
 
-import { askUntilAnswered } from "./asking.js";
 import { attendOpening, offerKeys } from "./key_opening.js";
-import { closeKey, maySign, watchKey } from "./keys.js";
+import { maySign, watchKey } from "./keys.js";
+import { needsSignIn, signIn, signOut } from "./signed_in.js";
 
 const WRONG_MS = 5 * 60_000;
 const shown = document.getElementById("key");
@@ -22,7 +22,14 @@ function say(text, wrong = false) {
   if (wrong) told.focus();
 }
 
-const registered = async () => (await askUntilAnswered(opening.dataset.list, say)).keys;
+/** Keep a form on the page if the server would answer it with the sign-in page. */
+function holdFormIfSignedOut(event) {
+  if (event.target.method !== "post" || !needsSignIn()) return;
+  event.preventDefault();
+  event.stopImmediatePropagation();
+  say(shown.dataset.signedOut, true);
+  askKey();
+}
 
 /** Expand the forms for unlocking a key. */
 export function askKey() {
@@ -44,13 +51,15 @@ export function tellKey(changed = () => {}) {
     made.addEventListener("click", work);
     return made;
   };
-  attendOpening({ registered, say, opened: () => shown.querySelector("a").focus() });
+  addEventListener("submit", holdFormIfSignedOut, true);
+  attendOpening({ say, opened: () => shown.querySelector("a").focus() });
   watchKey(root, ({ open: key, kept }) => {
+    if (key !== null) signIn();
     const mine = key !== null && ofHere(key);
     const link = element("a", { href: mine ? keys : `${keys}?ve=${encodeURIComponent(location.pathname + location.search)}` });
     link.textContent = key === null ? closed : mine ? `${open}: ${key.kid}` : `${other}: ${key.kid}`;
     const does = [];
-    if (key !== null) does.push(button(close, () => closeKey(root)));
+    if (key !== null) does.push(button(close, signOut));
     if (!mine && !ask) does.push(button(unlock, askKey));
     // The focused element is about to be hidden; keep keyboard users at the same place.
     const hadFocus = [shown, opening].some((one) => one.contains(document.activeElement));

@@ -3,7 +3,8 @@
 import { offerKeyFile, passphraseError } from "./key_file.js";
 import { attendOpening, offerKeys } from "./key_opening.js";
 import { at, onSubmit, registered, root, showFieldError, tell, tellFault, words } from "./key_parts.js";
-import { changePassphrase, closeKey, forgetKey, openStoredKey, storedKeyFile, watchKey } from "./keys.js";
+import { changePassphrase, forgetKey, openStoredKey, storedKeyFile, watchKey } from "./keys.js";
+import { signOut } from "./signed_in.js";
 
 const { keys: all, owners } = await registered();
 const known = all.filter(({ status }) => status === "active");
@@ -36,7 +37,6 @@ function show({ open, kept }) {
 }
 
 attendOpening({
-  registered: async () => all,
   say: (text, wrong) => tell("outcome", text, wrong),
   opened: returnToForm,
 });
@@ -56,7 +56,7 @@ onSubmit("change", async (fields) => {
   tell("outcome", words.changed);
 });
 at("close").addEventListener("click", async () => {
-  await closeKey(root);
+  await signOut();
   tell("outcome", words.closed);
 });
 at("forget").addEventListener("click", async () => {

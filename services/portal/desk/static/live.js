@@ -27,6 +27,8 @@ async function look() {
   try {
     const headers = tag === null ? {} : { "if-none-match": tag };
     const answer = await fetch(location.href, { headers, cache: "no-store" });
+    // The session has ended, and the sign-in page takes this one's place.
+    if (answer.status === 401) location.reload();
     lost.hidden = answer.ok || answer.status === 304;
     if (answer.ok) {
       tag = answer.headers.get("etag");

@@ -167,6 +167,12 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
     u.InvitationRevoked: Remedy(
         superseded_by=(u.InvitationIssued,), until=_ANY_TIME, effect=_NO_EFFECT
     ),
+    u.ReadTokenIssued: Remedy(
+        superseded_by=(u.ReadTokenRevoked,), until=_ANY_TIME, effect=_NO_EFFECT
+    ),
+    u.ReadTokenRevoked: Remedy(
+        superseded_by=(u.ReadTokenIssued,), until=_ANY_TIME, effect=_NO_EFFECT
+    ),
     u.DelegateAppointed: Remedy(
         key=("unit", "delegate"),
         correctable=True,

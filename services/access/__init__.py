@@ -1,0 +1,1 @@
+"""Read access: the policy table that every HTTP process shares, and the middleware that enforces it."""

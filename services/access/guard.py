@@ -1,0 +1,160 @@
+"""The ASGI middleware that enforces the policy table in a members-only installation."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable, Callable
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Any, Final, TypeAlias
+
+from starlette.datastructures import Headers, MutableHeaders
+from starlette.responses import JSONResponse, Response
+from starlette.types import Scope
+
+from services.access.credentials import CURRENT, Credentials, read_credentials
+from services.access.policy import Level, required_level
+from services.access.readers import Denied, Directory, Reader, identify
+from thidua.client._access import CHALLENGE
+from thidua.clock import WallClock
+from thidua.refusals import Code, problem
+
+if TYPE_CHECKING:
+    from starlette.types import ASGIApp, Message, Receive, Send
+
+    from services.access.publisher_tokens import TokenDigests
+    from services.access.settings import AccessSettings
+
+DirectorySource: TypeAlias = Callable[[], Awaitable[Directory | None]]
+"""A function that returns a process's current view of the registries, or ``None`` if it has none yet."""
+DenialRenderer: TypeAlias = Callable[[Scope, dict[str, Any]], Awaitable[Response]]
+
+READER: Final[ContextVar[Reader | None]] = ContextVar("reader", default=None)
+"""The member who made the request being handled. It is always ``None`` in a public installation."""
+_RETRY_SECONDS: Final = 5
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """An installation's access mode, the log's name to which sessions are bound, and the publishers' tokens."""
+
+    members_only: bool = False
+    origin: str = ""
+    tokens: TokenDigests = field(default_factory=dict)
+
+    @classmethod
+    def from_settings(cls, settings: AccessSettings) -> Access:
+        """Return the configured access rules."""
+        return cls(settings.access == "members", settings.origin, settings.token_digests)
+
+
+PUBLIC: Final = Access()
+
+
+class _StreamRevokedError(Exception):
+    """The credentials of a running event stream are no longer valid."""
+
+
+async def problem_response(_scope: Scope, document: dict[str, Any]) -> Response:
+    """Return a denial as an RFC 9457 problem document."""
+    return JSONResponse(document, document["status"], media_type="application/problem+json")
+
+
+class Guard:
+    """
+    Middleware that checks each request's credentials against the policy table and the current registries.
+
+    In a public installation it only makes the credentials available to the routes.
+    """
+
+    def __init__(
+        self,
+        app: ASGIApp,
+        access: Access,
+        directory: DirectorySource,
+        render_denial: DenialRenderer = problem_response,
+    ) -> None:
+        self._app, self._access = app, access
+        self._directory, self._render_denial = directory, render_denial
+        self._clock = WallClock()
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        """Handle one connection."""
+        if scope["type"] != "http":
+            return await self._app(scope, receive, send)
+        credentials = read_credentials(Headers(scope=scope))
+        CURRENT.set(credentials)
+        READER.set(None)
+        if not self._access.members_only:
+            return await self._app(scope, receive, send)
+        query = scope["query_string"].decode("latin-1")
+        level = required_level(scope["method"], scope["path"], query)
+        send = _with_privacy_headers(send, level)
+        if level in (Level.SIGNED, Level.OPERATOR):
+            return await self._app(scope, receive, send)
+        reader = await self._identify(credentials, level)
+        if isinstance(reader, Reader):
+            READER.set(reader)
+        if level is Level.OPEN:
+            return await self._app(scope, receive, send)
+        if isinstance(reader, Denied):
+            return await (await self._deny(scope, reader))(scope, receive, send)
+        try:
+            await self._app(scope, receive, self._with_stream_check(send, credentials, level))
+        except* _StreamRevokedError:
+            await send({"type": "http.response.body"})
+        return None
+
+    async def _identify(self, credentials: Credentials, level: Level) -> Reader | Denied:
+        if credentials.access is None:
+            return Denied(Code.SIGN_IN_REQUIRED, {})
+        directory, access = await self._directory(), self._access
+        if directory is None:
+            return Denied(Code.BUSY, {"seconds": _RETRY_SECONDS})
+        reader = identify(
+            credentials,
+            directory,
+            origin=access.origin,
+            tokens=access.tokens,
+            real_now=self._clock.now(),
+        )
+        if isinstance(reader, Reader) and not reader.is_member and level is not Level.SENDER:
+            return Denied(Code.SIGN_IN_REQUIRED, {})
+        return reader
+
+    async def _deny(self, scope: Scope, denied: Denied) -> Response:
+        response = await self._render_denial(scope, problem(denied.code, denied.facts))
+        if response.status_code == HTTPStatus.UNAUTHORIZED:
+            response.headers["www-authenticate"] = f'{CHALLENGE} realm="thidua"'
+        elif response.status_code == HTTPStatus.SERVICE_UNAVAILABLE:
+            response.headers["retry-after"] = str(_RETRY_SECONDS)
+        return response
+
+    def _with_stream_check(self, send: Send, credentials: Credentials, level: Level) -> Send:
+        """Check the credentials again before each part of an event stream, which may outlive them."""
+        is_stream = False
+
+        async def checked_send(message: Message) -> None:
+            nonlocal is_stream
+            if message["type"] == "http.response.start":
+                media_type = Headers(raw=message["headers"]).get("content-type", "")
+                is_stream = media_type.startswith("text/event-stream")
+            elif is_stream and isinstance(await self._identify(credentials, level), Denied):
+                raise _StreamRevokedError
+            await send(message)
+
+        return checked_send
+
+
+def _with_privacy_headers(send: Send, level: Level) -> Send:
+    """Keep responses out of shared caches and search engines."""
+
+    async def private_send(message: Message) -> None:
+        if message["type"] == "http.response.start":
+            headers = MutableHeaders(scope=message)
+            may_store = level is Level.OPEN and "no-store" not in headers.get("cache-control", "")
+            headers["cache-control"] = "private, no-cache" if may_store else "private, no-store"
+            headers["x-robots-tag"] = "noindex, nofollow"
+        await send(message)
+
+    return private_send

@@ -1,0 +1,146 @@
+"""Identification of a reader from a session or a read token. These are pure functions of the registries and the time."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from pydantic import ValidationError
+
+from services.access.publisher_tokens import lacks_token
+from thidua.client._access import (
+    MAX_SESSION_SECONDS,
+    READ_TOKEN_PREFIX,
+    SESSION_TYPE,
+    Session,
+    read_token_digest,
+)
+from thidua.clock import local_day
+from thidua.errors import MalformedError, SignatureError
+from thidua.refusals import Code
+from thidua.refusals.fact_phrases import Shape
+from thidua.signing import VerifyingKey, parse_jws
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Sequence
+    from datetime import date, datetime
+
+    from services.access.credentials import Credentials
+    from services.access.publisher_tokens import TokenDigests
+    from thidua.deciding.registry import Key, Registry
+
+_SKEW_SECONDS: Final = 300
+
+
+@dataclass(frozen=True, slots=True)
+class Directory:
+    """The registries of all authorities, and the log's time, which is simulated in a sandbox."""
+
+    registries: Sequence[Registry]
+    now: datetime
+
+    def key(self, kid: str) -> Key | None:
+        """Return a registered key or an invitation's one-time key."""
+        keys = (registry.event_key(kid) for registry in self.registries)
+        return next((key for key in keys if key is not None), None)
+
+
+class Reader(NamedTuple):
+    """An identified reader: a key's id or a read token's name. A non-member may only follow up its own event."""
+
+    name: str
+    is_member: bool = True
+
+
+class Denied(NamedTuple):
+    """The reason why credentials are not accepted."""
+
+    code: Code
+    facts: dict[str, object]
+
+
+def identify(
+    credentials: Credentials,
+    directory: Directory,
+    *,
+    origin: str,
+    tokens: TokenDigests,
+    real_now: datetime,
+) -> Reader | Denied:
+    """Return the reader who presents *credentials*, or the reason for denying access."""
+    if credentials.access is None:
+        return Denied(Code.SIGN_IN_REQUIRED, {})
+    if credentials.access.startswith(READ_TOKEN_PREFIX):
+        return _token_holder(credentials.access, directory, local_day(real_now))
+    key = _session_key(credentials.access, directory, origin, int(real_now.timestamp()))
+    if isinstance(key, Denied):
+        return key
+    if key.status == "revoked" or key.has_expired(directory.now):
+        return Denied(Code.KEY_EXPIRED, {"kid": key.kid, "status": key.status})
+    return (
+        check_unit_active(key.owner, directory.registries, local_day(directory.now))
+        or check_client_token(key.owner, tokens, credentials.client_token)
+        or Reader(key.kid, is_member=key.status == "active" and key.use != "accept")
+    )
+
+
+def check_unit_active(owner: str, registries: Iterable[Registry], day: date) -> Denied | None:
+    """Deny the keys of a unit that was dissolved, merged or split on or before *day*."""
+    _, kind, code = owner.split("/")
+    for registry in registries if kind == "units" else ():
+        unit = None if code in registry.referenced else registry.units.get(code)
+        if unit is not None and unit.ended is not None and unit.ended <= day:
+            return Denied(Code.UNIT_ENDED, {"given": code, "date": str(unit.ended)})
+    return None
+
+
+def check_client_token(owner: str, tokens: TokenDigests, presented: str | None) -> Denied | None:
+    """Deny a publisher who has a bearer token and does not present it."""
+    code = owner.rpartition("/")[2]
+    if not lacks_token(tokens, code, presented):
+        return None
+    facts: dict[str, object] = {
+        "publisher": code,
+        "path": "Authorization",
+        "expected": Shape.BEARER,
+    }
+    return Denied(Code.CLIENT_UNPROVEN, facts)
+
+
+def _token_holder(token: str, directory: Directory, today: date) -> Reader | Denied:
+    digest = read_token_digest(token)
+    # Digests are public, so another authority could repeat one: a single revocation must suffice.
+    issued = [
+        registry.read_tokens[digest]
+        for registry in directory.registries
+        if digest in registry.read_tokens
+    ]
+    if issued and all(read_token.is_valid(today) for read_token in issued):
+        return Reader(issued[0].name)
+    return Denied(Code.READ_TOKEN_INVALID, {})
+
+
+def _session_key(token: str, directory: Directory, origin: str, now: int) -> Key | Denied:
+    """Return the key that signed a current session for this log."""
+    try:
+        jws = parse_jws(token, SESSION_TYPE)
+        session = Session.model_validate_json(jws.payload)
+    except (MalformedError, ValidationError):
+        return Denied(Code.SIGN_IN_REQUIRED, {})
+    key = directory.key(jws.kid)
+    if key is None:
+        return Denied(Code.KEY_UNKNOWN, {"kid": jws.kid})
+    is_current = now - _SKEW_SECONDS <= session.exp <= now + MAX_SESSION_SECONDS + _SKEW_SECONDS
+    if session.aud == origin and is_current and _is_signed_by(token, key.spki, key.alg):
+        return key
+    return Denied(Code.SIGN_IN_REQUIRED, {})
+
+
+@lru_cache(maxsize=1024)
+def _is_signed_by(token: str, spki: str, alg: str) -> bool:
+    try:
+        parse_jws(token, SESSION_TYPE).verify(VerifyingKey.from_spki(spki, alg))
+    except SignatureError:
+        return False
+    return True

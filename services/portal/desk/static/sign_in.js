@@ -1,0 +1,60 @@
+/** The sign-in page, which is also shown in place of any page that needs a session. */
+
+import { attendOpening, offerKeys } from "./key_opening.js";
+import { at, onSubmit, origin, root, tell, words } from "./key_parts.js";
+import { keyState, openStoredKey } from "./keys.js";
+import { sentences } from "./problems.js";
+import { endSession, openSession, storeClientToken, useReadToken } from "./session.js";
+import { signOut } from "./signed_in.js";
+
+/** Go to the page that the user asked for, if it belongs to this site, and otherwise to `home`. */
+function proceed(home) {
+  // Reloading repeats the request, including a submitted form.
+  if (words.inPlace !== undefined) return location.reload();
+  const target = new URL(new URLSearchParams(location.search).get("ve") ?? home, location.origin);
+  return location.assign(target.origin === location.origin ? target.href : home);
+}
+
+/** Proceed if the server accepts the credentials, and otherwise show its reason. */
+async function confirmAccess(home) {
+  const response = await fetch(words.check, { cache: "no-store" }).catch(() => null);
+  if (response?.ok) return proceed(home);
+  const problem = await response?.json().catch(() => null);
+  if (response?.status === 401) endSession();
+  if (problem?.code === "CLIENT_UNPROVEN") at("client").open = true;
+  offerKeys((await keyState(root)).kept, ({ kid }) => kid);
+  at("closed").hidden = false;
+  return tell("outcome", problem ? sentences({ problem }) : words.away, true);
+}
+
+async function signInWithKey() {
+  const signer = await openStoredKey(root);
+  if (signer === null) return;
+  await openSession(origin, signer);
+  await confirmAccess(`${words.desk}/${signer.source.split("/")[2]}`);
+}
+
+onSubmit("client-token", async (fields) => {
+  storeClientToken(fields.token.value.trim());
+  at("client-token").reset();
+  tell("outcome", words.stored);
+  if (at("closed") !== null) await signInWithKey();
+});
+
+at("sign-out")?.addEventListener("click", async () => {
+  await signOut();
+  location.assign(words.home);
+});
+
+if (at("closed") !== null) {
+  attendOpening({ say: (text, isWrong) => tell("outcome", text, isWrong), opened: signInWithKey });
+  onSubmit("read-token", async (fields) => {
+    useReadToken(fields.token.value.trim());
+    await confirmAccess(words.home);
+  });
+  const { open, kept } = await keyState(root);
+  offerKeys(kept, ({ kid }) => kid);
+  at("closed").hidden = open !== null;
+  await signInWithKey();
+}
+at("ready").hidden = true;

@@ -1,0 +1,83 @@
+"""The decided results, which are all that an anonymous visitor sees of a members-only installation."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, NamedTuple
+
+from fastapi import APIRouter
+from fastapi.responses import HTMLResponse
+
+from services.portal.pages.home_page import CLUSTERS_PER_PAGE, YearFilter
+from services.portal.pages.paging import PageNumber, paginate
+from services.portal.rendering.navigation import DECIDED_RESULTS
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.projections.awards import awards, awards_of
+from services.reporting.projections.outdated import outdated_results
+from services.reporting.projections.ranking import ranking, rankings
+
+if TYPE_CHECKING:
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.snapshot import ReadSnapshot
+
+
+class DecidedYear(NamedTuple):
+    """
+    The public part of a cluster's year. The template gets nothing else, so it cannot leak anything else.
+
+    ``ranking`` holds (rank, unit, final score) and ``awards`` holds (title, unit, decision, date).
+    """
+
+    cycle: str
+    ranking: list[tuple[int, str, str]]
+    awards: list[tuple[str, str, str | None, str | None]]
+    is_under_review: bool
+
+
+def decided_results_page(
+    read_models: ReadModelProvider, renderer: Renderer, language: str
+) -> APIRouter:
+    """Return the page's route in ``vi`` or ``en``."""
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get(DECIDED_RESULTS)
+    def decided_results(year: YearFilter = "", page: PageNumber = 1) -> HTMLResponse:
+        with read_models.reading() as read:
+            cycles = _cycles_with_decisions(read)
+            years = sorted({cycle.rpartition("/")[2] for cycle in cycles}, reverse=True)
+            year = year if year in years else next(iter(years), "")
+            of_year = [cycle for cycle in cycles if cycle.endswith(f"/{year}")]
+            shown = paginate(of_year, page, CLUSTERS_PER_PAGE)
+            return renderer.page(
+                "decided_results.html",
+                language,
+                DECIDED_RESULTS,
+                read,
+                years=years,
+                chosen_year=year,
+                page=shown,
+                results=[_decided_year(read, cycle) for cycle in shown.items],
+            )
+
+    return routes
+
+
+def _cycles_with_decisions(read: ReadSnapshot) -> list[str]:
+    ranked = {cycle for cycle, approved in read.values(rankings, "cycle", "approved") if approved}
+    awarded = {cycle for (cycle,) in read.values(awards, "cycle", state={"decided"})}
+    return sorted(ranked | awarded)
+
+
+def _decided_year(read: ReadSnapshot, cycle: str) -> DecidedYear:
+    latest = ranking(read, cycle)
+    rows = latest.rows if latest and latest.approved and not latest.reopened else []
+    return DecidedYear(
+        cycle,
+        [(row.rank, row.unit, row.total) for row in rows],
+        [
+            (award.award, award.unit, award.decision, award.decided_on)
+            for award in awards_of(read, cycle).rows
+            if award.state == "decided"
+        ],
+        is_under_review=not rows or bool(outdated_results(read, cycle)),
+    )

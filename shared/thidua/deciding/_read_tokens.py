@@ -1,0 +1,20 @@
+"""The registry's record of a read token."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date
+
+
+@dataclass(frozen=True)
+class ReadToken:
+    """A read-only credential of an auditor or a program; ``valid_to`` is inclusive."""
+
+    name: str
+    purpose: str
+    valid_to: date | None
+    is_revoked: bool = False
+
+    def is_valid(self, day: date) -> bool:
+        """Return whether the token gives access on *day*."""
+        return not self.is_revoked and (self.valid_to is None or day <= self.valid_to)
