@@ -51,6 +51,13 @@ x-environment: &environment
   # A starting process reads the entries that were trimmed from Redis from this folder.
   THIDUA_ARCHIVE_DIR: /archive
 
+x-access: &access
+  # The file has the mode chosen at set-up, or else THIDUA_ACCESS. The variable is repeated here so that changing it
+  # restarts these containers.
+  THIDUA_ACCESS: ${THIDUA_ACCESS:-}
+  THIDUA_ACCESS_FILE: /run/secrets/access
+  THIDUA_PUBLISHER_TOKENS_FILE: /run/secrets/publisher_tokens
+
 services:
   redis:
     <<: *guarded
@@ -166,6 +173,7 @@ services:
       THIDUA_AUTHORITY_NAME: ${THIDUA_AUTHORITY_NAME:-}
       THIDUA_AUTHORITY_NAME_EN: ${THIDUA_AUTHORITY_NAME_EN:-}
       THIDUA_FOUNDED_AT: ${THIDUA_FOUNDED_AT:-}
+      THIDUA_ACCESS: ${THIDUA_ACCESS:-}
     volumes: ["${THIDUA_SECRETS:-./secrets}/founding:/founding", "${THIDUA_SECRETS:-./secrets}/mounts/init:/run/secrets:ro"]
     networks: [backend, setup]
     depends_on:
@@ -178,7 +186,7 @@ services:
     scale: ${DOOR_CONTAINERS:-1}
     command: [run, door, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: *environment
+      <<: [*environment, *access]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_door
       THIDUA_MAX_BATCH: ${THIDUA_MAX_BATCH:-100}
       THIDUA_MAX_BODY: ${THIDUA_MAX_BODY:-4194304}
@@ -197,7 +205,6 @@ services:
       THIDUA_MAX_WAITING: ${THIDUA_MAX_WAITING:-50000}
       THIDUA_TRACE_SHARE: ${THIDUA_TRACE_SHARE:-1}
       THIDUA_CLIENT_SUBJECT_HEADER: ${THIDUA_CLIENT_SUBJECT_HEADER:-}
-      THIDUA_PUBLISHER_TOKENS_FILE: /run/secrets/publisher_tokens
       THIDUA_PAGE_ORIGINS: ${THIDUA_PAGE_ORIGINS:-}
     volumes: ["evidence:/evidence", "archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/door:/run/secrets:ro"]
     networks: [backend, edge]
@@ -217,7 +224,7 @@ services:
     <<: *service
     command: [run, ballots, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: *environment
+      <<: [*environment, *access]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_ballots
       THIDUA_SIGNING_KEY_FILE: /run/secrets/ballots.pem
       THIDUA_DOOR_URL: ${THIDUA_DOOR_URL:-}
@@ -274,7 +281,7 @@ services:
     scale: ${WEB_CONTAINERS:-1}
     command: [run, web, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: *environment
+      <<: [*environment, *access]
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
       THIDUA_VOTING_PAGE: ${THIDUA_VOTING_PAGE:-/}
       THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-}
@@ -365,6 +372,7 @@ services:
     environment:
       # Empty keeps the name of an existing log, and gives a new log a random one.
       THIDUA_ORIGIN: ${THIDUA_ORIGIN:-}
+      THIDUA_ACCESS: ${THIDUA_ACCESS:-}
       REDIS_ADDRESS: ${REDIS_ADDRESS:-}
       POSTGRES_ADDRESS: ${POSTGRES_ADDRESS:-}
     volumes: ["${THIDUA_SECRETS:-./secrets}:/secrets"]

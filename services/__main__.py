@@ -150,7 +150,7 @@ def provision(
     for name in secrets.create_missing_secrets():
         typer.echo(name)
     if mounts:
-        secrets.fill_mounts(origin)
+        secrets.fill_mounts(origin, os.environ.get("THIDUA_ACCESS"))
 
 
 def _run_all() -> int:

@@ -36,7 +36,7 @@ class Rule(NamedTuple):
 
 _READ: Final = "GET HEAD"
 POLICY: Final = (
-    Rule(Level.OPERATOR, "/health/** /metrics /asyncapi/**"),
+    Rule(Level.OPERATOR, "/health/** /metrics /asyncapi/** /asyncapi.json"),
     # Decided results and checkpoints.
     Rule(Level.OPEN, "/ket-qua /archive/checkpoint /archive/checkpoints/*", _READ),
     Rule(Level.OPEN, "/v1/archive /v1/status", _READ),

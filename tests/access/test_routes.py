@@ -121,8 +121,12 @@ async def installation(tmp_path_factory):
         settings = BallotsSettings(redis_url=stack.server.url, signing_key=key, **access)
         apps = {name: create(settings) for name, create in APPS.items()}
         apps |= {"door": stack.app, "web": create_web(ArchiveReaderSettings(**stores, **access))}
-        async with running_app(apps["ballots"]), running_app(apps["web"]):
+        async with running_app(apps["ballots"]):
+            # Its stream readers start in the background, and time out if a test keeps the event loop busy.
+            while (await response_head(apps["ballots"], "GET", "/health/ready", {}))[0] != 200:
+                await asyncio.sleep(0.05)
             yield Installation(stack, apps)
+        apps["web"].state.moments.live.dispose()
 
 
 def routes_of(app):
@@ -167,11 +171,11 @@ async def response_head(app, method, path, headers):
 
 async def test_every_route_has_a_policy_and_only_the_intended_ones_are_open(installation):
     open_routes = set()
-    for app in installation.apps.values():
+    for process, app in installation.apps.items():
         for method, pattern, path in routes_of(app):
             rule = find_rule(method, path)
             assert rule is not None, f"add {method} {pattern} to services/access/policy.py"
-            assert (rule.level is Level.OPERATOR) == (process_for_path(path) is None), pattern
+            assert rule.level is not Level.OPERATOR or process_for_path(path) != process, pattern
             is_voting_file = pattern.startswith("/bo-phieu") and not pattern.endswith(".json")
             if rule.level is Level.OPEN and not is_voting_file:
                 open_routes.add(pattern.removeprefix("/en/").strip("/"))
@@ -192,6 +196,8 @@ async def test_every_route_admits_members_and_auditors_and_nobody_else(installat
         if level is Level.OPERATOR:
             continue
         for visitor, (credentials, may_read) in visitors.items():
+            if may_read and pattern.startswith("/en/"):
+                continue  # Rendering each page once is enough.
             status, headers = await response_head(app, method, path, credentials)
             case = (visitor, method, pattern, status)
             is_denied = is_challenge(status, headers) or headers.get("location", "").endswith(

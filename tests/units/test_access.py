@@ -62,3 +62,16 @@ def test_no_unit_says_it_of_itself(
 ) -> None:
     refused = story.when(AT, "/units/LCA", data, year.AUTHORITY)
     assert_refused(refused, Code.ROLE_REQUIRED)
+
+
+def test_a_read_token_is_issued_once_and_revoked_for_good(story: Story[Cycle]) -> None:
+    issued = u.ReadTokenIssued(digest="a" * 43, name="Thanh tra Bộ", purpose="auditor")
+    revoked = u.ReadTokenRevoked(digest=issued.digest)
+    expired = issued.model_copy(update={"valid_to": date(2020, 1, 31)})
+    assert_refused(story.when(AT, year.MINISTRY, revoked, year.AUTHORITY), Code.REFERENCE_UNKNOWN)
+    assert_refused(story.when(AT, year.MINISTRY, expired, year.AUTHORITY), Code.DATE_INVALID)
+    assert_refused(story.when(AT, "/units/LCA", issued, year.AUTHORITY), Code.ROLE_REQUIRED)
+    for data in (issued, revoked):
+        accept(story, AT, year.MINISTRY, data, year.AUTHORITY)
+    for data in (issued, revoked):
+        assert_refused(story.when(AT, year.MINISTRY, data, year.AUTHORITY), Code.ALREADY_DONE)

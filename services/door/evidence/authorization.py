@@ -14,7 +14,7 @@ from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Sequence
 
     from services.door.door import Door
     from services.door.evidence.store import FileUsage
@@ -57,7 +57,7 @@ class EvidenceAuthorizer:
         return statement
 
     async def authorize_download(
-        self, header: str | None, sha256: str, uses: Iterable[FileUsage]
+        self, header: str | None, sha256: str, uses: Sequence[FileUsage]
     ) -> None:
         """
         Raise an error unless the requester may download the file.
@@ -73,6 +73,8 @@ class EvidenceAuthorizer:
                 "given": statement.hash,
             }
             raise NotAdmittedError(Code.UPLOAD_INVALID, facts)
+        if not uses:
+            raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
         _, kind, code = key.owner.split("/")
         for use in uses:
             if kind == "authorities" and code == use.subject.partition("/")[0]:

@@ -248,8 +248,6 @@ def _file_routes(
     async def uses_for(sha256: str, authorization: str | None) -> list[FileUsage]:
         """Return a file's usage records after checking that the requester may download it."""
         uses = worker.usage_records_for(sha256)
-        if not uses:
-            raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
         await authorizer.authorize_download(authorization, sha256, uses)
         return uses
 

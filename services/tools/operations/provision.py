@@ -23,7 +23,7 @@ from services.tools.operations.init import (
     SIGNING_SERVICES,
     load_or_create_key,
 )
-from services.tools.operations.secret_mounts import MOUNTS, ORIGIN_FILE, link_mounts
+from services.tools.operations.secret_mounts import ACCESS_FILE, MOUNTS, ORIGIN_FILE, link_mounts
 from services.tools.operations.store_address import StoreAddress, postgres_address, redis_address
 from thidua.contracts import SERVICES
 from thidua.errors import RejectError
@@ -260,8 +260,12 @@ class Provision:
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
-    def fill_mounts(self, origin: str | None) -> None:
-        """Store the log's name, which is *origin*, the existing log's or a random one, and fill each container's folder."""
+    def fill_mounts(self, origin: str | None, access: str | None = None) -> None:
+        """
+        Store the log's name and the access mode, and fill each container's folder.
+
+        The name is *origin*, the existing log's or a random one. Without *access*, the stored mode is kept.
+        """
         home, stored = self.folder / FOUNDING, self.folder / ORIGIN_FILE
         if not origin and (home / RECORD).exists():
             origin = FoundingRecord.read(home).origin
@@ -270,6 +274,9 @@ class Provision:
             earlier = stored.read_text(encoding="utf-8")
             origin = None if earlier.startswith("sandbox/") else earlier
         self._write_if_changed(ORIGIN_FILE, APPLICATION_UID, origin or new_origin())
+        access_file = f"{FOUNDING}/{ACCESS_FILE}"
+        stored_access = self._read_or_create(access_file, APPLICATION_UID, lambda: "public")
+        self._write_if_changed(access_file, APPLICATION_UID, access or stored_access)
         link_mounts(self.folder)
 
     def _create_keys(self) -> None:

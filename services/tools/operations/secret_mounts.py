@@ -10,27 +10,31 @@ from __future__ import annotations
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Final
 
-from thidua.contracts import SERVICES
-
 if TYPE_CHECKING:
     from pathlib import Path
 
 MOUNTS: Final = "mounts"
 ORIGIN_FILE: Final = "origin"
+ACCESS_FILE: Final = "access"
+"""The access mode. It is kept in the log's home folder, because the set-up form can write only there."""
 _COMMON: Final = (ORIGIN_FILE, "store_authorities.pem")
+_GUARDED: Final = (*_COMMON, f"founding/{ACCESS_FILE}", "publisher_tokens")
 SECRETS_BY_MOUNT: Final = {
     "redis": ("redis_users.acl", "redis_operator_password"),
     "postgres": ("postgres_password",),
     "postgres-init": ("postgres_roles.sql",),
     "init": (*_COMMON, "redis_url_init"),
     "door": (
-        *_COMMON,
+        *_GUARDED,
         "redis_url_door",
         "founding/keys/door.pem",
-        "publisher_tokens",
         "signature_roots.pem",
     ),
-    **{name: (*_COMMON, f"redis_url_{name}", f"founding/keys/{name}.pem") for name in SERVICES},
+    **{
+        name: (*_COMMON, f"redis_url_{name}", f"founding/keys/{name}.pem")
+        for name in ("units", "pledges")
+    },
+    "ballots": (*_GUARDED, "redis_url_ballots", "founding/keys/ballots.pem"),
     "projector": (*_COMMON, "redis_url_projector", "database_url"),
     "archive": (
         *_COMMON,
@@ -40,7 +44,7 @@ SECRETS_BY_MOUNT: Final = {
         "root_spki",
         "witnesses",
     ),
-    "web": (*_COMMON, "database_url_reader"),
+    "web": (*_GUARDED, "database_url_reader"),
 }
 
 

@@ -13,7 +13,9 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
+from dotenv import set_key
 
+from services.access.settings import ACCESS, Mode
 from services.tools.operations.founding_record import FoundingRecord
 from services.tools.scenarios.forwarder import serve_proxy
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
@@ -64,6 +66,10 @@ def serve(
     origin: Annotated[
         str | None, typer.Option(help="First start: the log's name, such as thidua.bnv.gov.vn/p0.")
     ] = None,
+    access: Annotated[
+        Mode | None,
+        typer.Option(help="Who may read: public, or members only. Saved for later starts."),
+    ] = None,
     public_url: Annotated[
         str | None, typer.Option(help="The https address that people open.", envvar=PUBLIC_URL)
     ] = None,
@@ -93,6 +99,8 @@ def serve(
     )
     _interrupt_on_signals()
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
+        if access is not None:
+            set_key(folder.settings, ACCESS, access)
         address = site_address(read_settings(folder) | network, port)
         _print_status(f"Đang khởi động / starting: {folder.path}")
         system = stack.enter_context(deployment(folder, _print_status))

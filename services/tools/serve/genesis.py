@@ -8,6 +8,7 @@ from unicodedata import normalize
 
 from dotenv import set_key
 
+from services.access.settings import ACCESS
 from services.tools.operations.founding_record import FoundingRecord
 from services.tools.operations.init import (
     LogLostError,
@@ -74,7 +75,10 @@ def ensure_log(
 
     given, link = saved | dict(options), InvitationLink()
     check_identity(given)
-    identity = complete_identity(given if NAME in given else ask(link, given))
+    answers = given if NAME in given else ask(link, given)
+    identity = complete_identity(answers)
+    if ACCESS in answers:
+        set_key(folder.settings, ACCESS, answers[ACCESS])
     for setting, value in identity.items():
         set_key(folder.settings, setting, value)
     initialise_log(folder.home, redis_url, given | identity, link)

@@ -11,8 +11,11 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import httpx
 import typer
 
+from services.access.settings import ACCESS
 from services.tools.operations.init import RECORD, existing_log_name, init
 from services.tools.operations.judge_version import root_publisher
+from services.tools.operations.provision import write_private
+from services.tools.operations.secret_mounts import ACCESS_FILE
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import (
     AUTHORITY,
@@ -90,6 +93,9 @@ def set_up(
     founded_at: Annotated[
         str, typer.Option(help="As for thidua init.", envvar="THIDUA_FOUNDED_AT")
     ] = "",
+    access: Annotated[
+        str, typer.Option(help="The access mode, if the form should not ask for it.", envvar=ACCESS)
+    ] = "",
 ) -> None:
     """
     Khởi tạo sổ qua trình duyệt. / Initialise a log from a form in the browser, then exit.
@@ -101,7 +107,13 @@ def set_up(
 
     settings = Settings.from_environment()
     redis_url = settings.redis_url.get_secret_value()
-    options = {ORIGIN: settings.origin, AUTHORITY: authority, NAME: name, NAME_EN: name_en}
+    options = {
+        ORIGIN: settings.origin,
+        AUTHORITY: authority,
+        NAME: name,
+        NAME_EN: name_en,
+        ACCESS: access,
+    }
     given = {setting: value for setting, value in options.items() if value}
     if name or (home / RECORD).exists() or asyncio.run(existing_log_name(redis_url)):
         code = authority or code_from_name(name)
@@ -119,6 +131,8 @@ def set_up(
     link = InvitationLink()
     message = "\n".join(setup_link_lines(public_url, link))
     identity = ask_in_browser((host, port), link, given, lambda: typer.echo(message))
+    home.mkdir(parents=True, exist_ok=True)
+    write_private(home / ACCESS_FILE, identity[ACCESS])
     initialise_log(home, redis_url, given | identity, link)
     typer.echo(f"{settings.origin}: đã khởi tạo / initialised")
 

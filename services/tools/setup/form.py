@@ -1,4 +1,4 @@
-"""The temporary web server that asks the holder of the set-up link for the authority's name."""
+"""The temporary web server that asks the holder of the set-up link for the authority's name and the access mode."""
 
 from __future__ import annotations
 
@@ -17,6 +17,7 @@ from starlette.applications import Starlette
 from starlette.responses import HTMLResponse, JSONResponse, RedirectResponse, Response
 from starlette.routing import Route
 
+from services.access.settings import ACCESS, Mode
 from services.portal import rendering
 from services.tools.setup.identity import AUTHORITY, NAME, InvalidIdentityError, complete_identity
 from services.tools.setup.link import JOIN_PATH, SETUP_PATH
@@ -38,6 +39,7 @@ class _Answers(BaseModel):
 
     name: Annotated[str, Field(alias=NAME)]
     authority: Annotated[str, Field(alias=AUTHORITY)] = ""
+    access: Annotated[Mode, Field(alias=ACCESS)] = "public"
 
 
 def ask_in_browser(
@@ -46,7 +48,7 @@ def ask_in_browser(
     given: Mapping[str, str],
     on_listening: Callable[[], None],
 ) -> dict[str, str]:
-    """Serve the form at *address* until the holder of *link* submits it, and return the log's identity."""
+    """Serve the form at *address* until the holder of *link* submits it, and return the log's identity and access mode."""
     identity: Future[dict[str, str]] = Future()
     config = uvicorn.Config(
         setup_app(link, given, identity),
@@ -85,6 +87,7 @@ def setup_app(
             nonce=nonce,
             stylesheet=_STYLESHEET.read_text(encoding="utf-8"),
             asks_code=AUTHORITY not in given,
+            asks_access=ACCESS not in given,
             setup_path=SETUP_PATH,
         )
         policy = (
@@ -111,7 +114,7 @@ def setup_app(
         except InvalidIdentityError as error:
             return JSONResponse({"error": error.setting}, HTTPStatus.UNPROCESSABLE_ENTITY)
         if not identity.done():
-            identity.set_result(chosen)
+            identity.set_result({**chosen, ACCESS: given.get(ACCESS, answers.access)})
         return JSONResponse({"invitation": f"{JOIN_PATH}/{link.reference}.json"})
 
     return Starlette(

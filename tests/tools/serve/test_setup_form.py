@@ -45,9 +45,10 @@ async def test_only_the_links_holder_names_the_authority_and_only_once():
         assert await submit({NAME: " "}) == {"error": NAME}
         assert await submit({NAME: "Bộ", AUTHORITY: "Bộ NV"}) == {"error": AUTHORITY}
         assert not identity.done()
-        await submit({NAME: "Bộ Nội vụ", AUTHORITY: "moha"})
+        await submit({NAME: "Bộ Nội vụ", AUTHORITY: "moha", "THIDUA_ACCESS": "members"})
         await submit({NAME: "Bộ khác"})
     assert (identity.result()[NAME], identity.result()[AUTHORITY]) == ("Bộ Nội vụ", "MOHA")
+    assert identity.result()["THIDUA_ACCESS"] == "members"
 
 
 @pytest.mark.parametrize(

@@ -1,0 +1,105 @@
+"""The limits of sessions and read tokens, and a client that signs in when it is asked to."""
+
+import json
+from datetime import UTC, date, datetime, timedelta
+
+import httpx
+import pytest
+from starlette.responses import StreamingResponse
+
+from services.access.credentials import Credentials
+from services.access.guard import Access, Guard
+from services.access.readers import Directory, Reader, identify
+from thidua.client._access import MAX_SESSION_SECONDS, SESSION_TYPE, read_token_digest
+from thidua.client.identity import Identity, UnsetError
+from thidua.deciding._read_tokens import ReadToken
+from thidua.deciding.registry import Invitation, Key, Registry
+from thidua.refusals import Code
+from thidua.signing import Algorithm, SigningKey, sign
+
+ORIGIN = "so.example.vn/p0"
+NOW = datetime(2026, 3, 1, 3, tzinfo=UTC)
+SIGNER = SigningKey.generate(Algorithm.EDDSA)
+KEY = Key("LCA/1", "/units/LCA", SIGNER.alg, SIGNER.verifying_key.spki)
+REGISTRY = Registry("BNV", keys={KEY.kid: KEY})
+TOKEN = "thidua-read-example"
+
+
+def session(seconds=60, aud=ORIGIN, signer=SIGNER, typ=SESSION_TYPE):
+    payload = json.dumps({"aud": aud, "exp": int(NOW.timestamp()) + seconds})
+    return sign(payload.encode(), signer, KEY.kid, typ)
+
+
+def reader_of(access, *registries):
+    directory = Directory(registries or [REGISTRY], NOW)
+    return identify(Credentials(access), directory, origin=ORIGIN, tokens={}, real_now=NOW)
+
+
+def with_token(valid_to=None, *, is_revoked=False):
+    token = ReadToken("Thanh tra", "auditor", valid_to, is_revoked)
+    return Registry("BNV", read_tokens={read_token_digest(TOKEN): token})
+
+
+@pytest.mark.parametrize(
+    "changed",
+    [
+        {"seconds": -3600},
+        {"seconds": 2 * MAX_SESSION_SECONDS},
+        {"aud": "another/log"},
+        {"signer": SigningKey.generate(Algorithm.EDDSA)},
+        {"typ": "thidua-event+jws"},
+    ],
+)
+def test_a_session_must_be_current_short_and_signed_for_this_purpose_and_log(changed):
+    assert reader_of(session()) == Reader(KEY.kid)
+    assert reader_of(session(**changed)).code is Code.SIGN_IN_REQUIRED
+
+
+def test_an_invitation_does_not_make_a_member():
+    key = Key(KEY.kid, KEY.owner, KEY.alg, KEY.spki, use="accept", expires=NOW + timedelta(1))
+    registry = Registry("BNV", invitations={key.kid: Invitation(key, "sign", "BNV/root")})
+    assert reader_of(session(), registry) == Reader(KEY.kid, is_member=False)
+
+
+def test_a_read_token_works_through_its_last_day_and_until_it_is_revoked():
+    assert reader_of(TOKEN, with_token(date(2026, 3, 1))) == Reader("Thanh tra")
+    for registry in (with_token(date(2026, 2, 28)), with_token(is_revoked=True), REGISTRY):
+        assert reader_of(TOKEN, registry).code is Code.READ_TOKEN_INVALID
+
+
+def guarded(registries, parts):
+    async def directory():
+        return Directory(registries, NOW)
+
+    stream = StreamingResponse(parts, media_type="text/event-stream")
+    guard = Guard(stream, Access(members_only=True, origin=ORIGIN), directory)
+    return httpx.AsyncClient(transport=httpx.ASGITransport(guard), base_url="http://site")
+
+
+async def test_revocation_ends_a_running_stream():
+    registries = [with_token()]
+
+    async def parts():
+        yield "before"
+        registries[0] = with_token(is_revoked=True)
+        yield "after"
+
+    async with guarded(registries, parts()) as client:
+        assert (await client.get("/", headers={"thidua-access": TOKEN})).text == "before"
+
+
+async def test_commands_sign_in_with_their_key_or_read_token_and_otherwise_name_the_setting(
+    tmp_path,
+):
+    (tmp_path / "key.pem").write_bytes(SIGNER.to_pem())
+    (tmp_path / "token").write_text(f"{TOKEN}\n")
+    with_key = {"origin": ORIGIN, "kid": KEY.kid, "key_file": str(tmp_path / "key.pem")}
+
+    async def status(settings):
+        async with guarded([REGISTRY, with_token()], []) as client:
+            return (await client.get("/", auth=Identity(settings).proof().auth)).status_code
+
+    assert await status(with_key) == 200
+    assert await status({"read_token_file": str(tmp_path / "token")}) == 200
+    with pytest.raises(UnsetError, match="read_token_file"):
+        await status({})
