@@ -111,20 +111,20 @@ async def installation(tmp_path_factory):
     async with running_stack(
         folder, judges=("units",), evidence_folder=folder / "evidence", **access
     ) as stack:
-        await register_visitors(stack)
-        stores = {
-            "archive_dir": folder / "archive",
-            "database_url": f"sqlite:///{folder}/read.sqlite3",
-        }
-        await seal_and_project(stack, *stores.values())
         key = stack.founding.services["ballots"].to_pem().decode()
         settings = BallotsSettings(redis_url=stack.server.url, signing_key=key, **access)
         apps = {name: create(settings) for name, create in APPS.items()}
-        apps |= {"door": stack.app, "web": create_web(ArchiveReaderSettings(**stores, **access))}
         async with running_app(apps["ballots"]):
-            # Its stream readers start in the background, and time out if a test keeps the event loop busy.
-            while (await response_head(apps["ballots"], "GET", "/health/ready", {}))[0] != 200:
-                await asyncio.sleep(0.05)
+            await register_visitors(stack)
+            stores = {
+                "archive_dir": folder / "archive",
+                "database_url": f"sqlite:///{folder}/read.sqlite3",
+            }
+            await seal_and_project(stack, *stores.values())
+            apps |= {
+                "door": stack.app,
+                "web": create_web(ArchiveReaderSettings(**stores, **access)),
+            }
             yield Installation(stack, apps)
         apps["web"].state.moments.live.dispose()
 

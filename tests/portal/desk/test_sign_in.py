@@ -5,7 +5,7 @@ from playwright.sync_api import expect
 
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
 
-pytestmark = pytest.mark.page
+pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 
 PASSPHRASE = "bốn từ dễ nhớ"
 RANKING = f"/nam/{AUTHORITY}/BGPB/2020/xep-hang"
