@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from contextlib import contextmanager
+from functools import lru_cache
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any, TypeVar, cast
 
-from sqlalchemy import Table, func, select
+from sqlalchemy import Table, bindparam, func, select
 
 from services.reporting.database import (
     Generation,
@@ -19,7 +20,7 @@ from thidua.errors import RetryError
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator
 
-    from sqlalchemy import ColumnElement, Connection, Engine, Select
+    from sqlalchemy import ColumnElement, Connection, CursorResult, Engine, Select
 
     from services.reporting.rows import Row
 
@@ -74,7 +75,7 @@ class ReadSnapshot:
             self._cache[cache_key] = self._fetch(table, equals)
         return [*self._cache[cache_key]]
 
-    def preload(self, table: Table, column: str, values: Iterable[str]) -> list[Row]:
+    def preload(self, table: Table, column: str, values: Iterable[object]) -> list[Row]:
         """
         Return the rows whose *column* has one of the *values*, with one query at most.
 
@@ -94,10 +95,7 @@ class ReadSnapshot:
         """Return some columns of the matching rows, in no particular order. A set matches any of its values."""
         if not self.has_table(table):
             return []
-        stored = self.table(table)
-        statement = select(*(stored.c[name] for name in columns))
-        result = self.connection.execute(statement.where(*_equality_conditions(stored, equals)))
-        return list(map(tuple, result.all()))
+        return list(map(tuple, self._execute(table, columns, equals).all()))
 
     def shared(self, build: Callable[[ReadSnapshot], T]) -> T:
         """Return ``build(self)``, calling each function only once for this snapshot."""
@@ -140,21 +138,36 @@ class ReadSnapshot:
         return table.name in self._columns
 
     def _fetch(self, table: Table, equals: dict[str, object]) -> list[Row]:
-        result = self.connection.execute(self._select(table, equals))
-        names = tuple(result.keys())
+        names = self._stored_columns(table)
+        result = self._execute(table, names, equals)
         rows = [dict(zip(names, row, strict=True)) for row in result.all()]
         rows.sort(key=itemgetter(*(column.name for column in table.primary_key)))
         if len(names) == len(table.columns):
             return [*rows]
         return [self._fill_missing_columns(table, row) for row in rows]
 
+    def _execute(
+        self, table: Table, columns: tuple[str, ...], equals: dict[str, object]
+    ) -> CursorResult[Any]:
+        filters = tuple(
+            (name, "null" if value is None else "in" if isinstance(value, set) else "equal")
+            for name, value in equals.items()
+        )
+        parameters = {
+            name: list(value) if isinstance(value, set) else value
+            for name, value in equals.items()
+            if value is not None
+        }
+        return self.connection.execute(_statement(self.table(table), columns, filters), parameters)
+
+    def _stored_columns(self, table: Table) -> tuple[str, ...]:
+        # A generation from an older release may lack newer columns.
+        known = table.columns.keys()
+        return tuple(name for name in self._columns[table.name] if name in known)
+
     def _select(self, table: Table, equals: dict[str, object]) -> Select[Any]:
         generation_table = self.table(table)
-        # A generation from an older release may lack newer columns.
-        stored_columns = self._columns[table.name]
-        columns = [
-            generation_table.c[name] for name in stored_columns if name in generation_table.c
-        ]
+        columns = [generation_table.c[name] for name in self._stored_columns(table)]
         return select(*columns).where(*_equality_conditions(generation_table, equals))
 
     def _fill_missing_columns(self, table: Table, row: dict[str, Any]) -> Row:
@@ -166,11 +179,24 @@ class ReadSnapshot:
 def _equality_conditions(
     generation_table: Table, equals: dict[str, object]
 ) -> list[ColumnElement[bool]]:
-    columns = generation_table.c
-    return [
-        columns[name].in_(value) if isinstance(value, set) else columns[name] == value
-        for name, value in equals.items()
-    ]
+    return [generation_table.c[name] == value for name, value in equals.items()]
+
+
+@lru_cache(maxsize=1024)
+def _statement(
+    table: Table, columns: tuple[str, ...], filters: tuple[tuple[str, str], ...]
+) -> Select[Any]:
+    """Return a query with a parameter for each filter. Building one costs more than running it, so it is reused."""
+    statement = select(*(table.c[name] for name in columns))
+    for name, comparison in filters:
+        column = table.c[name]
+        if comparison == "null":
+            statement = statement.where(column.is_(None))
+        elif comparison == "in":
+            statement = statement.where(column.in_(bindparam(name, expanding=True)))
+        else:
+            statement = statement.where(column == bindparam(name))
+    return statement
 
 
 @contextmanager

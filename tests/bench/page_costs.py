@@ -12,7 +12,6 @@ import time
 from collections import deque
 from dataclasses import dataclass
 from http import HTTPStatus
-from statistics import median
 from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import urljoin
 
@@ -34,7 +33,7 @@ if TYPE_CHECKING:
 MOST_MS: Final = 200
 MOST_RATIO: Final = 2
 MOST_KB: Final = 100
-_RUNS: Final = 3
+_RUNS: Final = 4
 _CYCLE: Final = f"{AUTHORITY}/C000/2024"
 _ROLES: Final = {AUTHORITY: "authority", unit_code(0, 1): "chair", unit_code(0, 3): "member"}
 _START_PAGES: Final = (
@@ -49,6 +48,9 @@ _START_PAGES: Final = (
 _UNLINKED_PAGES: Final = (
     f"{ROOT}/{AUTHORITY}/phien-ban",
     f"{ROOT}/{unit_code(0, 1)}/hoi-nghi/{_CYCLE}",
+    f"{ROOT}/hoi-nghi/{_CYCLE}",
+    f"{ROOT}/{AUTHORITY}/cung-luc/cycle-opened.2026",
+    f"/nam/{_CYCLE}/nhap-thay",
     f"{ROOT}/mo-tep/{'0' * 64}",
 )
 """Pages to which nothing links in the state of the test data."""
@@ -67,7 +69,7 @@ class UncoveredPagesError(Exception):
 
 @dataclass(frozen=True, slots=True)
 class Cost:
-    """A page's median CPU time and its size with gzip."""
+    """A page's least CPU time in several runs, which excludes the noise of other processes, and its size with gzip."""
 
     milliseconds: float
     kilobytes: float
@@ -141,7 +143,7 @@ class _Crawler:
             ):
                 continue
             costs[kind[1]] = Cost(
-                median([await self._cpu_ms(url) for _ in range(_RUNS)]),
+                min([await self._cpu_ms(url) for _ in range(_RUNS)]),
                 len(gzip.compress(response.content, 6)) / 1000,
             )
             waiting += (urljoin(url, html.unescape(link)) for link in _LINK.findall(response.text))

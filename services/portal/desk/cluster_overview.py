@@ -73,6 +73,7 @@ class Overview:
     waiting_by_year: Mapping[int, int]
     work: Mapping[str, int]
     page: ListPage[ClusterProgress]
+    has_open_year: bool
 
 
 def cluster_overview(
@@ -97,7 +98,9 @@ def cluster_overview(
     total: Counter[str] = Counter()
     for row in rows:
         total.update(row.work)
-    return Overview(year, len(rows), {number: waiting[number] for number in years}, total, page)
+    has_open_year = any(cycle.opened and not cycle.closed for cycle in known)
+    by_year = {number: waiting[number] for number in years}
+    return Overview(year, len(rows), by_year, total, page, has_open_year)
 
 
 def _default_year(known: Sequence[Cycle], waiting: Mapping[int, int], this_year: int) -> int:

@@ -26,6 +26,7 @@ from services.reporting.projections.scores import protests, reports, sheets, tea
 from services.reporting.stages import Stage, cycle_stages
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import Role
+from thidua.contracts.units import PaperAttached
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -176,7 +177,10 @@ class CycleView:
         """The display names of the cycle's criteria, titles and so on."""
         request = self.request
         formatter = request.formatter.for_cycle(self.cycle)
-        return Names(request.ledger, request.read, formatter, self.cycle, request.now)
+        names = Names(request.ledger, request.read, formatter, self.cycle, request.now)
+        offered = (task.offer.data for task in self.tasks)
+        names.load_events({data.event for data in offered if isinstance(data, PaperAttached)})
+        return names
 
     def task_for(self, cell: Cell) -> Task | None:
         """Return the task that completes one of the user's own steps."""

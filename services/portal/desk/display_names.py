@@ -21,7 +21,11 @@ from services.reporting.projections.rules import title_names
 from services.reporting.projections.score_queries import scores
 from services.reporting.projections.scores import protests
 from services.reporting.projections.ties import ties_of
-from services.reporting.projections.timeline import find_timeline_entry
+from services.reporting.projections.timeline import (
+    TimelineEntry,
+    find_timeline_entry,
+    timeline_entries_by_hash,
+)
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Holder
@@ -32,7 +36,7 @@ from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Callable, Collection, Iterable, Mapping
     from datetime import datetime
 
     from services.portal.desk.forms import RowNote
@@ -72,6 +76,7 @@ class Names:
         self._ledger, self._read, self._formatter = ledger, read, formatter
         self._subject, self._day = subject, local_day(now)
         self.cycle = subject if "/" in subject else None
+        self._events: dict[str, TimelineEntry] = {}
 
     def of(self, kind: str) -> Mapping[str, str]:  # noqa: C901, PLR0911 - one line per kind
         """Return the options for one kind of form choice, such as units or criteria, as a mapping from code to name."""
@@ -129,8 +134,14 @@ class Names:
     def units(self) -> Mapping[str, str]:
         """The names of the cluster's members, or of all units in the registry."""
         registry = self._ledger.registry(self._subject.partition("/")[0])
-        codes = self._ledger.members(self.cycle, self._day) if self.cycle else registry.units
-        return self._unit_names(codes)
+        if self.cycle is not None:
+            return self._unit_names(self._ledger.members(self.cycle, self._day))
+        # The registry is in memory, and can hold a thousand units.
+        english, latest = self._formatter.english, {}
+        for code, unit in sorted(registry.units.items()):
+            name = unit.names[-1]
+            latest[code] = (english and name.name_en) or name.short_vi
+        return sorted_by_name(latest)
 
     def _unit_names(self, codes: Iterable[str]) -> dict[str, str]:
         return sorted_by_name({code: self._formatter.name(code) for code in sorted(codes)})
@@ -290,9 +301,13 @@ class Names:
             else display_names
         )
 
+    def load_events(self, digests: Collection[str]) -> None:
+        """Look up several of the subject's events at once, before :meth:`event` describes them."""
+        self._events |= timeline_entries_by_hash(self._read, self._subject, digests)
+
     def event(self, digest: str) -> str:
         """Return the description of the event with this hash, or the hash if the read models do not have it yet."""
-        record = find_timeline_entry(self._read, event=digest)
+        record = self._events.get(digest) or find_timeline_entry(self._read, event=digest)
         if record is None:
             return digest
         return f"{self._formatter.t(record.vi, record.en)} ({self._formatter.timestamp(record.rx)})"

@@ -19,6 +19,7 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.paging import PageNumber, paginate
+from services.reporting.projections.invitations import find_invitations
 from services.reporting.projections.timeline import timeline_entries
 from thidua.clock import local_day
 from thidua.deciding.duties import YEARS, subjects_of
@@ -120,6 +121,9 @@ class _HomePages(DeskPages):
             state=state,
             registry_tasks=_titled(request, registry_tasks),
             checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now),
+            unconfirmed_keys=len(
+                find_invitations(request.read, request.now, authority=code, status="pending")
+            ),
             changes=pending_changes(request.ledger),
             recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
         )

@@ -19,6 +19,7 @@ from services.portal.desk.excel_files import (
     data_url,
 )
 from services.portal.desk.excel_rules import form_rules
+from services.portal.rendering.paging import PageNumber, paginate
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import all_cycles
 from thidua.excel.checking import Report, check
@@ -33,6 +34,7 @@ if TYPE_CHECKING:
 
 PATH: Final = "/nop-excel"
 _MAX_ERRORS_SHOWN: Final = 200
+_CYCLES_PER_PAGE: Final = 6
 NO_DOWNLOADS: Final[dict[str, str | None]] = {"marked": None, "events": None}
 
 
@@ -41,12 +43,13 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
     routes = APIRouter()
     reader = WorkbookReader()
 
-    def page(status: int = 200, **given: Any) -> HTMLResponse:
+    def page(status: int = 200, number: int = 1, **given: Any) -> HTMLResponse:
         with moments.reading() as read:
             opened = [item.cycle for item in all_cycles(read) if item.opened]
+            cycles = paginate(opened, number, _CYCLES_PER_PAGE)
             offered = {
                 cycle: [FORMS[kind] for kind in KINDS if form_rules(read, kind, cycle)]
-                for cycle in opened
+                for cycle in cycles.items
             }
             response = renderer.page(
                 "excel.html",
@@ -54,6 +57,7 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
                 PATH,
                 read,
                 offered=offered,
+                cycles=cycles,
                 most=MAX_FILE // 1_000_000,
                 accept=ACCEPTED_EXTENSIONS,
                 **{"report": None, "files": NO_DOWNLOADS, "shown": _MAX_ERRORS_SHOWN, **given},
@@ -66,8 +70,8 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
             return form_rules(read, kind, cycle) if cycle else None
 
     @routes.get(PATH)
-    def upload() -> HTMLResponse:
-        return page()
+    def upload(number: PageNumber = 1) -> HTMLResponse:
+        return page(number=number)
 
     @routes.post(PATH)
     async def checked(request: Request) -> HTMLResponse:

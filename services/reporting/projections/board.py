@@ -10,7 +10,7 @@ from services.reporting.projections import inspections
 from services.reporting.projections.awards import proposals
 from services.reporting.projections.cluster_rules import extensions
 from services.reporting.projections.cycles import milestones, steps, suspensions
-from services.reporting.projections.organisations import organisation, organisations
+from services.reporting.projections.organisations import organisation
 from services.reporting.projections.period_reports import period_reports
 from services.reporting.projections.rules import cycle_regulation
 from services.reporting.projections.scores import reports, teams
@@ -48,7 +48,6 @@ def boards(read: ReadSnapshot, cycles: Sequence[str], now: datetime | None = Non
     ):  # fmt: skip
         read.preload(table, "cycle", cycles)
     clusters = [cycle.split("/")[1] for cycle in cycles]
-    read.preload(organisations, "cluster", clusters)
     codes = [row["unit"] for row in read.preload(memberships, "cluster", clusters)]
     read.preload(units, "unit", codes)
     read.preload(unit_names, "unit", codes)

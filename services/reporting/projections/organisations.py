@@ -55,13 +55,23 @@ def organisation(
     read: ReadSnapshot, cluster: str, year: int | None, authority: str
 ) -> Organisation | None:
     """Return the organisation of *cluster* in *year* (the latest if ``None``), or ``None`` if its authority has set none."""
-    in_effect = [
-        row
-        for row in read.rows(organisations, cluster=cluster)
-        if row["authority"] == authority and (year is None or row["year"] <= year)
-    ]
-    newest = max(in_effect, key=lambda row: row["year"], default=None)
-    return None if newest is None else _parse_organisation(newest["body"])
+    history = read.shared(_organisation_histories).get((authority, cluster), ())
+    in_effect = [body for since, body in history if year is None or since <= year]
+    return _parse_organisation(in_effect[-1]) if in_effect else None
+
+
+def _organisation_histories(read: ReadSnapshot) -> dict[tuple[str, str], list[tuple[int, str]]]:
+    """Return each cluster's organisations by first year; one small query is cheaper than one for each cluster."""
+    histories: dict[tuple[str, str], list[tuple[int, str]]] = {}
+    rows = read.values(organisations, "year", "authority", "cluster", "body")
+    for year, authority, cluster, body in sorted(rows):
+        histories.setdefault((authority, cluster), []).append((year, body))
+    return histories
+
+
+def _cluster_names(read: ReadSnapshot) -> dict[tuple[str, str], str]:
+    rows = read.values(clusters, "authority", "cluster", "name_vi")
+    return {(authority, cluster): name for authority, cluster, name in rows}
 
 
 @lru_cache(maxsize=256)
@@ -75,12 +85,10 @@ def shared_terms(read: ReadSnapshot) -> Terms:
 
 
 def _common_terms(read: ReadSnapshot) -> Terms:
-    by_year = sorted(read.values(organisations, "year", "authority", "cluster", "body"))
-    latest = {(authority, cluster): body for _, authority, cluster, body in by_year}
-    distinct_terms = {_parse_organisation(body).terms for body in set(latest.values())} | {
-        by_name(name)
-        for authority, cluster, name in read.values(clusters, "authority", "cluster", "name_vi")
-        if (authority, cluster) not in latest
+    histories = read.shared(_organisation_histories)
+    latest = {history[-1][1] for history in histories.values()}
+    distinct_terms = {_parse_organisation(body).terms for body in latest} | {
+        by_name(name) for key, name in read.shared(_cluster_names).items() if key not in histories
     }
     return distinct_terms.pop() if len(distinct_terms) == 1 else CLUSTER
 
@@ -96,7 +104,5 @@ def terms_of(read: ReadSnapshot, subject: str) -> Terms:
     organised = organisation(read, cluster, int(year) if year else None, authority)
     if organised is not None:
         return organised.terms
-    cluster_rows = [
-        row for row in read.rows(clusters, cluster=cluster) if row["authority"] == authority
-    ]
-    return by_name(cluster_rows[0]["name_vi"]) if cluster_rows else CLUSTER
+    name = read.shared(_cluster_names).get((authority, cluster))
+    return CLUSTER if name is None else by_name(name)

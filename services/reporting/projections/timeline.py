@@ -34,14 +34,18 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.ballot_queries import ballot_names
+from services.reporting.projections.ballots import ballots
+from services.reporting.projections.cluster_rules import extensions
 from services.reporting.projections.corrections import Replacement, replacements_at
 from services.reporting.projections.keys import keys
 from services.reporting.projections.organisations import shared_terms, terms_of
 from services.reporting.projections.parked import parked
 from services.reporting.projections.pledge_queries import target_names
+from services.reporting.projections.pledges import drafts
 from services.reporting.projections.records import Record, records_at
 from services.reporting.projections.refused import refusals
 from services.reporting.projections.rules import title_names
+from services.reporting.projections.secret_ballots import elections
 from services.reporting.projections.timeline_sentences import (
     describe_recorded_entry,
     describe_refused_entry,
@@ -53,7 +57,7 @@ from thidua.contracts.base import format_points
 from thidua.words.events import EVENTS
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Collection, Iterable, Mapping
 
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Row, Rows
@@ -221,9 +225,18 @@ def find_timeline_entry(
 
 def timeline_entries_at(read: ReadSnapshot, positions: Iterable[int]) -> dict[int, TimelineEntry]:
     """Return the timeline entries at *positions*, by position, looking up each cycle's display names only once."""
-    rows = (read.first(timeline, position=position) for position in positions)
-    described = _describe_rows(read, [row for row in rows if row is not None])
+    described = _describe_rows(read, read.preload(timeline, "position", positions))
     return {entry.position: entry for entry in described}
+
+
+def timeline_entries_by_hash(
+    read: ReadSnapshot, subject: str, hashes: Collection[str]
+) -> dict[str, TimelineEntry]:
+    """Return the entries of one subject that have the given event hashes, by hash."""
+    rows = read.values(timeline, "hash", "position", subject=subject) if hashes else []
+    first = {event: position for event, position in sorted(rows, reverse=True) if event in hashes}
+    entries = timeline_entries_at(read, first.values())
+    return {event: entries[position] for event, position in first.items()}
 
 
 class RecordedId(NamedTuple):
@@ -284,6 +297,9 @@ def entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
 def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
     display_names, default_names = names(read), _YearNames({}, {}, {}, shared_terms(read))
     years: dict[tuple[str, str], _YearNames] = {}
+    cycles = {row["subject"] for row in rows if "/" in (row["subject"] or "")}
+    for table in (ballots, elections, drafts, extensions):
+        read.preload(table, "cycle", cycles)
     found = replacements_at(read, [row["position"] for row in rows]) if rows else []
     replaced, replaces = (
         {item.original: item for item in found},

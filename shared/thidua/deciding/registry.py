@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from typing import Final, Literal
 
 from thidua.clock import local_day
@@ -231,11 +231,16 @@ class Registry:
             )
         return members
 
+    @cached_property
+    def _organised_years(self) -> dict[str, list[int]]:
+        years: dict[str, list[int]] = {}
+        for cluster, since in self.organisations:
+            years.setdefault(cluster, []).append(since)
+        return years
+
     def organised(self, cluster: str, year: int) -> Organisation:
         """Return the organisational settings of *cluster* in *year*: the latest ones set for that year or an earlier one."""
-        start_years = [
-            since for code, since in self.organisations if code == cluster and since <= year
-        ]
+        start_years = [since for since in self._organised_years.get(cluster, ()) if since <= year]
         return self.organisations[cluster, max(start_years)] if start_years else UNSAID
 
     def titles(self, year: int) -> tuple[TitleV3, ...]:

@@ -269,7 +269,7 @@ def test_nonsense_in_an_address_never_breaks_the_site(
 @pytest.mark.parametrize(
     ("kind", "codes"),
     [
-        ("step", {*STEPS, "pledge-sent", "cluster-report"}),
+        ("step", {*STEPS, "pledge-sent", "cluster-report", "period-report", "shortcoming"}),
         ("milestone", set(MILESTONES.values())),
         ("mode", set(b.Mode.__args__)),
         ("answer", set(b.Answer.__args__)),
