@@ -169,7 +169,10 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
     """Return a cycle's progress board on the given day."""
     schedules = _schedules(records, today)
     checks = {
-        unit: _schedule(_at_latest(team["ends"]), today, team["starts"][:10] <= today.isoformat())
+        unit: replace(
+            _schedule(_at_latest(team["ends"]), today),
+            is_due=team["starts"][:10] <= today.isoformat(),
+        )
         for team in records.teams
         for unit in team["checks"]
     }

@@ -51,10 +51,16 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/hoi-nghi/{_CYCLE}",
     f"{ROOT}/{AUTHORITY}/cung-luc/cycle-opened.2026",
     f"/nam/{_CYCLE}/nhap-thay",
+    *(
+        f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/{step}"
+        for step in ("giao-uoc", "bao-cao-nam", "tu-cham", "chot-diem", "xac-nhan")
+    ),
+    "/cai-dat",
+    "/tham-gia",
     f"{ROOT}/mo-tep/{'0' * 64}",
 )
 """Pages to which nothing links in the state of the test data."""
-_VARIANT_PARAMETERS: Final = ("task", "kind", "section", "group")
+_VARIANT_PARAMETERS: Final = ("task", "kind", "section", "group", "step")
 """The path parameters that select a different page, rather than the same page about something else."""
 _LINK: Final = re.compile(r'<a [^>]*?href="([^"#]+)')
 _OTHER_CLUSTER: Final = re.compile(r"/[CT](?!000)\d{3}\b")

@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
-_RECENT_EVENTS_SHOWN: Final = 10
+_RECENT_EVENTS_SHOWN: Final = 20
 _CLUSTERS_PER_PAGE: Final = 12
 
 YearFilter = Annotated[int | None, Query(alias="nam", ge=1900, le=9998)]

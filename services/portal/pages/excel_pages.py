@@ -19,8 +19,8 @@ from services.portal.desk.excel_files import (
     data_url,
 )
 from services.portal.desk.excel_rules import form_rules
-from services.portal.rendering.paging import PageNumber, paginate
 from services.portal.rendering.errors import require_found
+from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.cycles import all_cycles
 from thidua.excel.checking import Report, check
 from thidua.excel.container import MAX_FILE

@@ -5,10 +5,9 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from tests.portal.desk.test_leading import chair_answers
-
 from tests.portal.desk.stopped import stopped_before
 from tests.portal.desk.test_conference import chair_opens
+from tests.portal.desk.test_homes import chair_answers
 from tests.portal.pages.html import Page
 
 if TYPE_CHECKING:
