@@ -8,9 +8,9 @@ from fastapi import APIRouter
 from fastapi.responses import HTMLResponse
 
 from services.portal.pages.home_page import CLUSTERS_PER_PAGE, YearFilter
-from services.portal.pages.paging import PageNumber, paginate
 from services.portal.rendering.navigation import DECIDED_RESULTS
 from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.awards import awards, awards_of
 from services.reporting.projections.outdated import outdated_results
 from services.reporting.projections.ranking import ranking, rankings
