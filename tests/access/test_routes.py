@@ -37,7 +37,9 @@ from thidua.audit.authentic import Authenticity
 from thidua.client._access import is_challenge, read_token_digest
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say
 from thidua.contracts import units as u
+from thidua.service.whole_log import SealedSite
 from thidua.signing import Algorithm, SigningKey
+from thidua.tlog.faults import ArchiveUnreadableError
 from thidua.tlog.notes import NoteSigner
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -315,3 +317,22 @@ async def test_a_session_can_neither_publish_nor_stand_in_for_a_signed_statement
         "/v1/drafts", headers={**headers, "authorization": f"Thidua {session}"}
     )
     assert published.json()["code"] == drafts.json()["code"] == "HEADER_INVALID"
+
+
+async def test_an_invitee_may_look_up_its_chain_and_nothing_else(installation):
+    stack = installation.stack
+    invitee = stack.publisher(MEMBER, Algorithm.ES256, kid=f"{MEMBER}/moi")
+    await publish(stack, u.InvitationIssued.TYPE, **stack.registration(invitee))
+    headers = {"thidua-access": invitee.session()}
+    for path, status in (
+        (f"/v1/keys/{invitee.kid}/head", 200),
+        (f"/v1/publishers/{MEMBER}/receipts", 401),
+    ):
+        assert (await stack.http.get(path, headers=headers)).status_code == status
+
+
+async def test_a_service_downloads_the_archive_with_a_read_token(installation):
+    transport = httpx.ASGITransport(installation.apps["web"])
+    assert await SealedSite("http://site/archive", REAL, transport, read_token=AUDITOR).bundle(0)
+    with pytest.raises(ArchiveUnreadableError):
+        await SealedSite("http://site/archive", REAL, transport).bundle(0)

@@ -186,8 +186,8 @@ def test_a_service_gets_its_own_key_and_address_and_nobody_elses() -> None:
         expected = {one[name] for one in (KEYS, DATABASE) if name in one}
         if name != "web":
             expected.add(f"redis_url_{name}")
-        if name == "door":
-            expected.add("publisher_tokens")
+        if name in ("door", "ballots", "web"):
+            expected |= {"access", "publisher_tokens"}
         if name == "archive":
             expected |= {"root_spki", "witnesses"}
         assert given == expected

@@ -105,6 +105,25 @@ def test_mounts_follow_edited_and_replaced_secrets_and_never_hold_the_root_key(
     assert not list(mounts.rglob("root.pem"))
 
 
+def test_the_access_mode_chosen_at_set_up_reaches_every_guard_and_lasts_until_changed(
+    tmp_path: Path,
+) -> None:
+    provision = Provision(tmp_path, owned=False)
+    provision.create_missing_secrets()
+
+    def modes_after_start(setting: str | None) -> set[str]:
+        provision.fill_mounts(None, setting)
+        return {
+            (tmp_path / "mounts" / name / "access").read_text()
+            for name in ("web", "door", "ballots")
+        }
+
+    assert modes_after_start(None) == {"public"}
+    (tmp_path / "founding" / "access").write_text("members")
+    assert modes_after_start("") == {"members"}
+    assert modes_after_start("public") == {"public"}
+
+
 def test_no_password_stands_in_the_access_list(tmp_path: Path) -> None:
     Provision(tmp_path, owned=False).create_missing_secrets()
     listed = (tmp_path / ACCESS_LIST).read_text()

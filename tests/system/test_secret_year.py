@@ -160,6 +160,18 @@ def test_every_process_answers_members_only(
     assert httpx.get(url, headers=session, timeout=60).status_code == 200
 
 
+def test_anonymous_visitors_see_the_decided_awards_and_no_link_to_anything_else(
+    secret_year: SecretYear,
+) -> None:
+    page = httpx.get(
+        secret_year.box.system.url("reporting"), follow_redirects=True, timeout=60
+    ).text
+    assert "QĐ-BVHTTDL" in page
+    assert not [
+        text for text in ("/nam/", "/su-kien", "bang=", "as_of", "og:", "tự chấm") if text in page
+    ]
+
+
 def test_every_ballot_of_the_log_holds_by_its_own_proof(secret_year: SecretYear) -> None:
     archives = archives_in(secret_year.box.entries())
     assert hold_archives(archives) == len(BALLOTS)

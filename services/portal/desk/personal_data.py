@@ -1,5 +1,5 @@
 """
-Detection of likely personal names, phone numbers and ID numbers, because the log is permanently public.
+Detection of likely personal names, phone numbers and ID numbers, because the log is permanent.
 
 A match only warns the signer: a street may be named after a person, and an office has a phone number.
 """
