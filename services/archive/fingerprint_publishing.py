@@ -46,7 +46,7 @@ async def publish_when_idle(engine: Engine, archive: Archive) -> None:
             and not are_fingerprints_published(archive, position)
         ):
             began = time.monotonic()
-            prints = await asyncio.to_thread(live_fingerprints_at, engine, position)
+            prints = await asyncio.to_thread(current_fingerprints_if_at_position, engine, position)
             if prints is not None:
                 await asyncio.to_thread(publish_fingerprints, archive, position, prints)
             await asyncio.sleep(IDLE_TIME_RATIO * (time.monotonic() - began))
@@ -58,7 +58,7 @@ def are_fingerprints_published(archive: SealedLog, position: int) -> bool:
     return (archive.public / FOLDER / f"{position:012d}").exists()
 
 
-def live_fingerprints_at(engine: Engine, position: int) -> dict[str, str] | None:
+def current_fingerprints_if_at_position(engine: Engine, position: int) -> dict[str, str] | None:
     """
     Return the content hashes (fingerprints) of the live read models, if they are at the given log position.
 

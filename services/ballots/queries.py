@@ -118,7 +118,7 @@ class YearEnd:
     def proposals(self) -> Mapping[str, tuple[str, ...]]:
         """The titles for which each unit is proposed."""
         titles: dict[str, tuple[str, ...]] = {}
-        for unit, title in self._context.standing_proposals:
+        for unit, title in self._context.active_proposals:
             titles[unit] = (*titles.get(unit, ()), title)
         return titles
 

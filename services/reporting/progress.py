@@ -167,10 +167,10 @@ class _Schedule:
 
 def cycle_progress(records: CycleRecords, today: date) -> Board:
     """Return a cycle's progress board on the given day."""
-    schedules = _schedules(records, today)
+    schedules = _step_schedules(records, today)
     checks = {
         unit: replace(
-            _schedule(_at_latest(team["ends"]), today),
+            _build_schedule(_deadline_on_day(team["ends"]), today),
             is_due=team["starts"][:10] <= today.isoformat(),
         )
         for team in records.teams
@@ -178,7 +178,7 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
     }
     year = records.month_start(0).year
     periods = {
-        period.code: _schedule(records.organisation.due(period, year), today)
+        period.code: _build_schedule(records.organisation.due(period, year), today)
         for period in records.organisation.periods
     }
     rows = []
@@ -187,7 +187,7 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
         cells = [_unit_cell(records, unit, step, of_unit[step]) for step in STEPS]
         reports = [
             replace(
-                _cell(PERIOD_REPORT, records.period_reports.get((unit, code)), schedule),
+                _build_cell(PERIOD_REPORT, records.period_reports.get((unit, code)), schedule),
                 period=code,
             )
             for code, schedule in periods.items()
@@ -208,11 +208,11 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
     )
 
 
-def _at_latest(day: str | None) -> Deadline | None:
+def _deadline_on_day(day: str | None) -> Deadline | None:
     return None if day is None else Deadline(date=date.fromisoformat(day), kind="at-latest")
 
 
-def _schedule(deadline: Deadline | None, today: date, is_expected: bool = False) -> _Schedule:
+def _build_schedule(deadline: Deadline | None, today: date, is_expected: bool = False) -> _Schedule:
     if deadline is None:
         return _Schedule(None, None, is_overdue=False, is_due=is_expected)
     last = deadline.last_day
@@ -221,23 +221,25 @@ def _schedule(deadline: Deadline | None, today: date, is_expected: bool = False)
     )
 
 
-def _schedules(records: CycleRecords, today: date) -> dict[str, _Schedule]:
+def _step_schedules(records: CycleRecords, today: date) -> dict[str, _Schedule]:
     """Return the schedule of each unit step and cluster step; one without a deadline is due but never overdue."""
     deadlines, reached = records.deadlines, records.milestones
-    yearly = _schedule(deadlines.yearly_report, today, today >= records.month_start(11))
-    half_year = _schedule(deadlines.half_year_report, today, today >= records.month_start(6))
+    yearly = _build_schedule(deadlines.yearly_report, today, today >= records.month_start(11))
+    half_year = _build_schedule(deadlines.half_year_report, today, today >= records.month_start(6))
     # Signing has no deadline of its own, but must precede the sending of the pledge.
-    pledge = _schedule(deadlines.pledge_sent, today, "pledge-opened" in reached)
+    pledge = _build_schedule(deadlines.pledge_sent, today, "pledge-opened" in reached)
     return {
-        "registration": _schedule(deadlines.registration, today, today >= records.month_start(0)),
+        "registration": _build_schedule(
+            deadlines.registration, today, today >= records.month_start(0)
+        ),
         "pledge": replace(pledge, deadline=None),
         "half-year-report": half_year,
         "report": yearly,
         "self-score": yearly,
-        "cross-check": _schedule(None, today),
-        "dossier": _schedule(deadlines.dossier, today, bool(records.proposed)),
-        "pledge-sent": _schedule(deadlines.pledge_sent, today, "pledge-concluded" in reached),
-        "cluster-report": _schedule(
+        "cross-check": _build_schedule(None, today),
+        "dossier": _build_schedule(deadlines.dossier, today, bool(records.proposed)),
+        "pledge-sent": _build_schedule(deadlines.pledge_sent, today, "pledge-concluded" in reached),
+        "cluster-report": _build_schedule(
             deadlines.cluster_report, today, "conference-closed" in reached
         ),
     }
@@ -248,7 +250,7 @@ def _arrival_day(rx: str) -> date:
     return local_day(parse_instant(rx))
 
 
-def _cell(step: str, row: Row | None, schedule: _Schedule) -> Cell:
+def _build_cell(step: str, row: Row | None, schedule: _Schedule) -> Cell:
     if row is None:
         state: State = "missed" if schedule.is_overdue else "open"
         return Cell(step, state, None, None, schedule.until, None, None, schedule.is_due)
@@ -266,8 +268,8 @@ def _cell(step: str, row: Row | None, schedule: _Schedule) -> Cell:
 def _unit_cell(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> Cell:
     row = records.steps.get((unit, step))
     if row is not None and row["position"] not in records.empty_reports:
-        return _cell(step, row, schedule)
-    cell = _cell(step, None, schedule)
+        return _build_cell(step, row, schedule)
+    cell = _build_cell(step, None, schedule)
     if row is not None:
         return replace(cell, position=row["position"], empty=True, due=True)
     if step == "dossier" and not records.proposed:
@@ -317,7 +319,9 @@ def _pending_unit_steps(rows: Sequence[BoardRow]) -> Iterator[PendingStep]:
 
 
 def _pending_shortcomings(records: CycleRecords, today: date) -> Iterator[PendingStep]:
-    schedules = ((unit, _schedule(_at_latest(day), today)) for unit, day in records.shortcomings)
+    schedules = (
+        (unit, _build_schedule(_deadline_on_day(day), today)) for unit, day in records.shortcomings
+    )
     return _group_units(
         (unit, PendingStep("shortcoming", due.until, [], due.is_overdue, due.is_due))
         for unit, due in schedules

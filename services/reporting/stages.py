@@ -12,7 +12,7 @@ if TYPE_CHECKING:
     from services.reporting.progress import Board
 
 
-class _Definition(NamedTuple):
+class _StageDefinition(NamedTuple):
     """A stage's unit steps, the milestones that begin it, and those that end it whatever the units have done."""
 
     steps: tuple[str, ...]
@@ -21,14 +21,14 @@ class _Definition(NamedTuple):
 
 
 _STAGES: Final = {
-    "pledge": _Definition(
+    "pledge": _StageDefinition(
         ("registration", "pledge"), (), ("pledge-concluded", "pledge-sent", "pledge-continued")
     ),
-    "mid-year": _Definition(("half-year-report",), (), ("mid-year-review",)),
-    "reports": _Definition(("report", "self-score")),
-    "cross-check": _Definition(("cross-check",), (), ("ranking",)),
-    "conference": _Definition((), ("conference-opened",), ("conference-closed",)),
-    "awards": _Definition(("dossier",), ("council", "award"), ("notified",)),
+    "mid-year": _StageDefinition(("half-year-report",), (), ("mid-year-review",)),
+    "reports": _StageDefinition(("report", "self-score")),
+    "cross-check": _StageDefinition(("cross-check",), (), ("ranking",)),
+    "conference": _StageDefinition((), ("conference-opened",), ("conference-closed",)),
+    "awards": _StageDefinition(("dossier",), ("council", "award"), ("notified",)),
 }
 _ENDED_BY_UNITS: Final = frozenset({"mid-year", "reports"})
 """The stages that also end when no unit has anything outstanding in them."""

@@ -42,14 +42,14 @@ def checking_teams(state: Folded[Cycle], subject: str) -> dict[str, str]:
 
 def scored_members(state: Folded[Cycle], subject: str, at: datetime) -> tuple[str, ...]:
     """Return the members that take part in the cycle's scoring at the given time."""
-    return _context(state, subject, at).scored_members
+    return _build_cycle_context(state, subject, at).scored_members
 
 
 def punctuality_changes(
     state: Folded[Cycle], subject: str, unit: str, at: datetime
 ) -> dict[str, Decimal]:
     """Return the points that the date of a unit's report prescribes, for the criteria on which its self-score differs."""
-    context = _context(state, subject, at)
+    context = _build_cycle_context(state, subject, at)
     rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
     prescribed = {
         code: ladder_points(context, unit, line.ladder)
@@ -59,5 +59,5 @@ def punctuality_changes(
     return {code: points for code, points in prescribed.items() if points != sheet[code].points}
 
 
-def _context(state: Folded[Cycle], subject: str, at: datetime) -> CycleContext:
+def _build_cycle_context(state: Folded[Cycle], subject: str, at: datetime) -> CycleContext:
     return cycle_context(said("", subject, at, NOTHING), state.view(), at)

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.tools.operations.founding_record import (
-    FoundingRecord,
+    GenesisRecord,
     RecordUnreadableError,
     has_example_domain,
 )
@@ -53,7 +53,7 @@ def test_a_record_that_names_no_key_of_the_archive_takes_the_one_beside_it(tmp_p
 def test_a_record_that_is_none_is_named_with_its_path(tmp_path: Path, content: str) -> None:
     (tmp_path / RECORD).write_text(content, encoding="utf-8")
     with pytest.raises(RecordUnreadableError, match=RECORD):
-        FoundingRecord.read(tmp_path)
+        GenesisRecord.read(tmp_path)
 
 
 @pytest.mark.parametrize(

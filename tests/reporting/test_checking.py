@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import update
 
-from services.archive.fingerprint_publishing import live_fingerprints_at
+from services.archive.fingerprint_publishing import current_fingerprints_if_at_position
 from services.reporting.database import generations, write_transaction
 from services.reporting.fingerprint import fingerprints
 from services.reporting.projection import ProjectionPlan
@@ -60,11 +60,11 @@ def test_figures_that_another_release_projected_are_not_published_as_of_this_one
     told: Engine, year: Entries
 ) -> None:
     position = len(year.raw)
-    assert live_fingerprints_at(told, position) == fingerprints(told)
-    assert live_fingerprints_at(told, position - 1) is None
+    assert current_fingerprints_if_at_position(told, position) == fingerprints(told)
+    assert current_fingerprints_if_at_position(told, position - 1) is None
     with write_transaction(told) as connection:
         connection.execute(update(generations).values(version="older"))
-    assert live_fingerprints_at(told, position) is None
+    assert current_fingerprints_if_at_position(told, position) is None
 
 
 def test_an_entry_that_cannot_be_projected_is_left_out_as_it_is_where_it_is_served(

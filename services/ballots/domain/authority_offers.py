@@ -136,7 +136,7 @@ def _council_vote_offers(context: EventContext) -> Iterator[Offer]:
     regulation, decisions = context.regulation, context.decisions
     if regulation is None:
         return
-    proposed = set(context.standing_proposals)
+    proposed = set(context.active_proposals)
     present = regulation.council.quorum.needed(regulation.council.members)
     qualified = [
         unit for unit, dossier in decisions.dossiers.items() if dossier.result == "qualified"

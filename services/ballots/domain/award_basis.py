@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from services.ballots.domain.awards import check_exclusive_titles, check_prerequisites
 from services.ballots.domain.council import quota_exceeded_refusal
 from services.ballots.domain.dossier import check_submitted_in_time
-from services.ballots.domain.event_context import EventContext, undo_first_refusal
+from services.ballots.domain.event_context import EventContext, dependent_event_refusal
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused
 
@@ -42,11 +42,11 @@ def _find_award_rule_violations(context: EventContext) -> Iterator[tuple[tuple[s
     decisions = context.decisions
     for unit, dossier in decisions.dossiers.items():
         if dossier.result == "qualified" and check_submitted_in_time(dossier, context):
-            yield ("late", unit), undo_first_refusal(b.DossierAppraised)
+            yield ("late", unit), dependent_event_refusal(b.DossierAppraised)
     for unit, code in decisions.awards:
         original, decided_on = decisions.original_award((unit, code))
         if check_prerequisites(context, original, decided_on):
-            yield ("unfounded", *original), undo_first_refusal(b.AwardDecided)
+            yield ("unfounded", *original), dependent_event_refusal(b.AwardDecided)
         others = tuple(held for held in decisions.held(unit) if held != code)
         title = context.titles.get(code)
         if title and (refusal := check_exclusive_titles(context, unit, title, others)):

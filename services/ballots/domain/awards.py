@@ -15,9 +15,9 @@ from services.ballots.domain.council import council_approved, quota_exceeded_ref
 from services.ballots.domain.decisions import UnitTitle
 from services.ballots.domain.event_context import (
     EventContext,
-    check_holder,
     check_membership,
     check_past_date,
+    check_recipient_kind,
     find_title,
     missing_prerequisites_refusal,
 )
@@ -79,7 +79,7 @@ def judge_award_decided(data: b.AwardDecided, context: EventContext) -> Judgemen
     return (
         check_past_date(context, data.decided_on)
         or check_prerequisites(context, award, data.decided_on)
-        or check_holder(title, "unit")
+        or check_recipient_kind(title, "unit")
         or check_not_suspended(context, data.unit)
         or check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
         or check_quota(context, title)
@@ -125,7 +125,7 @@ def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Ju
     kept = tuple(held for held in context.decisions.held(data.unit) if held != data.award)
     return (
         check_exclusive_titles(context, data.unit, lesser, kept)
-        or check_holder(lesser, "unit")
+        or check_recipient_kind(lesser, "unit")
         or check_quota(context, lesser)
         or check_reward_amount(context, lesser, data.decided_on, data.reward)
         or Recorded()

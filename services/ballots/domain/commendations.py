@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING
 from services.ballots.domain.awards import check_not_suspended, check_quota, check_reward_amount
 from services.ballots.domain.event_context import (
     EventContext,
-    check_holder,
     check_membership,
     check_past_date,
+    check_recipient_kind,
     find_title,
 )
 from thidua.contracts import Role
@@ -43,7 +43,7 @@ def judge_commendation_proposed(data: c.CommendationProposed, context: EventCont
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationDecided.word()})
     return (
         check_membership(context, data.unit)
-        or check_holder(title, data.who)
+        or check_recipient_kind(title, data.who)
         or _check_quota(context, title)
         or Recorded()
     )
@@ -71,7 +71,7 @@ def judge_commendation_decided(data: c.CommendationDecided, context: EventContex
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return (
         check_past_date(context, data.decided_on)
-        or check_holder(title, commendation.proposed.who)
+        or check_recipient_kind(title, commendation.proposed.who)
         or check_not_suspended(context, data.unit)
         or _check_quota(context, title)
         or check_reward_amount(

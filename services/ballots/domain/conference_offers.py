@@ -37,14 +37,14 @@ def conference_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     if ranking is None:
         return
     approved = b.RankingApproved(
-        conference=presided_conference(context, cycle), ranking=ranking.version
+        conference=conference_presided_by_unit(context, cycle), ranking=ranking.version
     )
     yield Offer(approved, subject, frozenset(), until, owed=True)
     reported = b.ClusterReportSubmitted(ranking=ranking.version, document=HASH)
     yield Offer(reported, subject, frozenset({"document"}), until, owed=True)
 
 
-def presided_conference(context: EventContext, cycle: Cycle) -> str | None:
+def conference_presided_by_unit(context: EventContext, cycle: Cycle) -> str | None:
     """Return the name of the open conference that the event's publisher presides over, or ``None``."""
     open_conferences = (
         conference for conference in cycle.conferences.values() if conference.state == "open"

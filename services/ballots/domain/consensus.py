@@ -6,7 +6,7 @@ from services.ballots.domain.conference import check_current_ranking
 from services.ballots.domain.event_context import (
     EventContext,
     check_candidate,
-    check_holder,
+    check_recipient_kind,
     find_title,
 )
 from services.ballots.domain.nominations import check_eligibility
@@ -117,4 +117,6 @@ def _check_agreed_units(
         )
         if refusal is not None:
             return refusal
-    return check_holder(title, "unit") or check_quota_has_room(data.title, len(data.units), context)
+    return check_recipient_kind(title, "unit") or check_quota_has_room(
+        data.title, len(data.units), context
+    )

@@ -15,7 +15,7 @@ from thidua.contracts import commendations as c
 from thidua.deciding.frozen import omit, replace
 
 
-def decisions_without(decisions: Decisions, item: EventData, year: int) -> Decisions | None:
+def decisions_without_event(decisions: Decisions, item: EventData, year: int) -> Decisions | None:
     """
     Return the award process state with the recorded event *item* undone, or ``None`` if no such event is in force.
 

@@ -137,7 +137,7 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
             return replace(decisions, nominations={**nomination, **decisions.nominations})
         case b.QuotaSet(title=title, quota=quota):
             quotas = {**decisions.quotas, title: quota}
-            return with_revision(replace(decisions, quotas=quotas), title)
+            return increment_title_revision(replace(decisions, quotas=quotas), title)
         case b.StateTitleProposed(unit=unit, title=title):
             return replace(decisions, state_titles=decisions.state_titles | {(unit, title)})
         case b.DossierSubmitted(unit=unit, titles=titles, documents=documents):
@@ -175,7 +175,7 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
             return _with_award(decisions, (unit, award), day)
         case b.AwardRefused(unit=unit, title=title):
             refused = decisions.refused | {(unit, title)}
-            return with_revision(
+            return increment_title_revision(
                 _mark_unit_awaiting_notification(replace(decisions, refused=refused), unit), title
             )
         case b.AwardRevoked(unit=unit, award=award):
@@ -212,7 +212,7 @@ def nomination_key(data: b.NominationSubmitted, year: int) -> tuple[str, str, in
     return data.about, data.nominee, year if data.for_year is None else data.for_year
 
 
-def with_revision(decisions: Decisions, title: str) -> Decisions:
+def increment_title_revision(decisions: Decisions, title: str) -> Decisions:
     """
     Return a copy of *decisions* in which the revision counter of *title* is increased by one.
 
@@ -271,4 +271,4 @@ def _end_award(decisions: Decisions, award: UnitTitle, replaced_by: str | None) 
         return decisions
     ended = {**decisions.ended, award: EndedAward(decisions.awards[award], replaced_by)}
     remaining = replace(decisions, awards=omit(decisions.awards, award), ended=ended)
-    return with_revision(remaining, award[1])
+    return increment_title_revision(remaining, award[1])

@@ -55,7 +55,7 @@ def judge_election_drafted(
     if question is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.QUESTION, "given": data.about})
     refusal = (
-        check_presiding(data.conference, context, cycle)
+        check_publisher_presides(data.conference, context, cycle)
         or _check_nominees(data, context, cycle)
         or _check_ballot_layout(data, question, context, cycle, seat)
         or _check_trustees(data, context, cycle)
@@ -69,7 +69,9 @@ def judge_election_drafted(
     return fix_election_parameters(Election(data, context.event.hash, keys), context, cycle, seat)
 
 
-def check_presiding(name: str | None, context: EventContext, cycle: Cycle) -> Refused | None:
+def check_publisher_presides(
+    name: str | None, context: EventContext, cycle: Cycle
+) -> Refused | None:
     """
     Check that the event was published by the unit that presides over the conference.
 

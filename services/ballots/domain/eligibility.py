@@ -48,7 +48,7 @@ NOT_RANKED: Final = Fact.NOT_RANKED
 
 
 @dataclass(frozen=True)
-class FindingEvidence:
+class EligibilityEvidence:
     """The event that supports an eligibility finding: its hash, local date and stated reason."""
 
     event: str
@@ -88,17 +88,17 @@ class EligibilityFacts:
     ``ended_suspensions`` holds the lifted suspensions, which apply again if the lifting is withdrawn.
     """
 
-    registered: Mapping[str, FindingEvidence] = field(default_factory=dict)
-    exceptions: Mapping[tuple[str, Rule], FindingEvidence] = field(default_factory=dict)
-    suspended: Mapping[str, FindingEvidence] = field(default_factory=dict)
-    lifted: Mapping[str, FindingEvidence] = field(default_factory=dict)
-    signatures: Mapping[str, FindingEvidence] = field(default_factory=dict)
+    registered: Mapping[str, EligibilityEvidence] = field(default_factory=dict)
+    exceptions: Mapping[tuple[str, Rule], EligibilityEvidence] = field(default_factory=dict)
+    suspended: Mapping[str, EligibilityEvidence] = field(default_factory=dict)
+    lifted: Mapping[str, EligibilityEvidence] = field(default_factory=dict)
+    signatures: Mapping[str, EligibilityEvidence] = field(default_factory=dict)
     pledge: Pledge | None = None
     ranking: Ranking | None = None
     determined: b.EligibilityDeterminedV2 | None = None
     last_change_hash: str = ""
     reopened: bool = False
-    ended_suspensions: Mapping[str, FindingEvidence] = field(default_factory=dict)
+    ended_suspensions: Mapping[str, EligibilityEvidence] = field(default_factory=dict)
     verified_inputs: list[object] = field(
         default_factory=list, init=False, repr=False, compare=False
     )
@@ -136,7 +136,7 @@ class EligibilityFacts:
 
 def evolve_eligibility(considered: EligibilityFacts, event: Event) -> EligibilityFacts:
     """Return the eligibility facts updated with *event*; unrelated events change nothing."""
-    evidence = FindingEvidence(event.hash, event.day)
+    evidence = EligibilityEvidence(event.hash, event.day)
     if isinstance(event.data, Withdrawal):
         changed = _apply_withdrawal(considered, withdrawn(event.data), evidence)
     elif event.correction is not None:
@@ -147,7 +147,7 @@ def evolve_eligibility(considered: EligibilityFacts, event: Event) -> Eligibilit
 
 
 def _apply_event(  # noqa: PLR0911 - one return per event
-    considered: EligibilityFacts, data: object, evidence: FindingEvidence
+    considered: EligibilityFacts, data: object, evidence: EligibilityEvidence
 ) -> EligibilityFacts | None:
     match data:
         case u.ParticipationRegistered(unit=unit):
@@ -187,7 +187,7 @@ def _apply_event(  # noqa: PLR0911 - one return per event
 
 
 def _apply_correction(
-    considered: EligibilityFacts, data: EventData, evidence: FindingEvidence
+    considered: EligibilityFacts, data: EventData, evidence: EligibilityEvidence
 ) -> EligibilityFacts | None:
     """
     Apply a corrected event to the eligibility facts.
@@ -212,7 +212,7 @@ def _apply_correction(
 
 
 def _apply_withdrawal(
-    considered: EligibilityFacts, item: EventData | None, evidence: FindingEvidence
+    considered: EligibilityFacts, item: EventData | None, evidence: EligibilityEvidence
 ) -> EligibilityFacts | None:
     match item:
         case u.ParticipationRegistered(unit=unit):
@@ -239,7 +239,7 @@ def _apply_withdrawal(
             return None
 
 
-def _build_ranking(data: u.RankingConsolidatedV2, evidence: FindingEvidence) -> Ranking:
+def _build_ranking(data: u.RankingConsolidatedV2, evidence: EligibilityEvidence) -> Ranking:
     return Ranking(
         version=data.version,
         event=evidence.event,

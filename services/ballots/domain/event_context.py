@@ -116,7 +116,7 @@ class EventContext:
         return active_members(self.registry, frame, self.day, self.version)
 
     @property
-    def standing_proposals(self) -> list[UnitTitle]:
+    def active_proposals(self) -> list[UnitTitle]:
         """
         The award proposals that count towards their title's quota.
 
@@ -126,9 +126,9 @@ class EventContext:
         released = self.decisions.refused | self.decisions.ended.keys()
         return [pair for pair in proposals if not (self.is_version_3 and pair in released)]
 
-    def standing_for(self, title: str) -> frozenset[str]:
+    def units_competing_for_title(self, title: str) -> frozenset[str]:
         """Return the units that are currently proposed for *title* or are still competing for it in a ballot."""
-        proposed = {unit for unit, code in self.standing_proposals if code == title}
+        proposed = {unit for unit, code in self.active_proposals if code == title}
         return self.cycle.competing_for(title) | proposed
 
     def required_documents(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
@@ -308,7 +308,7 @@ def check_candidate(
     return check_membership(context, unit)
 
 
-def check_holder(title: TitleV3, holder: Holder) -> Refused | None:
+def check_recipient_kind(title: TitleV3, holder: Holder) -> Refused | None:
     """Refuse an award of *title* to a kind of recipient, individual or collective, that the regulation does not allow."""
     if title.may_be_held_by(holder):
         return None
@@ -335,7 +335,7 @@ def check_membership(context: EventContext, unit: str, year: int | None = None) 
     return Refused(Code.NOT_MEMBER, facts)
 
 
-def undo_first_refusal(kind: type[EventData]) -> Refused:
+def dependent_event_refusal(kind: type[EventData]) -> Refused:
     """
     Return the refusal for a correction or withdrawal that is blocked by a later event.
 

@@ -9,7 +9,7 @@ from services.ballots.domain.decisions import evolve_decisions
 from services.ballots.domain.elections import evolve_elections
 from services.ballots.domain.eligibility import ELIGIBILITY_EVENT_TYPES as OF_ELIGIBILITY
 from services.ballots.domain.eligibility import evolve_eligibility
-from services.ballots.domain.inverses import cycle_without
+from services.ballots.domain.inverses import cycle_without_event
 from services.ballots.domain.state import Ballot, Conference, Consent, Cycle, Proposal
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
@@ -43,9 +43,9 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     if event.subject != cycle.frame.subject:
         return cycle if frame is cycle.frame else replace(cycle, frame=frame)
     if isinstance(event.data, b.BallotEventWithdrawn) and (item := withdrawn(event.data)):
-        return replace(cycle_without(cycle, item) or cycle, frame=frame)
+        return replace(cycle_without_event(cycle, item) or cycle, frame=frame)
     if event.correction is not None and isinstance(event.data, _Reapplied):
-        cycle = cycle_without(cycle, event.data) or cycle
+        cycle = cycle_without_event(cycle, event.data) or cycle
     considered = evolve_eligibility(cycle.considered, event)
     decisions = evolve_decisions(cycle.decisions, event, frame.year)
     if not (
@@ -70,7 +70,7 @@ def _apply_vote(ballot: Ballot, data: _NonSecretVote, publisher: str) -> Ballot:
             return replace(ballot, votes={**self_cast, **data.votes()}, by_hand=frozenset(voters))
         case b.WrittenOpinionReceived(member=member, marks=marks):
             ballot = replace(ballot, opinion_senders={**ballot.opinion_senders, member: publisher})
-            if not opinion_counts(ballot):
+            if not is_written_opinion_counted(ballot):
                 return ballot
             return replace(ballot, written={**ballot.written, member: marks})
 
@@ -182,7 +182,7 @@ def _apply_ballot_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR
             return cycle
 
 
-def opinion_counts(ballot: Ballot) -> bool:
+def is_written_opinion_counted(ballot: Ballot) -> bool:
     """
     Return whether a written opinion arriving now would be counted.
 

@@ -6,15 +6,15 @@ A withdrawal produces this state, and a correction is validated against it.
 
 from __future__ import annotations
 
-from services.ballots.domain.decision_inverses import decisions_without
-from services.ballots.domain.decisions import with_revision
+from services.ballots.domain.decision_inverses import decisions_without_event
+from services.ballots.domain.decisions import increment_title_revision
 from services.ballots.domain.state import Ballot, Conference, Cycle, Proposal
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding.frozen import omit, replace
 
 
-def cycle_without(cycle: Cycle, item: EventData) -> Cycle | None:
+def cycle_without_event(cycle: Cycle, item: EventData) -> Cycle | None:
     """
     Return the state of *cycle* with the recorded event *item* undone, or ``None`` if no such event is in force.
 
@@ -30,7 +30,7 @@ def cycle_without(cycle: Cycle, item: EventData) -> Cycle | None:
     if ballot := cycle.ballots.get(getattr(item, "ballot", "")):
         earlier = _undo_ballot_event(ballot, item)
         return None if earlier is None else cycle.with_ballot(earlier)
-    decisions = decisions_without(cycle.decisions, item, cycle.frame.year)
+    decisions = decisions_without_event(cycle.decisions, item, cycle.frame.year)
     return None if decisions is None else replace(cycle, decisions=decisions)
 
 
@@ -126,5 +126,5 @@ def _remove_award_proposals(cycle: Cycle, title: str, lapsed: list[Proposal]) ->
     return replace(
         cycle,
         proposals=tuple(proposal for proposal in cycle.proposals if proposal not in lapsed),
-        decisions=with_revision(replace(cycle.decisions, refused=refused), title),
+        decisions=increment_title_revision(replace(cycle.decisions, refused=refused), title),
     )

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.conference_offers import presided_conference
+from services.ballots.domain.conference_offers import conference_presided_by_unit
 from services.ballots.domain.dossier import completion_limit
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import office_occupancy
@@ -72,7 +72,7 @@ def _nomination_offers(
         if nominee is not None:
             yield Offer(b.NominationSubmitted(about=title, nominee=nominee), subject, input_fields)
     by_vote = context.organisation.leadership == "vote"
-    presides = by_vote and presided_conference(context, cycle) is not None
+    presides = by_vote and conference_presided_by_unit(context, cycle) is not None
     for frame in years:
         for office in OFFICES:
             seat = office_occupancy(office, frame, context.registry, context.day, context.version)
@@ -139,7 +139,7 @@ def _dossier_offers(context: EventContext, unit: str) -> Iterator[Offer]:
     subject, regulation = context.frame.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.dossier
     titles: dict[str, list[str]] = {}
-    for proposed_unit, title in context.standing_proposals:
+    for proposed_unit, title in context.active_proposals:
         titles.setdefault(proposed_unit, []).append(title)
     for proposed_unit, proposed in titles.items():
         if unit != proposed_unit and unit not in heirs(

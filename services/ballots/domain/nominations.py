@@ -7,7 +7,7 @@ from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
     check_candidate,
-    check_holder,
+    check_recipient_kind,
     find_title,
 )
 from thidua.contracts import ballots as b
@@ -48,7 +48,9 @@ def _check_title_nomination(data: b.NominationSubmitted, context: EventContext) 
     year = context.frame.year
     if data.for_year not in {None, year}:
         return Refused(Code.DATE_INVALID, {"given": str(data.for_year), "expected": str(year)})
-    return check_holder(title, "unit") or check_eligibility(data.nominee, data.about, context)
+    return check_recipient_kind(title, "unit") or check_eligibility(
+        data.nominee, data.about, context
+    )
 
 
 def _check_office_nomination(data: b.NominationSubmitted, context: EventContext) -> Refused | None:

@@ -13,7 +13,7 @@ from services.ballots.domain.authority_offers import authority_offers
 from services.ballots.domain.conference_offers import (
     conference_closing_offers,
     conference_offers,
-    presided_conference,
+    conference_presided_by_unit,
 )
 from services.ballots.domain.counting_offers import counting_offers
 from services.ballots.domain.event_context import build_event_context
@@ -45,7 +45,7 @@ def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterab
         return authority_offers(context, cycle)
     if context.frame.closed:
         return ()
-    conference = presided_conference(context, cycle)
+    conference = conference_presided_by_unit(context, cycle)
     officer_offers = chain(
         conference_offers(context, cycle),
         opening_offers(context, cycle, conference, years),

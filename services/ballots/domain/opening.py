@@ -14,7 +14,7 @@ from services.ballots.domain.event_context import (
     EventContext,
     OfficeOccupancy,
     check_candidate,
-    check_holder,
+    check_recipient_kind,
     check_scoring_closed,
     find_title,
 )
@@ -209,7 +209,7 @@ def _check_nominees(
         return title
     if data.for_year not in {None, context.frame.year}:
         return _invalid_year_refusal(data, f"{context.frame.year}")
-    if refusal := check_holder(title, "unit") or check_scoring_closed(cycle):
+    if refusal := check_recipient_kind(title, "unit") or check_scoring_closed(cycle):
         return refusal
     ranking = cycle.considered.ranking
     accepted = conference.accepted if conference is not None else cycle.approved
@@ -272,7 +272,7 @@ def check_no_exclusive_title(nominee: str, title: Title, context: EventContext) 
     """
     for other in context.titles.values():
         exclusive = other.code in title.excludes or title.code in other.excludes
-        if exclusive and nominee in context.standing_for(other.code):
+        if exclusive and nominee in context.units_competing_for_title(other.code):
             facts = {"unit": nominee, "title": title.code, "holds": other.code}
             return Refused(Code.EXCLUSIVE_TITLE, facts)
     return None

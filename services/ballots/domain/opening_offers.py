@@ -140,7 +140,7 @@ def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:
         return ()
     others = (other for other in context.titles.values() if title in other.excludes)
     codes = {*definition.excludes, *(other.code for other in others)}
-    excluded = {unit for code in codes for unit in context.standing_for(code)}
+    excluded = {unit for code in codes for unit in context.units_competing_for_title(code)}
     determined = context.eligibility_facts.determined
     rows = () if determined is None else determined.rows
     eligible = [row.unit for row in rows if row.title == title and row.eligible]

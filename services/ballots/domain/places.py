@@ -42,7 +42,7 @@ def taken_places(title: str, context: EventContext, continued: str | None = None
     The argument *continued* names a ballot whose next round or tie decision is being validated. Its reserved
     awards are not counted, because that step allocates them.
     """
-    proposed = sum(code == title for _, code in context.standing_proposals)
+    proposed = sum(code == title for _, code in context.active_proposals)
     if not context.is_version_3:
         return proposed
     ballots = [ballot for ballot in context.cycle.ballots.values() if ballot.about == title]

@@ -16,10 +16,10 @@ from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
     check_past_date,
-    undo_first_refusal,
+    dependent_event_refusal,
 )
-from services.ballots.domain.evolve import evolve, opinion_counts
-from services.ballots.domain.inverses import cycle_without
+from services.ballots.domain.evolve import evolve, is_written_opinion_counted
+from services.ballots.domain.inverses import cycle_without_event
 from services.ballots.domain.places import check_quota_has_room
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from services.ballots.domain.voting import ballot_closed_refusal
@@ -61,7 +61,7 @@ def judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Jud
         return refusal
     if isinstance(item, _OfficerStep):
         return _check_officer_event_changeable(item, context, withdrawing=True) or Recorded()
-    after = cycle_without(context.cycle, item)
+    after = cycle_without_event(context.cycle, item)
     if after is None:
         return unknown_item(item)
     refusal = (
@@ -88,7 +88,7 @@ def judge_correction(context: EventContext, rule: Callable[[EventContext], Judge
         day = item.elected_on if isinstance(item, b.OfficerCarriedOver) else item.decided_on
         refusal = _check_officer_event_changeable(item, context, withdrawing=False)
         return refusal or check_past_date(context, day) or Recorded()
-    before = cycle_without(context.cycle, item)
+    before = cycle_without_event(context.cycle, item)
     if before is None:
         return unknown_item(item)
     if refusal := _check_responsible_publisher(item, context) or _check_event_changeable(
@@ -125,9 +125,9 @@ def _check_officer_event_changeable(
     if withdrawing and isinstance(item, b.RecognitionRefused):
         later = {officer.status for officer in steps[matches[-1] :]}
         if "elected" in later:
-            return undo_first_refusal(b.BallotOpened)
+            return dependent_event_refusal(b.BallotOpened)
         if "carried-over" in later:
-            return undo_first_refusal(b.OfficerCarriedOver)
+            return dependent_event_refusal(b.OfficerCarriedOver)
     return None
 
 
@@ -206,20 +206,20 @@ def _check_event_changeable(item: EventData, context: EventContext) -> Refused |
                 blocking = c.CommendationRevoked
         case _:
             pass
-    return None if blocking is None else undo_first_refusal(blocking)
+    return None if blocking is None else dependent_event_refusal(blocking)
 
 
 def _check_not_counted(item: EventData, ballot: Ballot) -> Refused | None:
     if isinstance(item, b.WrittenOpinionReceived):
-        is_final = item.member in ballot.written and not opinion_counts(ballot)
+        is_final = item.member in ballot.written and not is_written_opinion_counted(ballot)
     else:
         is_final = isinstance(item, _BoardStep) and ballot.state != "open"
     if is_final and ballot.state == "voided":
         return ballot_closed_refusal(ballot, ballot.closed_at)
     if is_final:
-        return undo_first_refusal(b.BoxOpened if ballot.state == "open" else b.BallotOpened)
+        return dependent_event_refusal(b.BoxOpened if ballot.state == "open" else b.BallotOpened)
     if isinstance(item, b.SlipsIssued) and ballot.counts:
-        return undo_first_refusal(b.CountRecorded)
+        return dependent_event_refusal(b.CountRecorded)
     return None
 
 
@@ -239,7 +239,7 @@ def _check_no_dependent_event(item: EventData, cycle: Cycle) -> Refused | None:
     elif ballot := cycle.ballots.get(getattr(item, "ballot", "")):
         if isinstance(item, b.BoxOpened) and (ballot.counts or ballot.replaced):
             # The board knows the figures, so voting must not resume even if its counts are withdrawn.
-            return undo_first_refusal(b.BallotOpened)
+            return dependent_event_refusal(b.BallotOpened)
         blocking = _find_dependent_ballot_event(item, ballot, cycle)
     elif conference := cycle.conferences.get(getattr(item, "conference", "")):
         if isinstance(item, b.ConferenceOpened) and conference.resumed:
@@ -249,7 +249,7 @@ def _check_no_dependent_event(item: EventData, cycle: Cycle) -> Refused | None:
         blocking = _find_dependent_dossier_event(item, dossier)
     if blocking is s.ElectionDrafted:
         return state_fault(s.ElectionDrafted.word(), b.BallotVoided.word())
-    return None if blocking is None else undo_first_refusal(blocking)
+    return None if blocking is None else dependent_event_refusal(blocking)
 
 
 def _find_dependent_ballot_event(

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from services.ballots.domain.drafting import check_presiding
+from services.ballots.domain.drafting import check_publisher_presides
 from services.ballots.domain.event_context import EventContext, OfficeOccupancy
-from services.ballots.domain.evolve import opinion_counts
+from services.ballots.domain.evolve import is_written_opinion_counted
 from services.ballots.domain.outcome import conclude_ballot, count_participants
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role
@@ -54,7 +54,7 @@ def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycl
             return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID_COUNTED})
         opened = cycle.ballots.get(data.ballot)
         return (
-            check_presiding(election.draft.conference, context, cycle)
+            check_publisher_presides(election.draft.conference, context, cycle)
             or (None if opened is None else _check_may_void(opened, context, cycle))
             or Recorded()
         )
@@ -142,7 +142,11 @@ def judge_written_opinion(
         return Refused(Code.ALREADY_COUNTED, {"unit": data.member})
     if refusal := check_marks(data.marks, data.member, ballot):
         return refusal
-    if opinion_counts(ballot) and ballot.mode == "roll-call" and ballot.question.repeat == "first":
+    if (
+        is_written_opinion_counted(ballot)
+        and ballot.mode == "roll-call"
+        and ballot.question.repeat == "first"
+    ):
         after = replace(ballot, written={**ballot.written, data.member: data.marks})
         return Recorded(_close_if_all_voted(after, cycle, seat, context.version))
     return Recorded()

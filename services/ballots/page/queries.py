@@ -6,8 +6,8 @@ import json
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.ballots.page.setup import (
+    BallotBoxVote,
     BallotSetup,
-    BoxedVote,
     RunningBallot,
     VoteLookup,
     Voter,
@@ -113,14 +113,14 @@ def find_vote(
     )
 
 
-def _find_vote_by_tracking_code(election: Election, tracker: str) -> BoxedVote | None:
+def _find_vote_by_tracking_code(election: Election, tracker: str) -> BallotBoxVote | None:
     for unit, votes in election.votes.items():
         for vote in votes:
             if vote.tracker == tracker:
                 state_if_valid: VoteStatus = "counts" if vote is votes[-1] else "replaced"
                 state: VoteStatus = "void" if election.voided else state_if_valid
                 checked = tracker in election.checked
-                return BoxedVote(unit, vote.sequence, state, checked, vote.vote)
+                return BallotBoxVote(unit, vote.sequence, state, checked, vote.vote)
     return None
 
 

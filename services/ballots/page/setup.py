@@ -48,7 +48,7 @@ class RunningBallot:
 
 
 @dataclass(frozen=True, slots=True)
-class BoxedVote:
+class BallotBoxVote:
     """A cast vote: its unit, sequence number, status, ciphertext, and whether the unit confirmed its tracking code."""
 
     unit: str
@@ -68,7 +68,7 @@ class VoteLookup:
 
     fingerprint: str
     position: int
-    vote: BoxedVote | None
+    vote: BallotBoxVote | None
 
     def document(self) -> dict[str, Any]:
         """Return the JSON object that the voting page reads."""

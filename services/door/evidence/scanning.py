@@ -54,7 +54,7 @@ class ScannerUnavailableError(RetryError):
         )
 
 
-class NoVerdictError(ScannerUnavailableError):
+class NoScanResultError(ScannerUnavailableError):
     """The malware scanner gave no verdict on this file, but may still handle others."""
 
 
@@ -119,11 +119,11 @@ def _run_command(command: list[str], path: Path) -> bool:
             check=False,
         )
     except subprocess.TimeoutExpired as error:
-        raise NoVerdictError(type(error).__name__) from error
+        raise NoScanResultError(type(error).__name__) from error
     except OSError as error:
         raise ScannerUnavailableError(type(error).__name__) from error
     if result.returncode not in (0, 1):
-        raise NoVerdictError(f"exit status {result.returncode}")
+        raise NoScanResultError(f"exit status {result.returncode}")
     return result.returncode == 0
 
 
@@ -134,7 +134,7 @@ def _scan_with_clamd(host: str, port: int, path: Path) -> bool:
     if reply.endswith(b" FOUND"):
         return False
     if not reply.endswith(b": OK"):
-        raise NoVerdictError(ascii(reply[:80]))
+        raise NoScanResultError(ascii(reply[:80]))
     with _eicar_archive(path) as test:
         if not _send_to_clamd(host, port, test).endswith(b" FOUND"):
             raise TooLargeToScanError(path)
@@ -159,7 +159,7 @@ def _send_to_clamd(host: str, port: int, path: Path) -> bytes:
             while not reply.endswith(b"\0") and (received := clamd.recv(4096)):
                 reply += received
         except OSError as error:
-            raise NoVerdictError(type(error).__name__) from error
+            raise NoScanResultError(type(error).__name__) from error
     return reply.rstrip(b"\0\n ")
 
 

@@ -9,7 +9,7 @@ import structlog
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import detect_file_type
 from services.door.evidence.scanning import (
-    NoVerdictError,
+    NoScanResultError,
     ScannerUnavailableError,
     TooLargeToScanError,
 )
@@ -110,7 +110,7 @@ class StorageWorker:
                         self.spool.delete_upload(upload)
                         log.info("upload_expired", upload=upload.id)
                 self._store(upload, now_ms)
-        except NoVerdictError as error:
+        except NoScanResultError as error:
             # The scanner may still handle other files, so this one must not block them.
             self.fault = "scanner"
             log.warning("evidence_without_verdict", upload=upload.id, error=str(error))

@@ -25,26 +25,28 @@ class Question(NamedTuple):
     keys: tuple[str, ...]
 
 
-def _answers(*events: str, to: tuple[str, ...], by: tuple[str, ...]) -> dict[str, Question]:
+def _questions_by_answer_type(
+    *events: str, to: tuple[str, ...], by: tuple[str, ...]
+) -> dict[str, Question]:
     return dict.fromkeys(events, Question(to, by))
 
 
 _DOSSIER: Final = ("dossier-submitted", "dossier-returned", "dossier-completed")
 QUESTIONS: Final = {
-    **_answers("protest-resolved", to=("score-protested", "adjustment-protested"), by=("unit", "protest")),
-    **_answers("adjustment-protested", "bonus-approved", to=("points-adjusted",), by=("unit", "adjustment")),
-    **_answers("dossier-received", "dossier-returned", "dossier-completed", "dossier-appraised", to=_DOSSIER, by=("unit",)),
-    **_answers("award-decided", "award-refused", to=("dossier-appraised",), by=("unit",)),
-    **_answers("award-revoked", "award-downgraded", to=("award-decided",), by=("unit", "award")),
-    **_answers("commendation-decided", "commendation-refused", to=("commendation-proposed",), by=("unit", "commendation")),
-    **_answers("commendation-revoked", to=("commendation-decided",), by=("unit", "commendation")),
-    **_answers("officer-recognised", "recognition-refused", to=("chair-elected", "deputy-elected"), by=("unit",)),
-    **_answers("count-signed", "count-disputed", to=("count-recorded",), by=("ballot", "count")),
-    **_answers("example-followed", "example-adopted", to=("example-reported",), by=("example",)),
-    **_answers("inspection-recorded", to=("inspection-planned",), by=("inspection",)),
-    **_answers("shortcoming-mended", to=("inspection-recorded",), by=("inspection",)),
-    **_answers("suspension-lifted", to=("unit-suspended",), by=("unit",)),
-    **_answers("dispute-answered", to=("record-disputed",), by=("unit", "record")),
+    **_questions_by_answer_type("protest-resolved", to=("score-protested", "adjustment-protested"), by=("unit", "protest")),
+    **_questions_by_answer_type("adjustment-protested", "bonus-approved", to=("points-adjusted",), by=("unit", "adjustment")),
+    **_questions_by_answer_type("dossier-received", "dossier-returned", "dossier-completed", "dossier-appraised", to=_DOSSIER, by=("unit",)),
+    **_questions_by_answer_type("award-decided", "award-refused", to=("dossier-appraised",), by=("unit",)),
+    **_questions_by_answer_type("award-revoked", "award-downgraded", to=("award-decided",), by=("unit", "award")),
+    **_questions_by_answer_type("commendation-decided", "commendation-refused", to=("commendation-proposed",), by=("unit", "commendation")),
+    **_questions_by_answer_type("commendation-revoked", to=("commendation-decided",), by=("unit", "commendation")),
+    **_questions_by_answer_type("officer-recognised", "recognition-refused", to=("chair-elected", "deputy-elected"), by=("unit",)),
+    **_questions_by_answer_type("count-signed", "count-disputed", to=("count-recorded",), by=("ballot", "count")),
+    **_questions_by_answer_type("example-followed", "example-adopted", to=("example-reported",), by=("example",)),
+    **_questions_by_answer_type("inspection-recorded", to=("inspection-planned",), by=("inspection",)),
+    **_questions_by_answer_type("shortcoming-mended", to=("inspection-recorded",), by=("inspection",)),
+    **_questions_by_answer_type("suspension-lifted", to=("unit-suspended",), by=("unit",)),
+    **_questions_by_answer_type("dispute-answered", to=("record-disputed",), by=("unit", "record")),
 }  # fmt: skip
 """What each answering event type refers to."""
 _CITING_FIELDS: Final = {

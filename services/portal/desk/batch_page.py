@@ -47,13 +47,13 @@ def batch_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLe
     """Return the routes of the pages for submitting several tasks at once."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _Pages(read_models, renderer, live, language)
+        pages = _BatchPages(read_models, renderer, live, language)
         routes.add_api_route(f"{prefix}{ROOT}{PATH}", pages.form)
         routes.add_api_route(f"{prefix}{ROOT}{PATH}", pages.submit, methods=["POST"])
     return routes
 
 
-class _Pages(DeskPages):
+class _BatchPages(DeskPages):
     """The batch pages' handlers for one language."""
 
     def form(self, code: given.Code, group: GroupName) -> Response:
@@ -112,7 +112,14 @@ class _Pages(DeskPages):
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
         names = context.names(group.tasks[0])
         builder = FormBuilder(
-            english, names.of, names.word, names.heading, typed, errors, names.idle, own=names.own
+            english,
+            names.options,
+            names.label,
+            names.heading,
+            typed,
+            errors,
+            names.hidden_fields,
+            own=names.use_cluster_terms,
         )
         fields = builder.fields(input_shapes(group.tasks[0]))
         field_labels = dict(labels(fields))

@@ -61,7 +61,7 @@ class PlannedEvent:
     has_remote_effects: bool
 
 
-class _Earlier(NamedTuple):
+class _EarlierEvent(NamedTuple):
     """The latest recorded event with some content; ``number`` counts the events with that content."""
 
     number: int
@@ -85,7 +85,7 @@ class BatchPlan:
         self.derived: list[Event] = []
         self.unchanged = 0
         self._request = request
-        self._earlier: dict[tuple[str, str], dict[str, _Earlier]] = {}
+        self._earlier: dict[tuple[str, str], dict[str, _EarlierEvent]] = {}
         self._added: set[str] = set()
 
     def add(
@@ -166,7 +166,7 @@ class BatchPlan:
         local = (own_source(service), event.subject)
         return any((derived.source, derived.subject) != local for derived in result.follows)
 
-    def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _Earlier]:
+    def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _EarlierEvent]:
         """Return this signer's events of one type from earlier batches, by id without its number."""
         if (subject, wire_type) not in self._earlier:
             read, source = self._request.read, self._request.source
@@ -174,7 +174,9 @@ class BatchPlan:
             changes = replacements_at(read, [row.position for row in rows]) if rows else []
             replaced = {change.original for change in changes}
             self._earlier[subject, wire_type] = {
-                stem: _Earlier(int(number), row.position, row.hash, row.position not in replaced)
+                stem: _EarlierEvent(
+                    int(number), row.position, row.hash, row.position not in replaced
+                )
                 for row in rows
                 for stem, _, number in [row.id.rpartition(".")]
                 if number.isdecimal()

@@ -56,13 +56,15 @@ def render_batch_review(
     for event in plan.events:
         envelope = event.envelope
         lookup.note(envelope["subject"], "unit", envelope.get(_UNIT_ATTRIBUTE, ""))
-        for spec, text in _texts(field_specs(CONTRACTS[envelope["type"]].data), envelope["data"]):
-            lookup.note(envelope["subject"], _vocabulary(spec), text)
+        for spec, text in _iter_text_values(
+            field_specs(CONTRACTS[envelope["type"]].data), envelope["data"]
+        ):
+            lookup.note(envelope["subject"], _name_kind_of_field(spec), text)
             if spec.kind in {"line", "text"}:
                 label = request.formatter.t(spec.words.vi, spec.words.en)
                 for match in _PERSONAL_DATA.finditer(text):
                     persons[PersonalDataMatch(label, match[0].strip(" ,.:;(\n"))] = None
-    fields = {name: _describe(request, field_specs(CONTRACTS[name].data)) for name in counts}
+    fields = {name: _describe_fields(request, field_specs(CONTRACTS[name].data)) for name in counts}
     return pages.page(
         template,
         f"{ROOT}/{request.code}/{back}",
@@ -77,7 +79,7 @@ def render_batch_review(
         total=len(plan.events),
         unchanged=plan.unchanged,
         groups=[(name, event_title(name, pages.language), count) for name, count in counts.items()],
-        events=_to_json([_for_browser(plan, event) for event in plan.events]),
+        events=_to_json([_envelope_for_browser(plan, event) for event in plan.events]),
         fields=_to_json(fields),
         names=_to_json(lookup.names),
         persons=tuple(persons)[:_MAX_PERSONAL_DATA_SHOWN],
@@ -95,7 +97,7 @@ def _to_json(value: object) -> str:
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
-def _for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any]:
+def _envelope_for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any]:
     """Return an event's envelope, with instructions for the sender under ``sending``."""
     instructions = {
         "remoteEffects": event.has_remote_effects,
@@ -112,7 +114,7 @@ def _for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any]:
     }
 
 
-def _vocabulary(spec: FieldSpec) -> str:
+def _name_kind_of_field(spec: FieldSpec) -> str:
     """Return the kind of name that a field's codes or keys have, or an empty string for plain values."""
     if spec.kind == "keyed":
         return spec.words.codes if spec.options else spec.words.known or "unit"
@@ -121,22 +123,26 @@ def _vocabulary(spec: FieldSpec) -> str:
     return (spec.words.known or spec.words.codes) if spec.kind in {"choice", "picks"} else ""
 
 
-def _describe(request: DeskRequest, specs: Iterable[FieldSpec]) -> dict[str, Any]:
+def _describe_fields(request: DeskRequest, specs: Iterable[FieldSpec]) -> dict[str, Any]:
     """Return the label, kind and vocabulary of each field, nested like the event's data."""
     return {
         spec.name: {
             "label": request.formatter.t(spec.words.vi, spec.words.en),
             "kind": spec.kind,
-            "vocabulary": _vocabulary(spec),
+            "vocabulary": _name_kind_of_field(spec),
             "internal": spec.is_internal or bool(spec.words.made),
-            "parts": _describe(request, spec.parts or (spec.item.parts if spec.item else ())),
-            "itemVocabulary": _vocabulary(spec.item) if spec.item else "",
+            "parts": _describe_fields(
+                request, spec.parts or (spec.item.parts if spec.item else ())
+            ),
+            "itemVocabulary": _name_kind_of_field(spec.item) if spec.item else "",
         }
         for spec in specs
     }
 
 
-def _texts(specs: Iterable[FieldSpec], data: Mapping[str, Any]) -> Iterator[tuple[FieldSpec, str]]:
+def _iter_text_values(
+    specs: Iterable[FieldSpec], data: Mapping[str, Any]
+) -> Iterator[tuple[FieldSpec, str]]:
     """Yield every text and key in an event's data with the specification of its field."""
     for spec in specs:
         value = data.get(spec.name)
@@ -146,7 +152,7 @@ def _texts(specs: Iterable[FieldSpec], data: Mapping[str, Any]) -> Iterator[tupl
         item = spec.item or spec
         for element in value if isinstance(value, list) else [value]:
             if isinstance(element, dict):
-                yield from _texts(item.parts, element)
+                yield from _iter_text_values(item.parts, element)
             elif isinstance(element, str):
                 yield item, element
 
@@ -175,7 +181,7 @@ class _NameLookup:
         else:
             names = Names(self._plan.ledger, self._request.read, formatter, subject, self._plan.at)
             if (subject, vocabulary) not in self._choices:
-                self._choices[subject, vocabulary] = names.of(vocabulary)
-            name = self._choices[subject, vocabulary].get(code) or names.word(vocabulary, code)
+                self._choices[subject, vocabulary] = names.options(vocabulary)
+            name = self._choices[subject, vocabulary].get(code) or names.label(vocabulary, code)
         if name != code:
             self.names[subject].setdefault(vocabulary, {})[code] = name

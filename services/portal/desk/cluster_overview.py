@@ -87,13 +87,15 @@ def cluster_overview(
     year = year or _default_year(known, waiting, today.year)
     rows = _cluster_rows(request, year, known, work)
     waiting[year] = sum(bool(row.work) for row in rows)
-    selected = [row for row in rows if _matches(row, state)]
+    selected = [row for row in rows if _matches_state_filter(row, state)]
     if state == "qua-han":
-        overdue = [item for item in _with_progress(request, selected) if item.is_overdue]
+        overdue = [item for item in _add_progress_to_rows(request, selected) if item.is_overdue]
         page = paginate(overdue, page_number, _PAGE_SIZE)
     else:
         part = paginate(selected, page_number, _PAGE_SIZE)
-        page = ListPage(_with_progress(request, part.items), part.number, part.pages, part.total)
+        page = ListPage(
+            _add_progress_to_rows(request, part.items), part.number, part.pages, part.total
+        )
     years = sorted({year, today.year, *(cycle.year for cycle in known)}, reverse=True)
     total: Counter[str] = Counter()
     for row in rows:
@@ -137,7 +139,7 @@ def _cluster_rows(
     return sorted(rows, key=lambda row: (not row.work, name_key(row.name)))
 
 
-def _matches(row: ClusterRow, state: StateFilter) -> bool:
+def _matches_state_filter(row: ClusterRow, state: StateFilter) -> bool:
     match state:
         case "can-xu-ly":
             return bool(row.work)
@@ -151,7 +153,9 @@ def _matches(row: ClusterRow, state: StateFilter) -> bool:
             return True
 
 
-def _with_progress(request: DeskRequest, rows: Sequence[ClusterRow]) -> list[ClusterProgress]:
+def _add_progress_to_rows(
+    request: DeskRequest, rows: Sequence[ClusterRow]
+) -> list[ClusterProgress]:
     found = boards(request.read, [row.cycle for row in rows], request.now)
     results = []
     for row, board in zip(rows, found, strict=True):

@@ -42,10 +42,10 @@ class ConferenceEntry:
         self.presiders = tuple(unit for unit in officers if form.can_act_for(unit))
         known = conferences_of(form.request.read, form.cycle)
         self.recorded = next((item for item in known if item.conference == self.name), None)
-        self.votes = VoteEntry(form, self.name, self._add_in_session)
+        self.votes = VoteEntry(form, self.name, self._add_session_event)
         self.pledge = NextPledge(form)
         self.attendance: b.AttendanceRecorded | None = None
-        self._prefill()
+        self._prefill_form()
 
     @property
     def presider(self) -> str:
@@ -53,7 +53,7 @@ class ConferenceEntry:
         chosen = self.form.raw("presiding")
         return chosen if chosen in self.presiders else self.presiders[0]
 
-    def _prefill(self) -> None:
+    def _prefill_form(self) -> None:
         form, recorded = self.form, self.recorded
         if recorded is not None and recorded.starts:
             starts = parse_instant(recorded.starts).astimezone(LOCAL)
@@ -73,7 +73,7 @@ class ConferenceEntry:
     def plan(self, *, is_submitted: bool) -> None:
         """Plan the missing events of a submitted form, and find the votes that the form must ask for."""
         if is_submitted:
-            self._convene()
+            self._plan_convening()
             self._record_attendance()
         self.votes.plan_titles()
         # The outgoing chair can draft next year's pledge only until its successor is elected.
@@ -83,7 +83,7 @@ class ConferenceEntry:
         if is_submitted:
             self._record_proceedings()
 
-    def _convene(self) -> None:
+    def _plan_convening(self) -> None:
         form, recorded = self.form, self.recorded
         form.day, place = form.past_day("day"), form.text("place", required=True)
         starts = self._read_start()
@@ -132,9 +132,9 @@ class ConferenceEntry:
             or (year.ranking and year.ranking.version != year.approved_ranking)
             or (recorded and ({*present}, {*remote}) != ({*recorded.present}, {*recorded.remote}))
         ):
-            self._open()
+            self._plan_opening()
 
-    def _open(self) -> None:
+    def _plan_opening(self) -> None:
         """Plan what must precede any vote: the opening, the attendance and the acceptance of the ranking."""
         form, unit = self.form, self.presider
         conference = form.year_end.conference
@@ -179,11 +179,11 @@ class ConferenceEntry:
         absent = self.attendance.absent if self.attendance else ()
         return len(self.form.year_end.voters.difference(absent)) >= self.quorum
 
-    def _add_in_session(self, field: str, data: EventData) -> bool:
+    def _add_session_event(self, field: str, data: EventData) -> bool:
         """Plan an act of the presiding unit that needs an open conference."""
         conference = self.form.year_end.conference
         if conference is not None and conference.state == "closed":
-            self._open()
+            self._plan_opening()
         return self.form.add(field, data, self.presider)
 
     def _record_proceedings(self) -> None:

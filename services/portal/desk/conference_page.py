@@ -39,13 +39,13 @@ def conference_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveL
     """Return the routes of the conference page."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
-        page = _Page(moments, renderer, live, language)
+        page = _ConferencePage(moments, renderer, live, language)
         routes.add_api_route(f"{prefix}{ROOT}{_JOIN}/{{authority}}/{{cluster}}/{{year}}", page.join)
         routes.add_api_route(f"{prefix}{ROOT}{PATH}", page.show)
     return routes
 
 
-class _Page(DeskPages):
+class _ConferencePage(DeskPages):
     """The conference page's handler for one language."""
 
     def join(self, cycle: given.Cycle) -> Response:

@@ -74,15 +74,15 @@ class NextPledge:
         names = Names(form.plan.ledger, form.request.read, form.formatter, self.cycle, form.plan.at)
         builder = FormBuilder(
             form.formatter.english,
-            names.of,
-            names.word,
+            names.options,
+            names.label,
             names.heading,
             form.typed,
             form.errors,
             _MULTI_YEAR_FIELDS,
             spare=1,
             more=form.raw(EDIT_FIELD),
-            own=names.own,
+            own=names.use_cluster_terms,
         )
         return builder.fields(input_shapes(self._task))
 

@@ -81,7 +81,7 @@ class VoteEntry:
         return any(step.is_new and step.is_required for step in steps)
 
     @property
-    def unreached_input(self) -> list[tuple[str, str]]:
+    def input_of_hidden_rounds(self) -> list[tuple[str, str]]:
         """The input of later rounds that an error or an unfinished step kept from being shown, which must not be lost."""
         if not (self._form.errors or self.has_new_step):
             return []
@@ -98,7 +98,7 @@ class VoteEntry:
         form, year = self._form, self._form.year_end
         if year.ranking is None:
             return
-        for question in self._questions():
+        for question in self._rulebook_questions():
             if question.about not in (*_OFFICES, *year.consent_titles):
                 self._plan_question(question)
         for title in year.consent_titles:
@@ -120,7 +120,7 @@ class VoteEntry:
 
     def plan_offices(self) -> None:
         """Plan the elections of next year's officers."""
-        for question in self._questions():
+        for question in self._rulebook_questions():
             if question.about in _OFFICES:
                 self._plan_question(question)
 
@@ -138,7 +138,7 @@ class VoteEntry:
             return formatter.t("Đã giữ chức danh khác.", "Already holds the other office.")
         return self._form.explain(obstacle)
 
-    def _questions(self) -> tuple[Question, ...]:
+    def _rulebook_questions(self) -> tuple[Question, ...]:
         return self.rulebook.voting.questions if self.rulebook else ()
 
     def _plan_question(self, question: Question) -> None:
@@ -200,8 +200,8 @@ class VoteEntry:
             return None
         year = form.year_end
         attending = year.conference.attending if year.conference else frozenset()
-        issued = self._count_or(f"{field}/issued", len(year.voters & attending))
-        returned = self._count_or(f"{field}/returned", issued)
+        issued = self._read_count_or_default(f"{field}/issued", len(year.voters & attending))
+        returned = self._read_count_or_default(f"{field}/returned", issued)
         counts = {why: form.count(f"{field}/invalid/{why}") for why in INVALID_REASONS}
         invalid = {why: number for why, number in counts.items() if number}
         valid = max(0, returned - sum(invalid.values()))
@@ -227,7 +227,7 @@ class VoteEntry:
             document=scan,
         )
 
-    def _count_or(self, field: str, default: int) -> int:
+    def _read_count_or_default(self, field: str, default: int) -> int:
         number = self._form.count(field)
         return default if number is None else number
 

@@ -55,7 +55,7 @@ def without_blank_findings(task: Task, typed: FormInput) -> FormInput:
     if not isinstance(task.offer.data, CrossCheckRecordedV3):
         return typed
     result = {name: texts for name, texts in typed.items() if not name.startswith(f"{_TABLE}/")}
-    rows = (_cells(typed, index) for index in row_keys(_TABLE, typed))
+    rows = (_input_of_row(typed, index) for index in row_keys(_TABLE, typed))
     filled = (
         cells
         for cells in rows
@@ -120,7 +120,7 @@ def _is_cross_check(task: Task) -> bool:
     return isinstance(task.offer.data, CrossCheckRecordedV3)
 
 
-def _cells(typed: FormInput, index: str) -> FormInput:
+def _input_of_row(typed: FormInput, index: str) -> FormInput:
     prefix = f"{_TABLE}/{index}/"
     return {name.removeprefix(prefix): typed[name] for name in typed if name.startswith(prefix)}
 

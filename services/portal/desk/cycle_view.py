@@ -11,7 +11,7 @@ from services.portal.desk.batches import find_batches
 from services.portal.desk.closing_preview import ClosingPreview, preview_closing
 from services.portal.desk.conference import cycle_in_conference
 from services.portal.desk.display_names import Names, task_title
-from services.portal.desk.import_cycle_kinds import open_imports
+from services.portal.desk.import_cycle_kinds import available_imports
 from services.portal.desk.protests import contestable_scores, point_adjustments
 from services.portal.desk.step_tasks import task_for_step, with_due_steps_required
 from services.portal.desk.tasks import by_urgency
@@ -83,7 +83,7 @@ class CycleView:
     @property
     def imports(self) -> list[ImportKind]:
         """The tables that the user can import for this year."""
-        return open_imports(self.request, self.cycle)
+        return available_imports(self.request, self.cycle)
 
     @cached_property
     def board(self) -> Board:

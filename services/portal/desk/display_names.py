@@ -78,7 +78,7 @@ class Names:
         self.cycle = subject if "/" in subject else None
         self._events: dict[str, TimelineEntry] = {}
 
-    def of(self, kind: str) -> Mapping[str, str]:  # noqa: C901, PLR0911 - one line per kind
+    def options(self, kind: str) -> Mapping[str, str]:  # noqa: C901, PLR0911 - one line per kind
         """Return the options for one kind of form choice, such as units or criteria, as a mapping from code to name."""
         match kind:
             case "unit":
@@ -122,11 +122,11 @@ class Names:
             case _:
                 return {}
 
-    def own(self, ours: str) -> str:
+    def use_cluster_terms(self, ours: str) -> str:
         """Replace the standard terms in a Vietnamese label with the cluster's own terms."""
         return self._formatter.terms.say(ours)
 
-    def word(self, kind: str, code: str) -> str:
+    def label(self, kind: str, code: str) -> str:
         """Return the display label of a *code*, such as a status or an option, of the given kind."""
         return self._formatter.label(kind, code) if kind in WORDS else code
 
@@ -182,11 +182,11 @@ class Names:
     def ballots(self) -> Mapping[str, str]:
         """The title or office that each ballot of the cycle decides, by ballot code."""
         opened = ballots_of(self._read, self.cycle) if self.cycle else []
-        about = self.of("about")
+        about = self.options("about")
         return {ballot.ballot: about.get(ballot.about, ballot.about) for ballot in opened}
 
     @cached_property
-    def idle(self) -> frozenset[str]:
+    def hidden_fields(self) -> frozenset[str]:
         """
         The form fields that this cycle does not need and therefore hides.
 
@@ -202,7 +202,7 @@ class Names:
 
     def heading(self, kind: str, code: str) -> str:
         """Return the heading of a table row; a criterion's heading includes its maximum points."""
-        name = self.of(kind).get(code, code)
+        name = self.options(kind).get(code, code)
         rulebook = self._ledger.frame(self._subject).rulebook if kind == "criterion" else None
         criteria = rulebook.scoring.criteria if rulebook is not None else ()
         line = next((item for item in criteria if item.code == code), None)
@@ -270,7 +270,7 @@ class Names:
             for shortcoming in inspection.shortcomings
         }
 
-    def called(self, data: Mapping[str, Any], event: str = "") -> dict[str, str]:
+    def names_in_event(self, data: Mapping[str, Any], event: str = "") -> dict[str, str]:
         """
         Return the display name of each identifier (such as a unit code) in an event's data.
 
@@ -338,8 +338,11 @@ class Names:
                 pass
         if task.event == "hands-recorded":
             rulebook = self._ledger.frame(self._subject).rulebook
-            return {"most": self.most(task), "self_vote": rulebook and rulebook.voting.self_vote}
-        context: dict[str, Any] = {"most": self.most(task)}
+            return {
+                "most": self.max_choices(task),
+                "self_vote": rulebook and rulebook.voting.self_vote,
+            }
+        context: dict[str, Any] = {"most": self.max_choices(task)}
         if task.event == "commendation-proposed":
             frame = self._ledger.frame(self._subject)
             regulation = regulation_of(self._ledger.registry(frame.authority), frame)
@@ -369,12 +372,12 @@ class Names:
         """
         commendation = getattr(task.offer.data, "commendation", None)
         if commendation is None:
-            return self.of
+            return self.options
         allowed = self._ledger.commendation_titles(self._subject, commendation)
         titles = {code: name for code, name in self.titles.items() if code in allowed}
-        return lambda kind: titles if kind == "title" else self.of(kind)
+        return lambda kind: titles if kind == "title" else self.options(kind)
 
-    def most(self, task: Task) -> int | None:
+    def max_choices(self, task: Task) -> int | None:
         """
         Return how many nominees a voter may choose in a task's ballot.
 
@@ -430,7 +433,7 @@ def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
     if not isinstance(code, str) or code == (task.represented or task.source.rpartition("/")[2]):
         return None
     if member in {"kind", "mode"}:
-        return names.word(field_words(task.event, (member,)).codes, code)
+        return names.label(field_words(task.event, (member,)).codes, code)
     if member == "period":
         return names._formatter.terms.period(code)
     if member == "inspection":
@@ -445,7 +448,7 @@ def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
     if member == "ballot":
         # A ballot that is not open yet is identified by its ``about`` field instead.
         return names.ballots.get(code)
-    display_name = names.of("about").get(code) or names.of(member).get(code)
+    display_name = names.options("about").get(code) or names.options(member).get(code)
     # A new object has no name yet, and its code would mean nothing to the user.
     return display_name or (None if member == NEW_CODE_FIELDS.get(task.event) else code)
 

@@ -83,7 +83,7 @@ def initial_verdicts(request: DeskRequest, waiting: Sequence[WaitingDossier]) ->
     return typed
 
 
-def with_complete_qualified(waiting: Sequence[WaitingDossier], typed: FormInput) -> FormInput:
+def qualify_complete_dossiers(waiting: Sequence[WaitingDossier], typed: FormInput) -> FormInput:
     """Return the input with "qualified" chosen for every dossier that lacks nothing and has no verdict yet."""
     fields = (dossier.field("result") for dossier in waiting if not dossier.lacks)
     return {**typed, **{name: ("qualified",) for name in fields if typed.get(name) == ("",)}}
@@ -93,7 +93,9 @@ def add_verdicts(
     plan: BatchPlan, request: DeskRequest, waiting: Sequence[WaitingDossier], typed: FormInput
 ) -> list[FieldError]:
     """Add the events for the chosen verdicts to *plan*, receipts first, and return the errors."""
-    steps = [(task, dossier) for dossier in waiting for task in _tasks(request, dossier, typed)]
+    steps = [
+        (task, dossier) for dossier in waiting for task in _dossier_tasks(request, dossier, typed)
+    ]
     errors: dict[tuple[str, str], list[FieldError]] = {}
     for task, dossier in sorted(
         steps, key=lambda step: (step[0].event != "dossier-received", step[0].event)
@@ -110,7 +112,9 @@ def dossier_task(request: DeskRequest, cycle: str, data: EventData) -> Task:
     return Task(data.word(), request.source, Offer(data, cycle, asked), None)
 
 
-def _tasks(request: DeskRequest, dossier: WaitingDossier, typed: FormInput) -> Iterator[Task]:
+def _dossier_tasks(
+    request: DeskRequest, dossier: WaitingDossier, typed: FormInput
+) -> Iterator[Task]:
     result, unit = "".join(typed.get(dossier.field("result"), ())), dossier.unit
     today = local_day(request.now)
     if result and dossier.state == "submitted":

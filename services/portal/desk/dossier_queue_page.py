@@ -13,8 +13,8 @@ from services.portal.desk.dossier_queue import (
     add_verdicts,
     dossier_task,
     initial_verdicts,
+    qualify_complete_dossiers,
     waiting_dossiers,
-    with_complete_qualified,
 )
 from services.portal.desk.form_parsing import FieldError, format_input
 from services.portal.desk.forms import Field, Option
@@ -79,7 +79,7 @@ class _QueuePages(DeskPages):
             if typed is None:
                 return self._render_form(request, waiting, {})
             if typed.get(EDIT_FIELD) == _QUALIFY_ALL:
-                typed = with_complete_qualified(waiting, typed)
+                typed = qualify_complete_dossiers(waiting, typed)
             if EDIT_FIELD in typed:
                 return self._render_form(request, waiting, typed)
             return self._render_review(request, waiting, typed)

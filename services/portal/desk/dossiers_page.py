@@ -30,12 +30,12 @@ def dossier_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedg
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         routes.add_api_route(
-            f"{prefix}{ROOT}{PATH}", _Pages(moments, renderer, live, language).show
+            f"{prefix}{ROOT}{PATH}", _DossierPages(moments, renderer, live, language).show
         )
     return routes
 
 
-class _Pages(DeskPages):
+class _DossierPages(DeskPages):
     """The dossier page's handler for one language."""
 
     def show(self, code: given.Code, cycle: given.Cycle) -> Response:

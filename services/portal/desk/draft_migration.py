@@ -73,7 +73,7 @@ def former_names(task: Task) -> dict[str, int | None]:
 def similar_tasks(request: DeskRequest, name: str) -> list[Task]:
     """Return the open tasks with the same event type as the task that had this name."""
     event = name.partition(".")[0]
-    return [task for task in request.tasks_like(name) if task.event == event]
+    return [task for task in request.candidate_tasks_for_name(name) if task.event == event]
 
 
 def successor(request: DeskRequest, name: str) -> Task | None:
@@ -81,7 +81,9 @@ def successor(request: DeskRequest, name: str) -> Task | None:
     return next((task for task in similar_tasks(request, name) if name in former_names(task)), None)
 
 
-def fit_draft(request: DeskRequest, task: Task, typed: FormInput, typed_for: str) -> FormInput:
+def adapt_draft_to_form(
+    request: DeskRequest, task: Task, typed: FormInput, typed_for: str
+) -> FormInput:
     """Return a draft of the task named *typed_for* as input of *task*; what does not fit becomes leftovers."""
     typed = {name: texts for name, texts in typed.items() if name != DRAFT_FIELD}
     if task.event == ELECTION_DRAFTED:
@@ -115,7 +117,9 @@ def fit_draft(request: DeskRequest, task: Task, typed: FormInput, typed_for: str
         elif row in new_rows and path[-1] == _CRITERION:
             # The heading only labels the row's leftovers; the new row has its own.
             unfit[name] = texts
-        elif (new_row := new_rows.get(row, row)) and _accepts(shapes, path, texts, names.idle):
+        elif (new_row := new_rows.get(row, row)) and _field_accepts_input(
+            shapes, path, texts, names.hidden_fields
+        ):
             fitted[name.replace(row, new_row, 1)] = texts
         else:
             unfit[name] = texts
@@ -210,7 +214,7 @@ def _place_rows(
     return new_rows, start
 
 
-def _accepts(
+def _field_accepts_input(
     shapes: Sequence[FieldSpec], path: Sequence[str], texts: Sequence[str], hidden: Collection[str]
 ) -> bool:
     """Return whether the form has a field at *path* that can show *texts*."""
@@ -223,7 +227,7 @@ def _accepts(
             return False
         shape, rest = shape.item or shape, rest[1:]
     if rest:
-        return _accepts(shape.parts, rest, texts, ())
+        return _field_accepts_input(shape.parts, rest, texts, ())
     if shape.kind in {"rows", "group"}:
         return False
     return not shape.options or all(text in map(str, shape.options) for text in texts if text)

@@ -123,7 +123,9 @@ class _EventDescriber:
     def fields(self, record: Mapping[str, Any], path: tuple[str, ...]) -> Iterator[EventField]:
         for name, value in record.items():
             if self._is_shown(name, value, path):
-                yield self._field(self._label((*path, name)), value, (*path, name), record)
+                yield self._describe_field(
+                    self._field_label((*path, name)), value, (*path, name), record
+                )
 
     def _is_shown(self, name: str, value: Any, path: tuple[str, ...]) -> bool:
         is_technical = name in COMMITMENTS or name in _IDENTIFIERS
@@ -133,37 +135,39 @@ class _EventDescriber:
     def _has_label(self, path: tuple[str, ...]) -> bool:
         return field_words(self._event, path).vi != path[-1].replace("_", " ")
 
-    def _label(self, path: tuple[str, ...]) -> str:
+    def _field_label(self, path: tuple[str, ...]) -> str:
         if self._has_label(path):
             words = field_words(self._event, path)
             return self._formatter.t(words.vi, words.en)
         # Per-unit and per-criterion values are keyed by code and have no label of their own.
         key = path[-1]
-        return self._formatter.display_name(key) or self._targets.get(key, key)
+        return self._formatter.display_name(key) or self._target_names.get(key, key)
 
-    def _field(
+    def _describe_field(
         self, label: str, value: Any, path: tuple[str, ...], record: Mapping[str, Any]
     ) -> EventField:
         items = value if isinstance(value, list) else [value]
         if path[-1] in _FILE_FIELDS and all(map(_file_hash, items)):
-            return EventField(label, files=self._files(items, record))
+            return EventField(label, files=self._cited_files_in(items, record))
         if isinstance(value, dict) and "num" in value:
             return EventField(label, format_share(value, english=self._formatter.english))
         if isinstance(value, dict):
             return EventField(label, parts=tuple(self.fields(value, path)))
         if any(isinstance(item, dict) for item in items):
-            return self._table(label, items, path)
+            return self._describe_table(label, items, path)
         if self._event == "unit-registered" and path in {("unit",), ("province",)}:
             # These fields introduce the codes, so they are not replaced with names.
             return EventField(label, value)
-        return EventField(label, ", ".join(self._text(item, path) for item in items))
+        return EventField(label, ", ".join(self._display_text(item, path) for item in items))
 
-    def _table(self, label: str, rows: list[dict[str, Any]], path: tuple[str, ...]) -> EventField:
+    def _describe_table(
+        self, label: str, rows: list[dict[str, Any]], path: tuple[str, ...]
+    ) -> EventField:
         shown = [[name for name in row if self._is_shown(name, row[name], path)] for row in rows]
-        columns = {name: self._label((*path, name)) for names in shown for name in names}
+        columns = {name: self._field_label((*path, name)) for names in shown for name in names}
         cells = (
             tuple(
-                self._field(heading, row[name], (*path, name), row)
+                self._describe_field(heading, row[name], (*path, name), row)
                 if name in names
                 else EventField(heading)
                 for name, heading in columns.items()
@@ -172,7 +176,7 @@ class _EventDescriber:
         )
         return EventField(label, rows=tuple(cells) if columns else ())
 
-    def _files(self, items: list[Any], record: Mapping[str, Any]) -> tuple[CitedFile, ...]:
+    def _cited_files_in(self, items: list[Any], record: Mapping[str, Any]) -> tuple[CitedFile, ...]:
         kind = self._kind
         if "criterion" in record:
             kind = (
@@ -189,24 +193,24 @@ class _EventDescriber:
             files.append(CitedFile(sha256, _EXTENSION.sub("", name)))
         return tuple(files)
 
-    def _text(self, value: Any, path: tuple[str, ...]) -> str:
+    def _display_text(self, value: Any, path: tuple[str, ...]) -> str:
         words = field_words(self._event, path)
         if words.known == "criterion":
-            return self._criteria.get(value, str(value))
+            return self._criterion_names.get(value, str(value))
         if words.known == "target":
-            return self._targets.get(value, str(value))
+            return self._target_names.get(value, str(value))
         # Per-unit values use the code list of their parent field.
         codes = words.codes or field_words(self._event, path[:-1] or path).codes
         return _format_value(value, codes, self._formatter)
 
     @cached_property
-    def _criteria(self) -> dict[str, str]:
+    def _criterion_names(self) -> dict[str, str]:
         adopted = rulebook(self._read, self._subject, self._data.get("rulebook"))
         criteria = adopted.rules.scoring.criteria if adopted else ()
         return {line.code: f"{line.code} {line.name_vi}" for line in criteria}
 
     @cached_property
-    def _targets(self) -> Mapping[str, str]:
+    def _target_names(self) -> Mapping[str, str]:
         return target_names(self._read, self._subject)
 
 

@@ -15,8 +15,8 @@ from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD
 from services.portal.desk.draft_migration import (
     DRAFT_FIELD,
     LEFTOVERS_FIELD,
+    adapt_draft_to_form,
     describe_input,
-    fit_draft,
     former_names,
     similar_tasks,
     successor,
@@ -164,13 +164,13 @@ class _FormPages(DeskPages):
             typed_for = typed.get(DRAFT_FIELD, (name,))[0]
             if DRAFT_FIELD in typed or typed_for != task.name:
                 leftovers = typed.get(LEFTOVERS_FIELD)
-                typed = fit_draft(visit, task, typed, typed_for)
+                typed = adapt_draft_to_form(visit, task, typed, typed_for)
                 # Nobody signs a migrated draft without having seen it in the form.
                 if typed_for != task.name or typed.get(LEFTOVERS_FIELD) != leftovers:
                     typed = {**typed, EDIT_FIELD: ("",)}
             typed = without_blank_findings(task, typed)
             # On a ballot with checkboxes, an unticked nominee counts as not chosen.
-            is_slip = task.event in VOTES and visit.names(task).most(task) is not None
+            is_slip = task.event in VOTES and visit.names(task).max_choices(task) is not None
             typed = with_unticked_rows(visit.ledger, task, typed, "none" if is_slip else "")
             typed = with_reused_keys(read, task, typed)
             at = submission_time(visit, typed)
@@ -233,14 +233,14 @@ class _FormPages(DeskPages):
         writer = FormBuilder(
             english=english,
             names=names.choices_in(task),
-            word=names.word,
+            word=names.label,
             heading=names.heading,
             typed=typed,
             faults=errors,
-            idle=names.idle,
+            idle=names.hidden_fields,
             notes=notes,
             more=more,
-            own=names.own,
+            own=names.use_cluster_terms,
             criterion_notes=names.criterion_notes,
         )
         fields = writer.fields(input_shapes(task))

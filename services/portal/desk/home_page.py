@@ -105,7 +105,7 @@ class _HomePages(DeskPages):
                 request,
                 cycle=cycle,
                 view=view,
-                registry_tasks=_titled(request, request.tasks(request.now, code)),
+                registry_tasks=_tasks_with_titles(request, request.tasks(request.now, code)),
             )
 
     def _authority_home(
@@ -119,7 +119,7 @@ class _HomePages(DeskPages):
             registry=request.ledger.registry(code),
             overview=cluster_overview(request, year, state, page),
             state=state,
-            registry_tasks=_titled(request, registry_tasks),
+            registry_tasks=_tasks_with_titles(request, registry_tasks),
             checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now),
             unconfirmed_keys=len(
                 find_invitations(request.read, request.now, authority=code, status="pending")
@@ -136,7 +136,7 @@ class _HomePages(DeskPages):
         *,
         is_single: bool = False,
     ) -> Response:
-        subjects = _subjects(request)
+        subjects = _registries_and_cycles_of_unit(request)
         shown = {view.cycle for view in views}
         registry_tasks = [
             task
@@ -153,7 +153,7 @@ class _HomePages(DeskPages):
             is_single=is_single,
             urgent=most_urgent(views),
             other_cycles=[cycle for cycle in subjects if "/" in cycle and cycle not in shown],
-            registry_tasks=_titled(request, registry_tasks),
+            registry_tasks=_tasks_with_titles(request, registry_tasks),
             most_bytes=MAX_DOSSIER_BYTES,
             recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
         )
@@ -171,11 +171,11 @@ class _HomePages(DeskPages):
         )
 
 
-def _titled(request: DeskRequest, tasks: Sequence[Task]) -> list[tuple[Task, str]]:
+def _tasks_with_titles(request: DeskRequest, tasks: Sequence[Task]) -> list[tuple[Task, str]]:
     return [(task, task_title(task, request.names(task))) for task in tasks]
 
 
-def _subjects(request: DeskRequest) -> list[str]:
+def _registries_and_cycles_of_unit(request: DeskRequest) -> list[str]:
     """Return the registries and the cycles of all years that concern a unit."""
     fold = next(iter(request.ledger.folds.values()))
     return list(subjects_of(fold, request.source, date.min))
@@ -189,7 +189,8 @@ def _current_views(request: DeskRequest) -> list[CycleView]:
     """
     earliest = local_day(request.now).year - YEARS
     cycles = sorted(
-        (name for name in _subjects(request) if "/" in name), key=lambda name: name[-4:]
+        (name for name in _registries_and_cycles_of_unit(request) if "/" in name),
+        key=lambda name: name[-4:],
     )
     views = [CycleView(request, cycle) for cycle in cycles]
     active = [

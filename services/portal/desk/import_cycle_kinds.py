@@ -42,21 +42,21 @@ _COMPUTED_SCORING: Final = ("ladder", "bands", "evidence", "target", "exempt")
 """The fields of a criterion that no office table holds, and that an unchanged criterion therefore keeps."""
 
 
-def open_imports(request: DeskRequest, cycle: str) -> list[ImportKind]:
+def available_imports(request: DeskRequest, cycle: str) -> list[ImportKind]:
     """Return the imports to offer on a home screen: those that the signer may make and that the year still lacks."""
     ledger = request.ledger
-    if cycle_obstacle(ImportContext(request, cycle)) is not None:
+    if reason_import_is_blocked(ImportContext(request, cycle)) is not None:
         return []
     has_pledge = pledges.has_pledge(ledger.folds[pledges.JUDGE.service], cycle)
     return [SCORING] * (ledger.frame(cycle).rulebook is None) + [TARGETS] * (not has_pledge)
 
 
-def cycle_obstacle(context: ImportContext) -> Word | None:
+def reason_import_is_blocked(context: ImportContext) -> Word | None:
     """Return the reason why the signer cannot import into the cycle, or ``None``."""
     request, frame = context.request, context.request.ledger.frame(context.subject)
     if not frame.opened or frame.closed:
         return Word("Năm thi đua này chưa mở hoặc đã kết thúc.", "This year is not open.")
-    chair = _chair(context)
+    chair = _chair_code(context)
     if _is_officer(context):
         return None
     if chair is None:
@@ -72,19 +72,21 @@ def cycle_obstacle(context: ImportContext) -> Word | None:
     )
 
 
-def _version(context: ImportContext) -> int:
+def _next_version_number(context: ImportContext) -> int:
     return context.request.ledger.folds["units"].version()
 
 
-def _chair(context: ImportContext) -> str | None:
+def _chair_code(context: ImportContext) -> str | None:
     ledger, frame = context.request.ledger, context.request.ledger.frame(context.subject)
     before = ledger.frame(frame.before)
-    return acting_chair(context.registry, frame, before, context.today, _version(context))
+    return acting_chair(
+        context.registry, frame, before, context.today, _next_version_number(context)
+    )
 
 
 def _is_officer(context: ImportContext) -> bool:
     request, frame = context.request, context.request.ledger.frame(context.subject)
-    before, version = request.ledger.frame(frame.before), _version(context)
+    before, version = request.ledger.frame(frame.before), _next_version_number(context)
     roles = roles_held(request.source, context.registry, frame, before, context.today, version)
     return bool(roles & {Role.CHAIR, Role.DEPUTY})
 
@@ -101,7 +103,7 @@ def _signed_for_chair(
     context: ImportContext, data: EventData, document: str, day: date
 ) -> Iterator[ImportedEvent]:
     """Yield an officer's event: as it is for an officer, and otherwise as a record, after the grant that it needs."""
-    code, chair = context.request.code, _chair(context)
+    code, chair = context.request.code, _chair_code(context)
     if chair is None or _is_officer(context):
         yield ImportedEvent(data)
         return
@@ -112,7 +114,7 @@ def _signed_for_chair(
 
 
 def _recording_notes(context: ImportContext) -> list[Word]:
-    chair = _chair(context)
+    chair = _chair_code(context)
     if chair is None or _is_officer(context):
         return []
     name = context.request.formatter.name(chair)
@@ -137,7 +139,7 @@ def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: 
     step = next(step for step in steps if not any(item.maximum % step for item in reading.criteria))
 
     def events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
-        rulebook = _rulebook(context, earlier, reading, values)
+        rulebook = _build_next_rulebook(context, earlier, reading, values)
         if (
             frame.rulebook is None
             or frame.rulebook.scoring.model_dump() != rulebook.scoring.model_dump()
@@ -202,7 +204,7 @@ def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: 
     )
 
 
-def _rulebook(
+def _build_next_rulebook(
     context: ImportContext,
     earlier: u.RulebookAdoptedV3 | None,
     reading: criteria.CriteriaReading,

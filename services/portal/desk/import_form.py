@@ -128,9 +128,9 @@ def choose_tables(
         columns = {}
         for field in fields:
             text = typed.get(f"cot/{number}/{field.key}", (str(table.columns.get(field.key)),))[0]
-            if (column := _index(text, len(table.headings))) is not None:
+            if (column := _parse_index(text, len(table.headings))) is not None:
                 columns[field.key] = column
-        row = _index(typed.get(f"dong-dau/{index}", ("",))[0], len(table.grid.rows) + 1)
+        row = _parse_index(typed.get(f"dong-dau/{index}", ("",))[0], len(table.grid.rows) + 1)
         tables[index] = replace(
             table, columns=columns, first_row=row - 1 if row else table.first_row
         )
@@ -138,7 +138,7 @@ def choose_tables(
     return TableChoice(tables, chosen, list(layouts.values()))
 
 
-def _index(text: str, limit: int) -> int | None:
+def _parse_index(text: str, limit: int) -> int | None:
     """Return the number in *text* if it is below *limit*."""
     is_number = text.isascii() and text.isdecimal() and len(text) <= len(str(limit))
     return int(text) if is_number and int(text) < limit else None

@@ -148,7 +148,7 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
             formed = u.ClusterFormed(cluster=code, name_vi=name, valid_from=since, basis=basis)
             yield ImportedEvent(formed)
         for unit in (unit for unit in reading.units if unit.is_new):
-            yield ImportedEvent(_registration(unit, since, basis), unit.cell)
+            yield ImportedEvent(_build_unit_registration(unit, since, basis), unit.cell)
         for unit in joining:
             known = registry.units.get(unit.code)
             day = max(since, known.valid_from) if known else since
@@ -214,7 +214,7 @@ def _start_date(context: ImportContext, reading: units.UnitsReading) -> date:
     return date(today.year - is_first_list, 1, 1)
 
 
-def _registration(unit: units.ListedUnit, since: date, basis: str) -> u.UnitRegisteredV2:
+def _build_unit_registration(unit: units.ListedUnit, since: date, basis: str) -> u.UnitRegisteredV2:
     words = plain_words(units.short_name(unit.name))
     kind = next(
         (kind for name, kind in _UNIT_KINDS.items() if words.startswith(f"so {name} ")), "other"
@@ -238,10 +238,10 @@ def _preview_awards(context: ImportContext, tables: Sequence[Table], _cluster: s
     reading = awards.read_awards(tables, registry)
     listed: dict[tuple[str, int, str], awards.ListedAward] = {}
     for award in reading.awards:
-        key = award.unit, award.year, _reference(award.title)
+        key = award.unit, award.year, _normalised_title_id(award.title)
         if key in listed and listed[key].decision != award.decision:
             # The same commendation can be given twice in a year, by different decisions.
-            key = award.unit, award.year, _reference(f"{award.title} {award.decision}")
+            key = award.unit, award.year, _normalised_title_id(f"{award.title} {award.decision}")
         listed.setdefault(key, award)
     new = {key: award for key, award in listed.items() if key not in registry.imported_awards}
 
@@ -291,7 +291,7 @@ def _preview_awards(context: ImportContext, tables: Sequence[Table], _cluster: s
     )
 
 
-def _reference(title: str) -> str:
+def _normalised_title_id(title: str) -> str:
     """Return an identifier that is the same for every spelling of a title."""
     words = plain_words(title).replace(" ", "-")
     if 0 < len(words) <= _MAX_REFERENCE:

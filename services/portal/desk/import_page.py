@@ -12,7 +12,12 @@ from pydantic import ValidationError
 from services.portal.desk.batch_plan import BatchPlan
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.excel_files import ACCEPTED_EXTENSIONS, WorkbookReader
-from services.portal.desk.import_cycle_kinds import SCORING, STEPS, TARGETS, cycle_obstacle
+from services.portal.desk.import_cycle_kinds import (
+    SCORING,
+    STEPS,
+    TARGETS,
+    reason_import_is_blocked,
+)
 from services.portal.desk.import_form import (
     GRIDS_FIELD,
     SEEN_FIELD,
@@ -71,7 +76,7 @@ def import_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
     routes, reader = APIRouter(), WorkbookReader()
     for language, prefix in (("vi", ""), ("en", "/en")):
         for kind in KINDS:
-            pages = _Pages(read_models, renderer, live, language)
+            pages = _ImportPages(read_models, renderer, live, language)
             pages.kind, pages.reader = kind, reader
             path = f"{prefix}{ROOT}/{{code}}/nhap/{kind.slug}"
             if kind.is_of_cycle:
@@ -81,7 +86,7 @@ def import_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
     return routes
 
 
-class _Pages(DeskPages):
+class _ImportPages(DeskPages):
     """The handlers of one kind of import in one language."""
 
     kind: ImportKind
@@ -110,7 +115,7 @@ class _Pages(DeskPages):
     def _respond(self, code: str, subject: str, submitted: FormInput | WorkbookError) -> Response:
         with self.moments.reading() as read:
             context = ImportContext(self.visit(code, read), subject, self.live)
-            obstacle = self._obstacle(context)
+            obstacle = self._reason_import_is_blocked(context)
             if isinstance(submitted, WorkbookError):
                 return self._render(context, errors=[_file_problem(submitted)])
             if obstacle is not None or GRIDS_FIELD not in submitted:
@@ -120,7 +125,7 @@ class _Pages(DeskPages):
             except WorkbookError as error:
                 return self._render(context, errors=[_file_problem(error)])
 
-    def _obstacle(self, context: ImportContext) -> Word | None:
+    def _reason_import_is_blocked(self, context: ImportContext) -> Word | None:
         """Return why the import is not possible; an unknown authority or cluster results in a 404."""
         ledger, (authority, *cycle) = context.request.ledger, context.subject.split("/")
         is_known = authority in ledger.authorities() and (
@@ -130,7 +135,7 @@ class _Pages(DeskPages):
         needed = u.UnitRegisteredV2.SINCE if self.kind is UNITS else u.AwardImported.SINCE
         if ledger.folds["units"].version() < needed:
             return _OLD_RULES
-        return cycle_obstacle(context) if cycle else None
+        return reason_import_is_blocked(context) if cycle else None
 
     def _preview_or_review(self, context: ImportContext, typed: FormInput) -> Response:
         kind, grids = self.kind, unpack_grids(typed[GRIDS_FIELD][0])
@@ -187,7 +192,7 @@ class _Pages(DeskPages):
             )
         return errors
 
-    def _path(self, context: ImportContext) -> str:
+    def _page_path(self, context: ImportContext) -> str:
         return f"nhap/{self.kind.slug}" + (f"/{context.subject}" if self.kind.is_of_cycle else "")
 
     def _render_review(
@@ -201,7 +206,7 @@ class _Pages(DeskPages):
             request,
             plan,
             title=formatter.t(self.kind.title.vi, self.kind.title.en),
-            back=self._path(context),
+            back=self._page_path(context),
             typed=typed,
             next_page=(setup, formatter.t("Tiếp tục thiết lập", "Continue the set-up"))
             if is_setting_up
@@ -211,7 +216,7 @@ class _Pages(DeskPages):
         )
 
     def _render(self, context: ImportContext, **state: Any) -> Response:
-        request, path = context.request, f"{ROOT}/{context.request.code}/{self._path(context)}"
+        request, path = context.request, f"{ROOT}/{context.request.code}/{self._page_path(context)}"
         others = [
             kind
             for kind in KINDS

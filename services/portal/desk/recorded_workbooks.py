@@ -58,10 +58,12 @@ def read_workbook(
         sheets = [
             draft.data.model_dump(mode="json", exclude_defaults=True) for draft in report.drafts
         ]
-        return Reading([_citing(sheet, workbook, rulebook) for sheet in sheets], [])
+        return Reading(
+            [_cite_workbook_as_evidence(sheet, workbook, rulebook) for sheet in sheets], []
+        )
     is_template = not any(fault.code in _NOT_THE_TEMPLATE for fault in report.faults)
     if is_template and (report.sheet is None or _has_rules_sheet(workbook)):
-        return Reading([], [_describe(fault, english=english) for fault in report.faults])
+        return Reading([], [_describe_error(fault, english=english) for fault in report.faults])
     return _read_own_layout(workbook, rules, rulebook, english=english)
 
 
@@ -75,7 +77,7 @@ def _read_own_layout(
     try:
         reading = read_scores(parse_grids(workbook.content), rulebook.scoring)
     except WorkbookError as error:
-        return Reading([], [_describe(error.fault, english=english)])
+        return Reading([], [_describe_error(error.fault, english=english)])
     if errors := [
         problem.describe(english=english) for problem in reading.problems if problem.is_error
     ]:
@@ -93,7 +95,7 @@ def _read_own_layout(
         for code, points in reading.points.items()
     ]
     sheet = {"unit": unit, "rulebook": rulebook.version, "marks": marks}
-    return Reading([_citing(sheet, workbook, rulebook)], [])
+    return Reading([_cite_workbook_as_evidence(sheet, workbook, rulebook)], [])
 
 
 def match_unit(units: Sequence[Named], texts: Iterable[str]) -> str | None:
@@ -102,7 +104,7 @@ def match_unit(units: Sequence[Named], texts: Iterable[str]) -> str | None:
     spans = [
         (unit.code, match.span())
         for unit in units
-        for name in _spellings(unit, units)
+        for name in _unit_name_variants(unit, units)
         for match in re.finditer(rf"(?<!\w){' ?'.join(map(re.escape, name.split()))}(?!\w)", text)
     ]
     named = {
@@ -115,7 +117,7 @@ def match_unit(units: Sequence[Named], texts: Iterable[str]) -> str | None:
     return named.pop() if len(named) == 1 else None
 
 
-def _spellings(unit: Named, units: Sequence[Named]) -> set[str]:
+def _unit_name_variants(unit: Named, units: Sequence[Named]) -> set[str]:
     """Return a unit's names and code, and each name without the first words that it shares with another unit's."""
     spellings = {plain_words(text) for text in (unit.full, unit.name, unit.code)}
     for field in ("name", "full"):
@@ -130,7 +132,7 @@ def _spellings(unit: Named, units: Sequence[Named]) -> set[str]:
     return spellings - {""}
 
 
-def _citing(
+def _cite_workbook_as_evidence(
     sheet: dict[str, Any], workbook: Workbook, rulebook: RulebookAdoptedV3
 ) -> dict[str, Any]:
     """Cite the workbook for each criterion that needs evidence and has none, because it is all that the recorder has."""
@@ -144,6 +146,6 @@ def _citing(
     return {**sheet, "marks": marks}
 
 
-def _describe(fault: Fault, *, english: bool) -> str:
+def _describe_error(fault: Fault, *, english: bool) -> str:
     title = fault.title_en if english else fault.title_vi
     return ": ".join(filter(None, (fault.cell, title, fault.given)))

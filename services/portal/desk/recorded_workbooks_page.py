@@ -59,14 +59,14 @@ def recorded_workbook_pages(
     """Return the page's routes. Register them before the other recording pages."""
     routes, one_at_a_time = APIRouter(), asyncio.Semaphore(1)
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _Pages(read_models, renderer, live, language)
+        pages = _RecordedWorkbookPages(read_models, renderer, live, language)
         pages.parsing = one_at_a_time
         routes.add_api_route(f"{prefix}{OVERVIEW}{_SUFFIX}", pages.form)
         routes.add_api_route(f"{prefix}{OVERVIEW}{_SUFFIX}", pages.submit, methods=["POST"])
     return routes
 
 
-class _Pages(RecordingPages):
+class _RecordedWorkbookPages(RecordingPages):
     """The handlers for one language."""
 
     parsing: asyncio.Semaphore

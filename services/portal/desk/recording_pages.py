@@ -58,7 +58,7 @@ def recording_pages(
     """Return the routes of the recording pages, apart from the one for score workbooks."""
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _Pages(read_models, renderer, live, language)
+        pages = _RecordingHandlers(read_models, renderer, live, language)
         routes.add_api_route(f"{prefix}{OVERVIEW}", pages.overview, methods=["GET", "POST"])
         routes.add_api_route(f"{prefix}{OVERVIEW}/xac-nhan", pages.confirm_all)
         routes.add_api_route(f"{prefix}{OVERVIEW}/{{step}}", pages.step_form)
@@ -130,7 +130,7 @@ def sandbox_clock(request: DeskRequest, typed: FormInput) -> tuple[str, str]:
     return SANDBOX_TIME, typed.get(SANDBOX_TIME, (default,))[0]
 
 
-class _Pages(RecordingPages):
+class _RecordingHandlers(RecordingPages):
     """The handlers for one language."""
 
     def overview(self, code: given.Code, cycle: given.Cycle, chosen: ChosenUnit = None) -> Response:
@@ -155,7 +155,7 @@ class _Pages(RecordingPages):
                 has_rulebook=frame.rulebook is not None,
                 grants={name: frame.recording.units_of(name) for name in frame.recording.recorders},
                 chosen=chosen,
-                forms=_titled(request, forms),
+                forms=_tasks_with_titles(request, forms),
                 grant_tasks=[task for task in own_tasks if task.event in _GRANT_EVENTS],
                 answer_tasks=[task for task in own_tasks if task.event == "dispute-answered"],
                 entries=entries,
@@ -164,7 +164,7 @@ class _Pages(RecordingPages):
                     for entry in entries
                     if entry.record
                 },
-                unconfirmed=len(_unconfirmed(entries)),
+                unconfirmed=len(_unconfirmed_records(entries)),
             )
 
     def confirm_all(self, code: given.Code, cycle: given.Cycle) -> Response:
@@ -173,7 +173,7 @@ class _Pages(RecordingPages):
             recorder = self.recorder(code, cycle, read)
             plan, entries = (
                 BatchPlan(recorder.request),
-                _unconfirmed(_records_for(recorder.request, cycle)),
+                _unconfirmed_records(_records_for(recorder.request, cycle)),
             )
             for entry in entries:
                 plan.add(cycle, RecordConfirmed(unit=code, record=entry.hash))
@@ -185,7 +185,7 @@ class _Pages(RecordingPages):
     def step_form(self, code: given.Code, cycle: given.Cycle, step: StepName) -> Response:
         """Render the form that records one step for many units."""
         with self.moments.reading() as read:
-            form = self._step(code, cycle, step, read)
+            form = self._load_step(code, cycle, step, read)
             return self._render_step(form, step, form.initial())
 
     async def submit_step(
@@ -195,14 +195,14 @@ class _Pages(RecordingPages):
         typed = await read_form(request)
         return await asyncio.to_thread(self._handle_step, code, cycle, step, typed)
 
-    def _step(self, code: str, cycle: str, name: str, read: ReadSnapshot) -> Step:
+    def _load_step(self, code: str, cycle: str, name: str, read: ReadSnapshot) -> Step:
         recorder = self.recorder(code, cycle, read)
         kind: type[Step] = require_found(STEPS.get(name) if recorder.units else None, name)
         return kind(recorder)
 
     def _handle_step(self, code: str, cycle: str, name: str, typed: FormInput) -> Response:
         with self.moments.reading() as read:
-            step = self._step(code, cycle, name, read)
+            step = self._load_step(code, cycle, name, read)
             recorder = step.recorder
             if EDIT_FIELD in typed:
                 return self._render_step(step, name, typed)
@@ -229,13 +229,13 @@ class _Pages(RecordingPages):
         more = typed.get(EDIT_FIELD, ("",))[0]
         builder = FormBuilder(
             formatter.english,
-            lambda kind: units if kind == "unit" else names.of(kind),
-            names.word,
+            lambda kind: units if kind == "unit" else names.options(kind),
+            names.label,
             names.heading,
             typed,
             messages,
             more=more,
-            own=names.own,
+            own=names.use_cluster_terms,
         )
         fields = builder.fields(step.fields())
         field_labels = dict(labels(fields))
@@ -259,7 +259,7 @@ class _Pages(RecordingPages):
         return response
 
 
-def _titled(request: DeskRequest, tasks: Iterable[Task]) -> list[tuple[Task, str]]:
+def _tasks_with_titles(request: DeskRequest, tasks: Iterable[Task]) -> list[tuple[Task, str]]:
     return [(task, task_title(task, request.names(task))) for task in tasks]
 
 
@@ -270,7 +270,7 @@ def _records_for(request: DeskRequest, cycle: str) -> list[TimelineEntry]:
     return list(timeline_entries_at(request.read, own).values())
 
 
-def _unconfirmed(entries: Iterable[TimelineEntry]) -> list[TimelineEntry]:
+def _unconfirmed_records(entries: Iterable[TimelineEntry]) -> list[TimelineEntry]:
     return [
         entry
         for entry in entries

@@ -45,11 +45,15 @@ if TYPE_CHECKING:
 UNITS: Final = "units"
 
 
-def _column(name: str, kind: Any, vi: str, en: str, *, ticked: bool = False) -> FieldSpec:
+def _build_column_spec(
+    name: str, kind: Any, vi: str, en: str, *, ticked: bool = False
+) -> FieldSpec:
     return FieldSpec(name, kind, FieldWords(vi, en), required=False, ticked=ticked)
 
 
-_OWN_DATE: Final = _column(STATED.name, "day", "Ngày nhận, nếu khác", "Date received, if different")
+_OWN_DATE: Final = _build_column_spec(
+    STATED.name, "day", "Ngày nhận, nếu khác", "Date received, if different"
+)
 _NO_OFFICER: Final = (
     "Việc này do Cụm trưởng làm, mà Cụm chưa có Cụm trưởng.",
     "The chair does this, and the cluster has no chair.",
@@ -66,13 +70,13 @@ class Recorder:
         self.errors: list[FieldError] = []
 
     @cached_property
-    def _done(self) -> set[tuple[str, str]]:
+    def _completed_steps(self) -> set[tuple[str, str]]:
         rows = board(self.request.read, self.cycle).rows
         return {(row.unit, cell.step) for row in rows for cell in row.cells if cell.position}
 
     def pending(self, step: str) -> list[str]:
         """Return the granted units that have not done a step of the progress board."""
-        return [unit for unit in self.units if (unit, step) not in self._done]
+        return [unit for unit in self.units if (unit, step) not in self._completed_steps]
 
     def day(self, values: Values) -> date:
         """Return the stated day, or today if there is none or it is outside the years that a cycle can have."""
@@ -184,7 +188,7 @@ class PledgeStep(Step):
     board_steps = ("registration", "pledge")
 
     @cached_property
-    def _version(self) -> int:
+    def _pledge_version(self) -> int:
         drafted = pledge(self.recorder.request.read, self.recorder.cycle)
         return drafted.version or 0 if drafted else 0
 
@@ -196,9 +200,9 @@ class PledgeStep(Step):
         fields = (
             FieldSpec("title", "choice", title),
             FieldSpec("signer_role", "line", FieldWords("Chức vụ người ký giao ước", "Office of those who signed")),
-            _column("sent", "day", "Ngày Cụm gửi giao ước cho cơ quan chủ trì", "Day on which the cluster sent the pledge"),
+            _build_column_spec("sent", "day", "Ngày Cụm gửi giao ước cho cơ quan chủ trì", "Day on which the cluster sent the pledge"),
         )  # fmt: skip
-        if self._version:
+        if self._pledge_version:
             return fields
         parts = [
             spec
@@ -214,8 +218,8 @@ class PledgeStep(Step):
         """Return the two tick boxes, and the date and title in case they differ."""
         title = FieldWords("Danh hiệu, nếu khác", "Title, if different", known="title")
         return (
-            _column("registered", "yes", "Đã đăng ký", "Registered", ticked=True),
-            _column("signed", "yes", "Đã ký giao ước", "Signed the pledge", ticked=True),
+            _build_column_spec("registered", "yes", "Đã đăng ký", "Registered", ticked=True),
+            _build_column_spec("signed", "yes", "Đã ký giao ước", "Signed the pledge", ticked=True),
             _OWN_DATE,
             FieldSpec("title", "choice", title, required=False),
         )
@@ -239,8 +243,8 @@ class PledgeStep(Step):
         for unit, row in self.ticked(values, "registered", "registration").items():
             data = {"unit": unit, "aims": [{"title": row.get("title")}]}
             recorder.record(plan, unit, u.ParticipationRegistered, data, row, field=f"{UNITS}/{unit}/registered")  # fmt: skip
-        signers, version = self.ticked(values, "signed", "pledge"), self._version or 1
-        if signers and not self._version:
+        signers, version = self.ticked(values, "signed", "pledge"), self._pledge_version or 1
+        if signers and not self._pledge_version:
             draft = {"version": version, **values.get("pledge", {})}
             if not recorder.record(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/theme"):  # fmt: skip
                 return
@@ -264,7 +268,7 @@ class YearlyReportStep(Step):
         [files] = [spec for spec in field_specs(u.ReportSubmittedV3) if spec.name == "evidence"]
         return (
             replace(files, words=FieldWords("Tệp báo cáo", "Report's files")),
-            _column("received", "yes", "Chỉ có bản giấy", "On paper only"),
+            _build_column_spec("received", "yes", "Chỉ có bản giấy", "On paper only"),
             _OWN_DATE,
         )
 
@@ -313,7 +317,7 @@ class ClosingStep(Step):
             "The year has no cross-check plan, so the chair is recorded as having checked the other units.",
             known="unit",
         )
-        close = _column(
+        close = _build_column_spec(
             "close", "yes", "Chốt điểm và xếp hạng", "Close scoring and rank", ticked=True
         )
         has_plan = self.recorder.request.ledger.cross_checks(self.recorder.cycle)[0] is not None
@@ -322,12 +326,12 @@ class ClosingStep(Step):
     def columns(self) -> tuple[FieldSpec, ...]:
         """Return the tick box that accepts the self-score, and bonus and minus points with their reason."""
         return (
-            _column(
+            _build_column_spec(
                 "checked", "yes", "Giữ nguyên điểm tự chấm", "Self-score accepted", ticked=True
             ),
-            _column("bonus", "number", "Điểm thưởng", "Bonus"),
-            _column("minus", "number", "Điểm trừ", "Minus"),
-            _column("reason", "line", "Lý do thưởng, trừ", "Reason for bonus or minus"),
+            _build_column_spec("bonus", "number", "Điểm thưởng", "Bonus"),
+            _build_column_spec("minus", "number", "Điểm trừ", "Minus"),
+            _build_column_spec("reason", "line", "Lý do thưởng, trừ", "Reason for bonus or minus"),
         )
 
     def initial(self) -> FormInput:

@@ -44,7 +44,8 @@ def remedy_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedge
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         routes.add_api_route(
-            f"{prefix}{ROOT}/{{code}}/sua-sai", _Page(moments, renderer, live, language).show
+            f"{prefix}{ROOT}/{{code}}/sua-sai",
+            _RemediesPage(moments, renderer, live, language).show,
         )
     return routes
 
@@ -67,7 +68,7 @@ class _Submission:
     roles: tuple[Role, ...] = ()
 
 
-class _Page(DeskPages):
+class _RemediesPage(DeskPages):
     """The handler, for one language, of the page that lists submitted events."""
 
     def show(

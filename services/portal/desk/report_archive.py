@@ -43,7 +43,7 @@ def attachments(reports: Sequence[Submission], stored: Collection[str]) -> list[
     """Return the hash and the name without extension of each stored attachment."""
     return [
         {"stem": f"{stem}-tep-{number}", "sha256": file.sha256}
-        for stem, report in _with_stems(reports)
+        for stem, report in _with_unique_file_names(reports)
         for number, file in enumerate(report.files, 1)
         if file.sha256 in stored
     ]
@@ -56,14 +56,14 @@ def report_texts(
     from services.portal.documents.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
 
     files = []
-    for stem, report in _with_stems(reports):
+    for stem, report in _with_unique_file_names(reports):
         blocks = tuple(_report_blocks(report, stored, formatter))
         paper = Paper(report.title, parse_instant(report.entry.rx), blocks)
         files.append((f"{stem}.docx", to_word(paper, footer)))
     return reproducible_zip(files)
 
 
-def _with_stems(reports: Sequence[Submission]) -> Iterator[tuple[str, Submission]]:
+def _with_unique_file_names(reports: Sequence[Submission]) -> Iterator[tuple[str, Submission]]:
     """Yield each report with a unique file name; two units' names can differ only by diacritics."""
     stems = [file_stem(report.title) for report in reports]
     for stem, report in zip(stems, reports, strict=True):

@@ -10,7 +10,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import TYPE_CHECKING
 
-from services.portal.desk.tasks import by_urgency, known_scope, tasks
+from services.portal.desk.tasks import by_urgency, cached_task_scope, tasks
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import service_of, upcast
 from thidua.contracts.recording import RecordingGranted
@@ -59,7 +59,7 @@ def represented_tasks(
 def tasks_for_same_unit(ledger: Ledger, source: str, name: str, now: datetime) -> Iterator[Task]:
     """Yield the signer's tasks on behalf of the unit that a task's *name* ends with."""
     ordinary, _, unit = name.rpartition(".")
-    scope = known_scope(ordinary)
+    scope = cached_task_scope(ordinary)
     actor = source if unit == signer_code(source) else f"/units/{unit}"
     fold = next(iter(ledger.folds.values()))
     cycles = (scope,) if scope else subjects_of(fold, actor, date.min)

@@ -13,7 +13,7 @@ from services.portal.desk.display_names import Names
 from services.portal.desk.form_parsing import FieldError, parse_local_datetime
 from services.portal.desk.personal_data import PERSONAL_DATA_PATTERN
 from services.portal.desk.represented_tasks import tasks_for_same_unit
-from services.portal.desk.tasks import known_scope, source_of, tasks
+from services.portal.desk.tasks import cached_task_scope, source_of, tasks
 from services.portal.rendering.errors import FormTooLargeError, require_found
 from services.portal.rendering.formatting import Formatter
 from thidua.clock import WallClock, format_instant
@@ -70,15 +70,17 @@ class DeskRequest:
             self._tasks[at, scope] = tasks(self.ledger, self.source, at, scope)
         return self._tasks[at, scope]
 
-    def tasks_like(self, name: str) -> Iterable[Task]:
+    def candidate_tasks_for_name(self, name: str) -> Iterable[Task]:
         """Return the available tasks among which a task with this name would be."""
         if name.count(".") > 1:
             return tasks_for_same_unit(self.ledger, self.source, name, self.now)
-        return self.tasks(self.now, known_scope(name))
+        return self.tasks(self.now, cached_task_scope(name))
 
     def task(self, name: str) -> Task | None:
         """Return the available task with this name, or ``None`` if there is none."""
-        return next((task for task in self.tasks_like(name) if task.name == name), None)
+        return next(
+            (task for task in self.candidate_tasks_for_name(name) if task.name == name), None
+        )
 
     def names(self, task: Task) -> Names:
         """Return the name lookup for the task's cycle, cached for this request."""

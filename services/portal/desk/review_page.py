@@ -78,16 +78,16 @@ def render_review(
     signed |= {REPRESENTED.name: event.onbehalfof} if event.onbehalfof else {}
     writer = FormBuilder(
         visit.formatter.english,
-        names.of,
-        names.word,
+        names.options,
+        names.label,
         names.heading,
         to_form_input(shapes, signed),
-        idle=names.idle,
+        idle=names.hidden_fields,
         spare=0,
-        own=names.own,
+        own=names.use_cluster_terms,
     )
     fields = [item for item in writer.fields(shapes) if item.name in signed]
-    display_names = {**names.called(signed, task.event), **dict(selected_options(fields))}
+    display_names = {**names.names_in_event(signed, task.event), **dict(selected_options(fields))}
     if task.original is not None:
         display_names |= _original_names(visit, task, task.original)
     if task.event == "unit-registered":
@@ -185,4 +185,4 @@ def _original_names(visit: DeskRequest, task: Task, original: Original) -> dict[
         if shape.is_internal and shape.name in values
     }
     action = formatter.t(event_name(data.TYPE, "vi"), event_name(data.TYPE, "en"))
-    return {**internal, **visit.names(task).called(values), data.word(): action}
+    return {**internal, **visit.names(task).names_in_event(values), data.word(): action}

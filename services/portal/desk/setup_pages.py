@@ -51,14 +51,16 @@ class _SetupPages(DeskPages):
     def checklist(self, request: Request, code: str) -> Response:
         """Render the steps for one cluster and year; by default, the first cluster's latest year."""
         with self.moments.reading() as read:
-            desk, query = self._authority(code, read), request.query_params
+            desk, query = self._authority_request(code, read), request.query_params
             registry = desk.ledger.registry(code)
             clusters = sorted_by_name(registry.clusters)
             cluster = (
                 query[CLUSTER] if query.get(CLUSTER) in clusters else next(iter(clusters), None)
             )
             frames = [
-                desk.ledger.frame(f"{code}/{cluster}/{year}") for year in _years(desk) if cluster
+                desk.ledger.frame(f"{code}/{cluster}/{year}")
+                for year in _selectable_years(desk)
+                if cluster
             ]
             frame = next((frame for frame in frames if str(frame.year) == query.get(YEAR)), None)
             frame = frame or next((frame for frame in reversed(frames) if frame.opened), None)
@@ -73,7 +75,7 @@ class _SetupPages(DeskPages):
                 registry=registry,
                 clusters=clusters,
                 chosen_cluster=cluster,
-                years=_years(desk),
+                years=_selectable_years(desk),
                 frame=frame,
                 has_regulation=frame is not None and regulation_of(registry, frame) is not None,
                 choice=urlencode({name: value for name, value in choice.items() if value}),
@@ -82,7 +84,7 @@ class _SetupPages(DeskPages):
     def year_form(self, request: Request, code: str) -> Response:
         """Render the choice of cluster, year and template, or the year's form once they are chosen."""
         with self.moments.reading() as read:
-            desk = self._authority(code, read)
+            desk = self._authority_request(code, read)
             setup = _chosen_setup(desk, request.query_params)
             if setup is None:
                 return self._render_choice(desk, request.query_params)
@@ -95,7 +97,7 @@ class _SetupPages(DeskPages):
 
     def _review(self, code: str, typed: FormInput) -> Response:
         with self.moments.reading() as read:
-            desk = self._authority(code, read)
+            desk = self._authority_request(code, read)
             choice = {name: texts[0] for name, texts in typed.items()}
             setup = _chosen_setup(desk, choice)
             if setup is None:
@@ -124,7 +126,7 @@ class _SetupPages(DeskPages):
                 recorder=choice.get("recorder") if setup.allows_recording else None,
             )
 
-    def _authority(self, code: str, read: ReadSnapshot) -> DeskRequest:
+    def _authority_request(self, code: str, read: ReadSnapshot) -> DeskRequest:
         desk = self.visit(code, read)
         require_found(code if desk.source.startswith("/authorities/") else None, code)
         return desk
@@ -137,7 +139,7 @@ class _SetupPages(DeskPages):
             desk.ledger,
             code=desk.code,
             clusters=sorted_by_name(desk.ledger.registry(desk.code).clusters),
-            years=_years(desk),
+            years=_selectable_years(desk),
             templates=law.templates(),
             chosen=chosen,
         )
@@ -165,7 +167,7 @@ class _SetupPages(DeskPages):
         return response
 
 
-def _years(desk: DeskRequest) -> range:
+def _selectable_years(desk: DeskRequest) -> range:
     """Return the years that can be set up: last year, this year and next year."""
     this_year = local_day(desk.now).year
     return range(this_year - 1, this_year + 2)
@@ -175,7 +177,7 @@ def _chosen_setup(desk: DeskRequest, chosen: Mapping[str, str]) -> YearSetup | N
     """Return the set-up of the chosen cycle, or ``None`` if the choice is incomplete."""
     cluster, year, template = (chosen.get(name) for name in (CLUSTER, YEAR, TEMPLATE))
     if cluster not in desk.ledger.registry(desk.code).clusters or year not in {
-        str(known) for known in _years(desk)
+        str(known) for known in _selectable_years(desk)
     }:
         return None
     setup = YearSetup(desk, f"{desk.code}/{cluster}/{year}", None)

@@ -149,7 +149,7 @@ def by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
     return tuple(sorted(unordered, key=urgency))
 
 
-def known_scope(name: str) -> str | None:
+def cached_task_scope(name: str) -> str | None:
     """Return the scope of the task with this name, or ``None`` if this process has not listed the task."""
     return _SCOPE_BY_NAME.get(name)
 

@@ -36,23 +36,23 @@ def year_end_pages(
     """Return the routes of the conference form and the proposal form."""
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _Pages(read_models, renderer, live, language)
+        pages = _YearEndPages(read_models, renderer, live, language)
         for name, handler in ((_CONFERENCE, pages.conference), (_PROPOSALS, pages.proposals)):
             path = f"{prefix}{ROOT}/{{code}}/{name}/{{authority}}/{{cluster}}/{{year}}"
             routes.add_api_route(path, handler, methods=["GET", "POST"])
     return routes
 
 
-class _Pages(DeskPages):
+class _YearEndPages(DeskPages):
     """The handlers for one language. A form is shown again until its input leads to a complete batch."""
 
     async def conference(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
         """Show or process the conference form."""
-        return await self._handle(request, code, cycle, self._conference)
+        return await self._handle(request, code, cycle, self._respond_to_conference_form)
 
     async def proposals(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
         """Show or process the form that sends the proposals to the authority."""
-        return await self._handle(request, code, cycle, self._proposals)
+        return await self._handle(request, code, cycle, self._respond_to_proposals_form)
 
     async def _handle(
         self,
@@ -71,7 +71,7 @@ class _Pages(DeskPages):
 
         return await asyncio.to_thread(run)
 
-    def _conference(self, form: EntryForm, typed: FormInput) -> Response:
+    def _respond_to_conference_form(self, form: EntryForm, typed: FormInput) -> Response:
         entry = ConferenceEntry(form)
         version = form.plan.ledger.folds[ballots.JUDGE.service].version()
         context = {
@@ -87,7 +87,7 @@ class _Pages(DeskPages):
         title = form.formatter.t("kết quả hội nghị", "the conference's results")
         return self._render_review(form, typed, "conference_review.html", _CONFERENCE, title, entry)
 
-    def _proposals(self, form: EntryForm, typed: FormInput) -> Response:
+    def _respond_to_proposals_form(self, form: EntryForm, typed: FormInput) -> Response:
         entry = ProposalEntry(form)
         is_submitted = bool(typed) and EDIT_FIELD not in typed
         if is_submitted and entry.sender is not None and entry.is_approved:

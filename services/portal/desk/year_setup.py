@@ -121,9 +121,9 @@ class YearSetup:
         answers = {
             name: normalize("NFC", texts[0].strip()) for name, texts in typed.items() if texts
         }
-        self._check(answers)
+        self._validate_answers(answers)
         plan = BatchPlan(self.request)
-        for field_name, subject, data in () if self.errors else self._events(answers):
+        for field_name, subject, data in () if self.errors else self._build_events(answers):
             version = plan.ledger.folds[service_of(data.TYPE) or ""].version()
             if refused := plan.add(subject, taken_by(data, version)):
                 problem = {"code": refused.code, "facts": refused.facts}
@@ -131,7 +131,7 @@ class YearSetup:
                 break
         return None if self.errors else plan
 
-    def _check(self, answers: dict[str, str]) -> None:
+    def _validate_answers(self, answers: dict[str, str]) -> None:
         t = self.request.formatter.t
         if self.frame.chair is None and answers.get("chair") not in self.members:
             self.errors["chair"] = t("Hãy chọn một đơn vị.", "Choose a unit.")
@@ -167,7 +167,7 @@ class YearSetup:
         except ValueError:
             return None
 
-    def _events(self, answers: dict[str, str]) -> Iterator[tuple[str, str, EventData]]:
+    def _build_events(self, answers: dict[str, str]) -> Iterator[tuple[str, str, EventData]]:
         """Yield each event with its subject, and the field on which its refusal is shown."""
         frame, basis = self.frame, answers["basis"]
         settings = law.starting_point("organisation", self.template) if self.template else {}

@@ -141,7 +141,7 @@ def counting_minutes(
     )
 
 
-def held_at(ballot: Ballot, conference: Conference | None) -> str:
+def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
     """Return the time that dates a ballot. For one that was recorded from its count, only the conference's is known."""
     if ballot.recorded is not None and conference is not None and conference.starts:
         return conference.starts
@@ -210,7 +210,7 @@ def _build_secret_box(
 def _names_on_count_day(
     read: ReadSnapshot, ballot: Ballot, conferences: list[Conference], cycle: str
 ) -> dict[str, str]:
-    moment = held_at(ballot, next(iter(conferences), None))
+    moment = ballot_time(ballot, next(iter(conferences), None))
     day: date = parse_instant(moment).astimezone(LOCAL).date()
     unit_names = names(read)
     codes = {*ballot.nominees, *ballot.roll}

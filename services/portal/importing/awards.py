@@ -90,7 +90,7 @@ def read_awards(tables: Iterable[Table], registry: Registry) -> AwardsReading:
             unit_row = row if row.cell(units.NAME.key).text or unit_row is None else unit_row
             year = row.cell(YEAR.key).line or year
             try:
-                for cell, of_year in _titles(row, years, year, reading.problems):
+                for cell, of_year in _iter_awards_in_row(row, years, year, reading.problems):
                     unit = _find_unit(unit_row, registry, directory)
                     reading.awards.append(_read_award(row, unit, cell, of_year))
             except CellError as error:
@@ -106,7 +106,7 @@ def read_awards(tables: Iterable[Table], registry: Registry) -> AwardsReading:
     return reading
 
 
-def _titles(
+def _iter_awards_in_row(
     row: Row, years: dict[int, str], year: str, problems: list[Problem]
 ) -> Iterator[tuple[Cell, str]]:
     """Yield each award that a row names, with its year as written."""

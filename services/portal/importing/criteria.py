@@ -131,10 +131,10 @@ class CriteriaOutline:
 
 def read_criteria(tables: Iterable[Table]) -> CriteriaReading:
     """Read a scoring table, and check that every heading and total equals the sum of its criteria."""
-    return _Reader(CriteriaOutline(tables)).read()
+    return _CriteriaReader(CriteriaOutline(tables)).read()
 
 
-class _Reader:
+class _CriteriaReader:
     """The interpretation of an outline: which rows are scored, which are headings and which only explain."""
 
     def __init__(self, source: CriteriaOutline) -> None:
@@ -147,7 +147,7 @@ class _Reader:
         self._remove_bonus_and_penalties(self._root, 1)
         total = self._resolve_children(self._root)
         self._check_totals(total)
-        criteria = tuple(self._criteria())
+        criteria = tuple(self._iter_criteria())
         if not criteria and not any(problem.is_error for problem in self._problems):
             message = ("Không thấy tiêu chí nào có điểm.", "No criterion with points was found.")
             self._problems.append(Problem(*message))
@@ -180,7 +180,7 @@ class _Reader:
             item = self._items[node.key]
             has_points = any(self._has_points(other) for other in (node, *node.walk()))
             if has_points:
-                self._sums[node] = self._resolve(node)
+                self._sums[node] = self._resolve_maximum(node)
                 kept.append(node)
             elif node.style.startswith(BULLET) or node.style == HEADING:
                 target = kept[-1] if kept else parent
@@ -188,7 +188,7 @@ class _Reader:
                     rows = (self._items[other.key].row for other in (node, *node.walk()))
                     self._problems += (row.left_out() for row in rows)
                 else:
-                    self._fold(target, [node])
+                    self._fold_into_guidance(target, [node])
             else:
                 message = ("Tiêu chí này chưa có điểm tối đa.", "This criterion has no maximum.")
                 self._problems.append(item.points_cell.error(*message))
@@ -198,10 +198,10 @@ class _Reader:
     def _has_points(self, node: Node) -> bool:
         return self._items[node.key].points is not None or self._items[node.key].is_unreadable
 
-    def _resolve(self, node: Node) -> Decimal:
+    def _resolve_maximum(self, node: Node) -> Decimal:
         """Return the maximum of a criterion or heading, after checking it against the rows below."""
         item = self._items[node.key]
-        if item.points is not None and self._are_levels(item.points, node):
+        if item.points is not None and self._are_scoring_levels(item.points, node):
             if any(self._has_points(child) for child in node.walk()):
                 self._problems.append(
                     item.points_cell.warning(
@@ -209,7 +209,7 @@ class _Reader:
                         "The rows below are taken as this criterion's scoring levels and become its guidance.",
                     )
                 )
-            self._fold(node, node.children)
+            self._fold_into_guidance(node, node.children)
             node.children = []
         errors = sum(problem.is_error for problem in self._problems)
         below = self._resolve_children(node)
@@ -228,7 +228,7 @@ class _Reader:
             self._problems.append(item.points_cell.error(*message))
         return item.points
 
-    def _are_levels(self, maximum: Decimal, node: Node) -> bool:
+    def _are_scoring_levels(self, maximum: Decimal, node: Node) -> bool:
         """Return whether the rows under a criterion describe alternatives or deductions instead of its parts."""
         points = [self._items[child.key].points for child in node.walk()]
         given = [value for value in points if value is not None and value > 0]
@@ -238,7 +238,7 @@ class _Reader:
         is_unreadable = any(self._items[child.key].is_unreadable for child in node.children)
         return not given or (max(given) == maximum and (parts != maximum or is_unreadable))
 
-    def _fold(self, target: Node, nodes: Iterable[Node]) -> None:
+    def _fold_into_guidance(self, target: Node, nodes: Iterable[Node]) -> None:
         for node in nodes:
             for item in (self._items[other.key] for other in (node, *node.walk())):
                 points = item.points_cell.line or (written(item.points) if item.points else "")
@@ -268,7 +268,7 @@ class _Reader:
             if stated is not None and stated not in possible:
                 self._problems.append(_wrong_sum(cell, stated, so_far))
 
-    def _criteria(self) -> Iterator[CriterionV3]:
+    def _iter_criteria(self) -> Iterator[CriterionV3]:
         """Yield the criteria in order. A top-level heading becomes the section title of the first one below it."""
         groups = {node.code.partition(".")[0] for node in self._root.children}
         prefix = "A." if len(groups) > _MAX_GROUPS else ""

@@ -39,7 +39,8 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
         grids = [_sheet_grid(_delimited_sheet(_decode_unicode_text(raw)))._replace(name="")]
     cleaned = (
         grid._replace(
-            name=_clean(grid.name), rows=tuple(tuple(map(_clean, row)) for row in grid.rows)
+            name=_normalise_text(grid.name),
+            rows=tuple(tuple(map(_normalise_text, row)) for row in grid.rows),
         )
         for grid in grids
     )
@@ -48,7 +49,7 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
 
 def _delimited_sheet(text: str) -> Sheet:
     """Parse delimited text or pasted rows."""
-    separator = _separator([line for line in text.splitlines() if line.strip()])
+    separator = _detect_separator([line for line in text.splitlines() if line.strip()])
     sheet, error = _parse_rows(text, separator)
     if error is not None and error.fault.code is SheetCode.FILE_DAMAGED and separator == "\t":
         # Word does not escape quotation marks in the rows that it copies.
@@ -58,7 +59,7 @@ def _delimited_sheet(text: str) -> Sheet:
     return sheet
 
 
-def _separator(lines: list[str]) -> str:
+def _detect_separator(lines: list[str]) -> str:
     """Return the separator that most lines contain, or a tab, which leaves plain lines whole."""
     with_tab = sum("\t" in line for line in lines)
     # Names contain commas too, but with a space after them, and rarely two in every line.
@@ -111,7 +112,7 @@ def _cell_text(sheet: Sheet, row: int, column: int) -> str:
     return f"{text}0" if _LIKE_THOUSANDS.fullmatch(text) else text
 
 
-def _clean(text: str) -> str:
+def _normalise_text(text: str) -> str:
     """Return text in NFC with single spaces, converted from a legacy Vietnamese font if it uses one."""
     if not text:
         return text

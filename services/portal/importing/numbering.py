@@ -81,7 +81,7 @@ class Outline:
 
     def add(self, key: int, parts: tuple[str, ...], *, is_heading: bool = False) -> Node:
         """Add a row with the given number. A row without one is numbered by its position."""
-        style = HEADING if is_heading and not parts else self._style(parts)
+        style = HEADING if is_heading and not parts else self._numbering_style(parts)
         styles = [node.style for node in self.path]
         if style == HEADING:
             self.path.clear()
@@ -100,14 +100,14 @@ class Outline:
         if not is_numbered:
             own = (chr(ord("A") + (position - 1) % 26) if style == HEADING else str(position),)
         else:
-            own = parts[len(parent.written) :] if _continues(parent, parts) else parts
+            own = parts[len(parent.written) :] if _extends_parent_number(parent, parts) else parts
         code = f"{parent.code}.{'.'.join(own)}" if parent.code else ".".join(own)
         node = Node(key, code[0].upper().replace("Đ", "DD") + code[1:], style, parts)
         parent.children.append(node)
         self.path.append(node)
         return node
 
-    def _style(self, parts: tuple[str, ...]) -> str:
+    def _numbering_style(self, parts: tuple[str, ...]) -> str:
         if not parts or not parts[0].isalnum():
             return f"{BULLET}{'+' if parts == ('+',) else '' if parts else ' '}"
         if parts == ("I",) and any(node.written == ("H",) for node in self.path):
@@ -119,7 +119,7 @@ class Outline:
         """Return whether a numbered row can be under *parent*: 2.1 is not under 1, and nothing numbered is under a dash."""
         if parent.style.startswith((BULLET, f"{style}.")):
             return False
-        return _continues(parent, parts) or not style.startswith(f"{parent.style}.")
+        return _extends_parent_number(parent, parts) or not style.startswith(f"{parent.style}.")
 
 
 def _part_style(part: str) -> str:
@@ -128,7 +128,7 @@ def _part_style(part: str) -> str:
     return "I" if set(part) <= set("IVX") else "A" if part.isupper() else "a"
 
 
-def _continues(parent: Node, parts: tuple[str, ...]) -> bool:
+def _extends_parent_number(parent: Node, parts: tuple[str, ...]) -> bool:
     """Return whether a number repeats that of *parent*, as 2.1 does under 2 or under II."""
     prefix = parts[: len(parent.written)]
     if not prefix or len(prefix) == len(parts):

@@ -83,7 +83,7 @@ def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ScoresReading
     for node in source.outline.root.walk():
         item = source.items[node.key]
         named = by_name.get(_name_key(item.name), [])
-        code = _match(node.code, named, scoring, by_number=node not in extras)
+        code = _find_criterion_code(node.code, named, scoring, by_number=node not in extras)
         if code is not None and code in scoring.lines:
             levels |= set(node.walk()) if item.row.cell(SCORE.key).text else set()
             _read_score(item, code, scoring, reading)
@@ -104,7 +104,7 @@ def _name_key(name: str) -> str:
     return plain_words(shorten(name, _NAME_KEY_LENGTH, placeholder=""))
 
 
-def _match(
+def _find_criterion_code(
     number: str, named: Sequence[str], scoring: ScoringTableV3, *, by_number: bool
 ) -> str | None:
     """Return the code of the criterion or heading with this name; the number decides if the name does not."""

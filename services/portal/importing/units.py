@@ -154,8 +154,12 @@ def read_units(
     New codes avoid *taken*, the codes of all units and authorities in the log. A unit's cluster comes from
     its column, a section row, *default_cluster* or the title above the table, in that order.
     """
-    reader = _Reader(registry, taken)
-    lines = [line for table in tables for line in _lines(table, default_cluster, reader.problems)]
+    reader = _UnitListReader(registry, taken)
+    lines = [
+        line
+        for table in tables
+        for line in _iter_unit_rows(table, default_cluster, reader.problems)
+    ]
     # Codes that the list gives must not be derived for an earlier row.
     reader.reserved |= {
         plain_words(row.cell(CODE.key).text).upper().replace(" ", "-") for row, _, _ in lines
@@ -176,7 +180,9 @@ def _cluster_name(text: str) -> str:
     return f"Cụm {name}" if re.fullmatch(r"\d+|[IVX]+", name) else name
 
 
-def _lines(table: Table, default: str, problems: list[Problem]) -> Iterator[tuple[Row, Cell, Cell]]:
+def _iter_unit_rows(
+    table: Table, default: str, problems: list[Problem]
+) -> Iterator[tuple[Row, Cell, Cell]]:
     """Yield each unit's row, its name and the name of its cluster."""
     titles = (_CLUSTER_NAME.search(text.replace("\n", " ")) for text in table.titles)
     # "The clusters of the province" is the title of a list of several.
@@ -219,7 +225,7 @@ def _names_in(text: str, *, is_list: bool) -> list[str]:
     ]
 
 
-class _Reader:
+class _UnitListReader:
     """The units and clusters read so far, and the codes that are no longer free."""
 
     def __init__(self, registry: Registry, taken: Collection[str]) -> None:
@@ -238,9 +244,9 @@ class _Reader:
         cluster = self._cluster_code(cluster_cell.name())
         earlier = self._listed.setdefault(given or name_key(name), [])
         if earlier and given and name_key(earlier[0].name) != name_key(name):
-            raise CellError(_repeated(row.cell(CODE.key), earlier[0].cell))
+            raise CellError(_duplicate_unit_problem(row.cell(CODE.key), earlier[0].cell))
         if earlier and not given and earlier[0].cluster != cluster:
-            raise CellError(_repeated(cell, earlier[0].cell))
+            raise CellError(_duplicate_unit_problem(cell, earlier[0].cell))
         if any(unit.cluster == cluster for unit in earlier):
             self.problems.append(
                 cell.warning(
@@ -304,7 +310,7 @@ def ambiguous_unit(cell: Cell, codes: Iterable[str]) -> Problem:
     )
 
 
-def _repeated(cell: Cell, first: Cell) -> Problem:
+def _duplicate_unit_problem(cell: Cell, first: Cell) -> Problem:
     return cell.error(
         f"“{cell.line}” đã có ở dòng {first.row + 1}. Hai đơn vị khác nhau cần khác tên hoặc khác mã; "
         "một đơn vị thuộc hai cụm thì ghi cùng tên, cùng mã ở cột “Mã đơn vị”.",

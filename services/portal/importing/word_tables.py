@@ -26,11 +26,11 @@ _NOT_DISPLAYED: Final = frozenset({"pPr", "del", "moveFrom", "drawing", "pict", 
 def word_grids(parts: Mapping[str, bytes]) -> list[Grid]:
     """Return the tables of an unpacked .docx file in order; raise ``WorkbookError`` if it exceeds the limits."""
     reader = _DocumentReader(parts)
-    reader.read_blocks(_parse(parts[DOCUMENT_PART]))
+    reader.read_blocks(_parse_xml(parts[DOCUMENT_PART]))
     return reader.grids
 
 
-def _parse(part: bytes) -> Element:
+def _parse_xml(part: bytes) -> Element:
     """Parse XML into elements with local names, within the limits on their number and depth."""
     builder, bounds, parser = TreeBuilder(), Bounds(), expat.ParserCreate()
     depth = 0
@@ -41,12 +41,14 @@ def _parse(part: bytes) -> Element:
         if depth > _MAX_DEPTH:
             raise WorkbookError(SheetCode.FILE_UNSAFE, f"≤ {_MAX_DEPTH} cấp XML")
         bounds.element()
-        builder.start(_local(name), {_local(key): value for key, value in attributes.items()})
+        builder.start(
+            _local_name(name), {_local_name(key): value for key, value in attributes.items()}
+        )
 
     def end(name: str) -> None:
         nonlocal depth
         depth -= 1
-        builder.end(_local(name))
+        builder.end(_local_name(name))
 
     parser.StartElementHandler, parser.EndElementHandler = start, end
     parser.CharacterDataHandler = builder.data
@@ -54,35 +56,35 @@ def _parse(part: bytes) -> Element:
     return builder.close()
 
 
-def _local(name: str) -> str:
+def _local_name(name: str) -> str:
     return name.rpartition(":")[2]
 
 
-def _value(element: Element | None, path: str) -> str | None:
+def _attribute_value(element: Element | None, path: str) -> str | None:
     found = None if element is None else element.find(path)
     return None if found is None else found.get("val", "")
 
 
-def _integer(element: Element | None, path: str, default: int) -> int:
-    text = _value(element, path) or ""
+def _integer_attribute(element: Element | None, path: str, default: int) -> int:
+    text = _attribute_value(element, path) or ""
     return int(text) if re.fullmatch(r"[0-9]{1,4}", text) else default
 
 
-def _children(element: Element, *tags: str) -> Iterator[Element]:
+def _find_descendants(element: Element, *tags: str) -> Iterator[Element]:
     """Yield the nearest descendants with one of *tags*, looking through wrappers such as content controls."""
     for child in element:
         if child.tag in tags:
             yield child
         elif child.tag not in _NOT_DISPLAYED:
-            yield from _children(child, *tags)
+            yield from _find_descendants(child, *tags)
 
 
 class _Numbering:
     """The counters of a document's numbered lists, which advance paragraph by paragraph."""
 
     def __init__(self, parts: Mapping[str, bytes]) -> None:
-        root = _parse(parts.get("word/numbering.xml", b"<r/>"))
-        styles = _parse(parts.get("word/styles.xml", b"<r/>"))
+        root = _parse_xml(parts.get("word/numbering.xml", b"<r/>"))
+        styles = _parse_xml(parts.get("word/styles.xml", b"<r/>"))
         self._styles = {style.get("styleId"): style for style in styles.findall("style")}
         self._levels = {
             (definition.get("abstractNumId"), level.get("ilvl")): level
@@ -90,7 +92,8 @@ class _Numbering:
             for level in definition.findall("lvl")
         }
         self._definitions = {
-            item.get("numId"): _value(item, "abstractNumId") for item in root.findall("num")
+            item.get("numId"): _attribute_value(item, "abstractNumId")
+            for item in root.findall("num")
         }
         self._overrides = {
             (item.get("numId"), override.get("ilvl")): override
@@ -103,32 +106,37 @@ class _Numbering:
     def label(self, paragraph: Element) -> str:
         """Count a paragraph and return the number or bullet in front of it, if it has one."""
         properties = paragraph.find("pPr/numPr")
-        style = self._styles.get(_value(paragraph, "pPr/pStyle"))
+        style = self._styles.get(_attribute_value(paragraph, "pPr/pStyle"))
         if properties is None and style is not None:
             properties = style.find("pPr/numPr")
-        name, depth = _value(properties, "numId"), _integer(properties, "ilvl", 0)
+        name, depth = (
+            _attribute_value(properties, "numId"),
+            _integer_attribute(properties, "ilvl", 0),
+        )
         level = self._level(name, depth)
         if level is None:
             return ""
         # Lists with one definition share their counters unless one of them restarts.
         counters = self._counters.setdefault(self._definitions[name], {})
-        counters[depth] = counters.get(depth, _integer(level, "start", 1) - 1) + 1
+        counters[depth] = counters.get(depth, _integer_attribute(level, "start", 1) - 1) + 1
         if (name, depth) not in self._started:
             self._started.add((name, depth))
             override = self._overrides.get((name, str(depth)))
-            counters[depth] = _integer(override, "startOverride", counters[depth])
+            counters[depth] = _integer_attribute(override, "startOverride", counters[depth])
         for deeper in range(depth + 1, _LEVELS):
             counters.pop(deeper, None)
-        if _value(level, "numFmt") == "bullet":
+        if _attribute_value(level, "numFmt") == "bullet":
             return "-"
 
         def number(match: re.Match[str]) -> str:
             at = int(match[1]) - 1
             shown = self._level(name, at)
-            style = "decimal" if level.find("isLgl") is not None else _value(shown, "numFmt")
-            return _format_number(counters.get(at, _integer(shown, "start", 1)), style)
+            style = (
+                "decimal" if level.find("isLgl") is not None else _attribute_value(shown, "numFmt")
+            )
+            return _format_number(counters.get(at, _integer_attribute(shown, "start", 1)), style)
 
-        return re.sub(r"%([1-9])", number, (_value(level, "lvlText") or "")[:_MAX_LABEL])
+        return re.sub(r"%([1-9])", number, (_attribute_value(level, "lvlText") or "")[:_MAX_LABEL])
 
     def _level(self, name: str | None, depth: int) -> Element | None:
         if name not in self._definitions:
@@ -161,7 +169,7 @@ class _DocumentReader:
         """Collect the tables in the body or a cell, and return the text outside them."""
         lines: list[str] = []
         caption = ""
-        for block in _children(container, "p", "tbl"):
+        for block in _find_descendants(container, "p", "tbl"):
             if block.tag == "tbl":
                 self._read_table(block, caption)
                 caption = ""
@@ -172,7 +180,7 @@ class _DocumentReader:
         return "\n".join(lines)
 
     def _paragraph_text(self, paragraph: Element) -> str:
-        runs = _children(paragraph, "t", *_SPECIAL_CHARACTERS)
+        runs = _find_descendants(paragraph, "t", *_SPECIAL_CHARACTERS)
         text = "".join(_SPECIAL_CHARACTERS.get(run.tag) or run.text or "" for run in runs)
         return f"{self._numbering.label(paragraph)} {text}".strip()
 
@@ -180,15 +188,15 @@ class _DocumentReader:
         rows: list[tuple[str, ...]] = []
         areas: list[list[int]] = []
         above: dict[int, list[int]] = {}
-        for row in _children(table, "tr"):
+        for row in _find_descendants(table, "tr"):
             if row.find("trPr/del") is not None:
                 continue
-            cells = [""] * min(_integer(row, "trPr/gridBefore", 0), MAX_COLUMNS)
-            for cell in _children(row, "tc"):
-                column, span = len(cells), max(_integer(cell, "tcPr/gridSpan", 1), 1)
+            cells = [""] * min(_integer_attribute(row, "trPr/gridBefore", 0), MAX_COLUMNS)
+            for cell in _find_descendants(row, "tc"):
+                column, span = len(cells), max(_integer_attribute(cell, "tcPr/gridSpan", 1), 1)
                 text = self.read_blocks(cell)
                 self._bounds.fill(len(rows) + 1, column + span, len(text) // span, span)
-                if _value(cell, "tcPr/vMerge") in {"", "continue"} and column in above:
+                if _attribute_value(cell, "tcPr/vMerge") in {"", "continue"} and column in above:
                     above[column][2], text = len(rows), ""
                 else:
                     above[column] = [len(rows), column, len(rows), column + span - 1]

@@ -46,7 +46,9 @@ async def export_table(render: PageHandler, request: Request, parameter: str) ->
     stem = "-".join(re.findall(r"[A-Za-z0-9]+", request.scope["path"])) or "trang-dau"
     headers = {"content-disposition": f'attachment; filename="{stem}-{number}.{kind}"'}
     if kind == "csv":
-        return StreamingResponse(_csv(table, pages), media_type=spreadsheets.CSV, headers=headers)
+        return StreamingResponse(
+            _stream_csv(table, pages), media_type=spreadsheets.CSV, headers=headers
+        )
     rows: list[list[Cell]] = []
     async for page in pages:
         rows += page
@@ -68,7 +70,7 @@ async def _rows_by_page(
     render: PageHandler, request: Request, content: PageContent, table: PageTable
 ) -> AsyncIterator[list[list[Cell]]]:
     if any(name in request.query_params for name in _PAGING_PARAMETERS):
-        content = await _read_page(render, _at_page(request, ""))
+        content = await _read_page(render, _request_for_page(request, ""))
     elif content.next_page is None:
         yield table.rows
         return
@@ -80,10 +82,10 @@ async def _rows_by_page(
         yield part.rows
         if content.next_page is None:
             return
-        content = await _read_page(render, _at_page(request, content.next_page))
+        content = await _read_page(render, _request_for_page(request, content.next_page))
 
 
-def _at_page(request: Request, link: str) -> Request:
+def _request_for_page(request: Request, link: str) -> Request:
     """Return *request* with its paging parameters replaced by those of *link*."""
     query = [
         pair for pair in request.query_params.multi_items() if pair[0] not in _PAGING_PARAMETERS
@@ -92,7 +94,9 @@ def _at_page(request: Request, link: str) -> Request:
     return Request({**request.scope, "query_string": urlencode(query).encode()})
 
 
-async def _csv(table: PageTable, pages: AsyncIterator[list[list[Cell]]]) -> AsyncIterator[bytes]:
+async def _stream_csv(
+    table: PageTable, pages: AsyncIterator[list[list[Cell]]]
+) -> AsyncIterator[bytes]:
     yield spreadsheets.csv_file(table.head, ())
     async for rows in pages:
         yield spreadsheets.csv_rows(rows)

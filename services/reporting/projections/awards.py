@@ -230,7 +230,7 @@ def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Row
 
 @AWARDS.on_withdrawn(b.BallotOpened, b.TieDecided, b.TitleAgreed)
 def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
-    for proposal in lapsing_proposals(entry, item, rows):
+    for proposal in proposals_of_annulled_result(entry, item, rows):
         rows.delete(proposals, entry.subject, proposal["title"], proposal["unit"])
         _delete_refusal(entry, rows, proposal["unit"], proposal["title"])
 
@@ -274,7 +274,7 @@ def _on_notice_withdrawn(entry: ProjectedEntry, item: b.ResultNotified, rows: Ro
     _delete_notices(entry, item, rows)
 
 
-def lapsing_proposals(
+def proposals_of_annulled_result(
     entry: ProjectedEntry, item: b.BallotOpened | b.TieDecided | b.TitleAgreed, rows: Rows
 ) -> list[Row]:
     """

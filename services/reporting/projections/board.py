@@ -55,7 +55,7 @@ def boards(read: ReadSnapshot, cycles: Sequence[str], now: datetime | None = Non
     results = []
     for cycle in cycles:
         today = local_day(moment) if moment else date(int(cycle.rpartition("/")[2]), 1, 1)
-        results.append(cycle_progress(_records(read, cycle, today, empty), today))
+        results.append(cycle_progress(_load_cycle_records(read, cycle, today, empty), today))
     return results
 
 
@@ -73,7 +73,9 @@ def _empty_reports(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
     return {position for event, position in empty if (event,) not in signed}
 
 
-def _records(read: ReadSnapshot, cycle: str, today: date, empty: Collection[int]) -> CycleRecords:
+def _load_cycle_records(
+    read: ReadSnapshot, cycle: str, today: date, empty: Collection[int]
+) -> CycleRecords:
     authority, cluster, digits = cycle.split("/")
     year, rules = int(digits), cycle_regulation(read, cycle)
     organised = organisation(read, cluster, year, authority) or UNSAID

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Literal, get_args
 
 from services.reporting.columns import code, document, moment, number, position, read_model, text
 from services.reporting.projection import Projection
-from services.reporting.projections.awards import awards, lapsing_proposals, proposals
+from services.reporting.projections.awards import awards, proposals, proposals_of_annulled_result
 from services.reporting.projections.ballots import ballots, withdrawal_reason
 from services.reporting.projections.conferences import cluster_reports, conferences
 from services.reporting.projections.ranking import rankings
@@ -43,7 +43,7 @@ ANNULMENTS = Projection("annulments", "Kết quả bị hủy", "Annulled result
 
 @ANNULMENTS.on_withdrawn(b.BallotOpened, b.TieDecided, b.TitleAgreed)
 def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
-    lapsed = lapsing_proposals(entry, item, rows)
+    lapsed = proposals_of_annulled_result(entry, item, rows)
     ballot = rows.get(ballots, entry.subject, item.ballot)
     if isinstance(item, b.TitleAgreed) and lapsed:
         about, for_year, decided_at = lapsed[0]["title"], None, lapsed[0]["position"]
@@ -132,7 +132,7 @@ class _CycleResults:
         ballot = next((row for row in self.ballots if row["ballot"] == proposal["ballot"]), None)
         return int((ballot or proposal)["position"])
 
-    def proposals_behind(self, award: Row) -> list[Row]:
+    def proposals_leading_to_award(self, award: Row) -> list[Row]:
         """
         Return the proposals that led to an award.
 
@@ -150,7 +150,7 @@ class _CycleResults:
         the argument *since*.
         """
         return any(
-            proposal in self.proposals_behind(award)
+            proposal in self.proposals_leading_to_award(award)
             and (award["state"] != "decided" or award["position"] > since)
             for award in self.awards
         )
@@ -202,7 +202,7 @@ def _outdated_by_new_ranking(
             "cluster-report", None, None, "ranking", results.report["position"], since
         )
     for row in results.awards_before(since):
-        behind = results.proposals_behind(row)
+        behind = results.proposals_leading_to_award(row)
         if behind and all(proposal in stale for proposal in behind):
             yield OutdatedResult(
                 "award", row["award"], row["unit"], "ranking", row["position"], since
@@ -237,6 +237,9 @@ def _outdated_by_annulment(results: _CycleResults, annulment: Row) -> Iterator[O
         yield OutdatedResult("cluster-report", None, None, "annulment", report["position"], since)
     for row in results.awards_before(since):
         unit = row["unit"]
-        rests_on_it = about in (row["award"], row["replaces"]) or not results.proposals_behind(row)
+        rests_on_it = about in (
+            row["award"],
+            row["replaces"],
+        ) or not results.proposals_leading_to_award(row)
         if unit in annulment["units"] and rests_on_it and (unit, about) not in proposed:
             yield OutdatedResult("award", row["award"], unit, "annulment", row["position"], since)

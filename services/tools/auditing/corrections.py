@@ -50,7 +50,7 @@ def explain_corrections(
         or (isinstance(recorded.data, b.TitleAgreed) and recorded.data.title in questions)
     }
 
-    def concerns(original: RecordedEvent[EventData]) -> bool:
+    def is_about_result(original: RecordedEvent[EventData]) -> bool:
         data = original.data
         if original.event.subject != facts.cycle:
             return False
@@ -64,7 +64,7 @@ def explain_corrections(
 
     # Newest first, so that a correction in the chain brings in every earlier version of its item.
     for original, remedy in reversed(facts.replacements):
-        if not (items & {original.position, remedy.position} or concerns(original)):
+        if not (items & {original.position, remedy.position} or is_about_result(original)):
             continue
         items.add(original.position)
         author = remedy.event.source.rpartition("/")[2]

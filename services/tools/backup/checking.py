@@ -17,7 +17,7 @@ from services.tools.backup.create import ARCHIVE, EVIDENCE, read_model_schemas
 from services.tools.backup.manifest import (
     MANIFEST,
     MAX_FILE_BYTES,
-    BackupFaultError,
+    InvalidBackupError,
     Manifest,
     ManifestFingerprints,
     check_files,
@@ -64,7 +64,7 @@ def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> Veri
     Verify a backup against a trust policy (a list of trusted keys) that does not come from the backup itself.
 
     If the argument *figures* is true, also rebuild the read models and compare them with the hashes in the
-    backup. Raises :class:`BackupFaultError` or an archive verification error that names the file or log
+    backup. Raises :class:`InvalidBackupError` or an archive verification error that names the file or log
     position.
     """
     manifest = read_manifest(folder)
@@ -73,16 +73,16 @@ def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> Veri
     if (manifest.origin, manifest.log.sealed) != (restoration.origin, restoration.sealed):
         actual = f"{manifest.origin} {manifest.log.sealed}"
         expected = f"{restoration.origin} {restoration.sealed}"
-        raise BackupFaultError(MANIFEST, expected, actual)
+        raise InvalidBackupError(MANIFEST, expected, actual)
     beyond = parse_snapshot(read_inside(folder, REDIS, MAX_FILE_BYTES))
     for position, raw in enumerate(beyond.entries, restoration.sealed + 1):
         try:
             restoration.add(raw)
         except EntryError as error:
-            raise BackupFaultError(f"{REDIS} {position}", "an entry", str(error)) from None
+            raise InvalidBackupError(f"{REDIS} {position}", "an entry", str(error)) from None
     if restoration.kept.position != manifest.log.position:
         actual = str(restoration.kept.position)
-        raise BackupFaultError(REDIS, f"{manifest.log.position} entries", actual)
+        raise InvalidBackupError(REDIS, f"{manifest.log.position} entries", actual)
     equal, unlike = _compare_read_models(manifest.figures if figures else None, restoration)
     _check_evidence(folder, manifest, restoration)
     return VerifiedBackup(manifest, restoration, beyond, equal, unlike)
@@ -104,7 +104,7 @@ def _compare_read_models(
         return (), ()
     if figures.position > restoration.kept.position:
         actual = str(figures.position)
-        raise BackupFaultError("figures", f"at most position {restoration.kept.position}", actual)
+        raise InvalidBackupError("figures", f"at most position {restoration.kept.position}", actual)
     current_shapes = read_model_schemas()
     built = fingerprints_at(lambda *page: read_log_page(restoration, *page), figures.position)
     unlike = sorted(
@@ -113,7 +113,7 @@ def _compare_read_models(
     equal = sorted(figures.fingerprints.keys() - set(unlike))
     for name in equal:
         if built[name] != figures.fingerprints[name]:
-            raise BackupFaultError(
+            raise InvalidBackupError(
                 f"read model {name} @ {figures.position}", figures.fingerprints[name], built[name]
             )
     return tuple(equal), tuple(unlike)
@@ -130,13 +130,15 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: Restoration) 
     for file in manifest.files:
         name = file.path.rpartition("/")[2]
         if file.path.startswith(f"{EVIDENCE}/files/") and name != file.sha256:
-            raise BackupFaultError(file.path, f"sha256 {name}", file.sha256)
+            raise InvalidBackupError(file.path, f"sha256 {name}", file.sha256)
     if manifest.evidence is None:
         return
     for position, sha256 in _evidence_recorded_as_stored(restoration):
         if sha256 not in present:
             where = f"{EVIDENCE} {sha256}"
-            raise BackupFaultError(where, f"stored (position {position})", "không có / is missing")
+            raise InvalidBackupError(
+                where, f"stored (position {position})", "không có / is missing"
+            )
 
 
 def _evidence_recorded_as_stored(restoration: Restoration) -> Iterator[tuple[int, str]]:

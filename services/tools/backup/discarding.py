@@ -13,7 +13,7 @@ from sqlalchemy import MetaData
 
 from services.archive.store import SealedLog
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
-from services.tools.operations.founding_record import FoundingRecord
+from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.operations.log_commands import HOME, Home, RedisUrl, exit_on_error
 from services.tools.operations.redis_connection import ANSWER_SECONDS
@@ -96,7 +96,7 @@ def discard(
     are moved to HOME/discarded.
     """
     with exit_on_error():
-        record = FoundingRecord.read(home)
+        record = GenesisRecord.read(home)
         settings = BackupSettings.with_overrides(
             origin=record.origin,
             archive_dir=archive,
@@ -117,7 +117,7 @@ def discard(
 
 
 async def _discard_log(
-    settings: BackupSettings, record: FoundingRecord, *, remove: bool
+    settings: BackupSettings, record: GenesisRecord, *, remove: bool
 ) -> LogContents:
     client = new_client(settings.redis_url.get_secret_value())
     try:

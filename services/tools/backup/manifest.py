@@ -27,7 +27,7 @@ _SUM: Final = re.compile(rf"([0-9a-f]{{64}})  {re.escape(MANIFEST)}\n")
 Sha256 = Annotated[str, Field(pattern=r"^[0-9a-f]{64}$")]
 
 
-class BackupFaultError(ArchiveFaultError):
+class InvalidBackupError(ArchiveFaultError):
     """A backup failed verification against its manifest or its log."""
 
     remedy = "Dùng một bản sao lưu khác. / Use another backup."
@@ -112,7 +112,7 @@ def checksum_file_content(manifest: bytes) -> str:
 
 
 def read_manifest(folder: Path) -> Manifest:
-    """Read a backup's manifest; raise :class:`BackupFaultError` if invalid, ``ArchiveUnreadableError`` if missing."""
+    """Read a backup's manifest; raise :class:`InvalidBackupError` if invalid, ``ArchiveUnreadableError`` if missing."""
     try:
         return Manifest.model_validate_json(_manifest_bytes(folder))
     except ValidationError as error:
@@ -136,21 +136,21 @@ def check_files(folder: Path, files: list[ManifestFile]) -> None:
     """
     Check that *folder* contains exactly *files*, each with the listed size and hash.
 
-    Raises :class:`BackupFaultError` naming the first file that differs, is missing or is not listed. A path
+    Raises :class:`InvalidBackupError` naming the first file that differs, is missing or is not listed. A path
     that points outside the folder counts as missing.
     """
     listed = {file.path for file in files}
     if len(listed) != len(files):
-        raise BackupFaultError(MANIFEST, "each file once", "one of them twice")
+        raise InvalidBackupError(MANIFEST, "each file once", "one of them twice")
     present = set(_list_files(folder)) - {MANIFEST, SUM}
     for path in sorted(listed - present):
-        raise BackupFaultError(path, "tệp này / this file", "không có / is missing")
+        raise InvalidBackupError(path, "tệp này / this file", "không có / is missing")
     for path in sorted(present - listed):
-        raise BackupFaultError(path, "không có tệp này / no such file", "một tệp thừa / a file")
+        raise InvalidBackupError(path, "không có tệp này / no such file", "một tệp thừa / a file")
     for file in files:
         size, digest = size_and_sha256(folder / file.path)
         if (size, digest) != (file.bytes, file.sha256):
-            raise BackupFaultError(
+            raise InvalidBackupError(
                 file.path, f"{file.bytes} bytes, sha256 {file.sha256}", f"{size} bytes, {digest}"
             )
 
@@ -169,18 +169,18 @@ def _manifest_bytes(folder: Path) -> bytes:
     checksum_line = read_inside(folder, SUM, 1000)
     match = _SUM.fullmatch(checksum_line.decode("ascii", "replace"))
     if match is None:
-        raise BackupFaultError(SUM, f"sha256  {MANIFEST}", ascii(checksum_line[:80]))
+        raise InvalidBackupError(SUM, f"sha256  {MANIFEST}", ascii(checksum_line[:80]))
     raw = read_inside(folder, MANIFEST, MAX_FILE_BYTES)
     actual = hashlib.sha256(raw).hexdigest()
     if actual != match[1]:
-        raise BackupFaultError(MANIFEST, f"sha256 {match[1]} ({SUM})", actual)
+        raise InvalidBackupError(MANIFEST, f"sha256 {match[1]} ({SUM})", actual)
     return raw
 
 
-def _invalid_manifest_error(error: ValidationError) -> BackupFaultError:
+def _invalid_manifest_error(error: ValidationError) -> InvalidBackupError:
     first = error.errors(include_url=False, include_input=False, include_context=False)[0]
     place = ".".join(str(part) for part in first["loc"])
-    return BackupFaultError(f"{MANIFEST} {place}".rstrip(), "a manifest of v 1", first["msg"])
+    return InvalidBackupError(f"{MANIFEST} {place}".rstrip(), "a manifest of v 1", first["msg"])
 
 
 def _list_files(folder: Path) -> Iterator[str]:
@@ -195,6 +195,6 @@ def _list_files(folder: Path) -> Iterator[str]:
             if stat.S_ISREG(mode):
                 yield relative
             elif not stat.S_ISDIR(mode):
-                raise BackupFaultError(
+                raise InvalidBackupError(
                     relative, "tệp / a plain file", "thứ khác / a link or special file"
                 )

@@ -20,7 +20,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
-from services.tools.backup.manifest import BackupFaultError
+from services.tools.backup.manifest import InvalidBackupError
 from thidua.contracts import SERVICES
 from thidua.errors import LogCorruptError
 from thidua.log.names import order
@@ -77,13 +77,13 @@ class RedisSnapshot(_SnapshotModel):
 
 
 def parse_snapshot(raw: bytes) -> RedisSnapshot:
-    """Parse a stored Redis snapshot; raise :class:`BackupFaultError` if it is invalid."""
+    """Parse a stored Redis snapshot; raise :class:`InvalidBackupError` if it is invalid."""
     try:
         return RedisSnapshot.model_validate_json(raw)
     except ValidationError as error:
         first = error.errors(include_url=False, include_input=False, include_context=False)[0]
         place = ".".join(str(part) for part in first["loc"])
-        raise BackupFaultError(
+        raise InvalidBackupError(
             f"{FILE} {place}".rstrip(), "a Redis snapshot", first["msg"]
         ) from None
 

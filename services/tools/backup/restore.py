@@ -30,7 +30,7 @@ from services.tools.backup.restore_files import (
 )
 from services.tools.backup.witnesses import (
     EntriesLostError,
-    WitnessesSilentError,
+    WitnessesUnreachableError,
     WitnessResponses,
     check_no_entries_lost,
     query_witnesses,
@@ -174,7 +174,7 @@ class _RestorePlan:
         answers = await query_witnesses(self.folder, self.policy, ours)
         try:
             check_no_entries_lost(answers, self.policy, ours)
-        except (EntriesLostError, WitnessesSilentError) as error:
+        except (EntriesLostError, WitnessesUnreachableError) as error:
             if not self.accept_loss:
                 raise
             note(str(error))

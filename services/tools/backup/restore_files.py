@@ -23,7 +23,7 @@ from services.reporting.rebuild import rebuild
 from services.reporting.temporary_rebuilds import fingerprints_at
 from services.tools.backup.checking import read_log_page
 from services.tools.backup.create import ARCHIVE, EVIDENCE
-from services.tools.backup.manifest import BackupFaultError, check_files, read_keys_manifest
+from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
 from services.tools.backup.redis_state import restore_pending_events, restore_snapshot
 from services.tools.operations.init import CHECKPOINT_KEY, PRIVATE, RECORD, SIGNING_SERVICES
 from services.tools.operations.restore_log import inspect_redis, restore
@@ -157,7 +157,7 @@ async def restore_backup(
     Restore a backup by writing the evidence files, the archive, the read models and finally Redis.
 
     If the argument *verify* is true, the read models are checked against the log before Redis is written. A
-    mismatch raises :class:`BackupFaultError`.
+    mismatch raises :class:`InvalidBackupError`.
     """
     restoration = checked.restoration
     redis_contents = await inspect_redis(place.log, restoration)
@@ -198,7 +198,7 @@ def _build_read_models(engine: Engine, checked: VerifiedBackup, *, verify: bool)
     served, expected = fingerprints(engine), fingerprints_at(pages, restoration.kept.position)
     for name, actual in served.items():
         if actual != expected[name]:
-            raise BackupFaultError(f"read model {name}", expected[name], actual)
+            raise InvalidBackupError(f"read model {name}", expected[name], actual)
     return tuple(sorted(served))
 
 

@@ -44,7 +44,7 @@ class EntriesLostError(StopError):
         self.most = most
 
 
-class WitnessesSilentError(RetryError):
+class WitnessesUnreachableError(RetryError):
     """An error raised when too few witnesses responded to confirm that the backup contains the whole log."""
 
     remedy = (
@@ -101,10 +101,10 @@ def check_no_entries_lost(answers: WitnessResponses, policy: Policy, size: int) 
     Raise an error unless the witnesses (independent servers that track the log) confirm that the backup is complete.
 
     Raise :class:`EntriesLostError` if a witness has seen more than *size* log entries. Raise
-    :class:`WitnessesSilentError` if too many witnesses did not respond, because those witnesses could have
+    :class:`WitnessesUnreachableError` if too many witnesses did not respond, because those witnesses could have
     signed a longer log without the others.
     """
     if answers.beyond:
         raise EntriesLostError(size, answers.beyond)
     if policy.quorum != NONE and policy.suffices(set(answers.silent)):
-        raise WitnessesSilentError(answers.silent)
+        raise WitnessesUnreachableError(answers.silent)

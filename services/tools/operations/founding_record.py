@@ -37,7 +37,7 @@ class RecordUnreadableError(RejectError):
 
 
 @dataclass(frozen=True, slots=True)
-class FoundingRecord:
+class GenesisRecord:
     """
     The record of how a log was initialised: its name, its number of initial entries and its public keys.
 
@@ -57,7 +57,7 @@ class FoundingRecord:
         return self.root_kid.partition("/")[0]
 
     @classmethod
-    def read(cls, home: Path) -> FoundingRecord:
+    def read(cls, home: Path) -> GenesisRecord:
         """
         Read the genesis record in the folder *home*, or raise :class:`RecordUnreadableError`.
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import typer
 
-from services.tools.operations.founding_record import FoundingRecord
+from services.tools.operations.founding_record import GenesisRecord
 from thidua.cli.answers import Exit
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.client.identity import DEFAULT_URL, read_key
@@ -90,7 +90,7 @@ def judge_version(
 
 def root_publisher(home: Path, root_key: Path | None) -> Publisher:
     """Return an event publisher that signs with the root key, on behalf of the authority that owns the log."""
-    record = FoundingRecord.read(home)
+    record = GenesisRecord.read(home)
     key = read_key(root_key or home / "keys" / "root.pem")
     return Publisher(record.origin, f"/authorities/{record.authority}", record.root_kid, key)
 

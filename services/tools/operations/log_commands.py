@@ -18,7 +18,7 @@ from services.archive.trimming import NotTrimmedError, trim_log_to
 from services.tools.operations.authority_keys import authority_keys
 from services.tools.operations.clear_alarm import clear_archive_alarm
 from services.tools.operations.correct_clock import correct_clock
-from services.tools.operations.founding_record import FoundingRecord
+from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.operations.judge_version import judge_version
 from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
@@ -74,7 +74,7 @@ def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
     if policy is not None:
         return policy_in(policy, archive)
     try:
-        record = FoundingRecord.read(home)
+        record = GenesisRecord.read(home)
         return Policy(NoteKey.parse(record.archive_vkey), root_spki=record.root_spki)
     except ThiduaError as error:
         raise NotRestoredError(

@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
-from services.tools.operations.founding_record import FoundingRecord, has_example_domain, new_origin
+from services.tools.operations.founding_record import GenesisRecord, has_example_domain, new_origin
 from services.tools.operations.init import (
     CHECKPOINT_KEY,
     RECORD,
@@ -204,7 +204,7 @@ def check_log_name(folder: Path, origin: str) -> None:
     """
     home = folder / FOUNDING
     if (home / RECORD).exists():
-        recorded = FoundingRecord.read(home).origin
+        recorded = GenesisRecord.read(home).origin
         if recorded and recorded != origin:
             raise LogNameMismatchError(recorded, origin)
     elif has_example_domain(origin) and not origin.startswith("sandbox/"):
@@ -268,7 +268,7 @@ class Provision:
         """
         home, stored = self.folder / FOUNDING, self.folder / ORIGIN_FILE
         if not origin and (home / RECORD).exists():
-            origin = FoundingRecord.read(home).origin
+            origin = GenesisRecord.read(home).origin
         if not origin and stored.exists():
             # A set-up in progress keeps its name, but a discarded sandbox must not pass its own on.
             earlier = stored.read_text(encoding="utf-8")
@@ -297,9 +297,7 @@ class Provision:
             root = SigningKey.from_pem((keys / "root.pem").read_bytes())
             self._write_if_changed("root_spki", APPLICATION_UID, root.verifying_key.spki)
         elif (home / RECORD).exists():
-            self._write_if_changed(
-                "root_spki", APPLICATION_UID, FoundingRecord.read(home).root_spki
-            )
+            self._write_if_changed("root_spki", APPLICATION_UID, GenesisRecord.read(home).root_spki)
 
     def _role_password(self, name: str, store: StoreAddress, role: str) -> str:
         """

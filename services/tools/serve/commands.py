@@ -16,7 +16,7 @@ import typer
 from dotenv import set_key
 
 from services.access.settings import ACCESS, Mode
-from services.tools.operations.founding_record import FoundingRecord
+from services.tools.operations.founding_record import GenesisRecord
 from services.tools.scenarios.forwarder import serve_proxy
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.serve.deployment import deployment
@@ -201,7 +201,7 @@ def _without_none(settings: Mapping[str, str | None]) -> dict[str, str]:
 
 
 def _welcome_lines(folder: DataFolder, site: str, link: InvitationLink | None) -> Iterator[str]:
-    record = FoundingRecord.read(folder.home)
+    record = GenesisRecord.read(folder.home)
     command = f"thidua admin --data {shlex.quote(str(folder.path))}"
     yield f"Đang chạy / running: {site}/"
     yield f"  sổ / log:                 {record.origin}"

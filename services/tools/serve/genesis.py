@@ -9,7 +9,7 @@ from unicodedata import normalize
 from dotenv import set_key
 
 from services.access.settings import ACCESS
-from services.tools.operations.founding_record import FoundingRecord
+from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import (
     LogLostError,
     existing_log_name,
@@ -61,7 +61,7 @@ def ensure_log(
         # The first start was killed between writing the log and writing its record.
         asyncio.run(recreate_genesis_record(folder.home, redis_url))
     if folder.record.exists():
-        record = FoundingRecord.read(folder.home)
+        record = GenesisRecord.read(folder.home)
         recorded = saved | {ORIGIN: record.origin, AUTHORITY: record.authority}
         for setting, value in (saved | dict(options)).items():
             if normalize("NFC", value.strip()) != normalize(

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 from dotenv import dotenv_values
 from sqlalchemy import URL
 
-from services.tools.operations.founding_record import FoundingRecord
+from services.tools.operations.founding_record import GenesisRecord
 from services.tools.serve.data_folder import FolderError
 
 if TYPE_CHECKING:
@@ -50,7 +50,7 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_REDIS_FOLDER": str(folder.redis),
     }
     if folder.record.exists():
-        record = FoundingRecord.read(folder.home)
+        record = GenesisRecord.read(folder.home)
         fixed |= {"THIDUA_ORIGIN": record.origin, "THIDUA_ROOT_SPKI": record.root_spki}
     # NAME_FILE takes precedence over NAME: one left in the shell would lead to another deployment.
     unset = {f"{name}_FILE": "" for name in fixed}

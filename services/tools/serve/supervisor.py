@@ -58,7 +58,7 @@ def rotate_log_file(log: Path, limit: int = LOG_BYTES) -> None:
 
 
 @dataclass(slots=True)
-class _Child:
+class _ChildProcess:
     name: str
     log: Path
     started: float
@@ -81,10 +81,10 @@ class Supervisor:
     def run(self, on_ready: Callable[[], None]) -> NoReturn:
         """Supervise until interrupted; call *on_ready* when all processes are ready for the first time."""
         system, now = self._system, time.monotonic()
-        children = [_Child(REDIS, system.valkey.folder / "server.log", now)]
+        children = [_ChildProcess(REDIS, system.valkey.folder / "server.log", now)]
         for name in ALL:
             system.launch(name)
-            children.append(_Child(name, system.folder / f"{name}.log", now))
+            children.append(_ChildProcess(name, system.folder / f"{name}.log", now))
         slow_at = now + SLOW_SECONDS
         while True:
             for child in children:
@@ -103,7 +103,7 @@ class Supervisor:
                     )
             time.sleep(POLL_SECONDS)
 
-    def _check_child(self, child: _Child, now: float) -> None:
+    def _check_child(self, child: _ChildProcess, now: float) -> None:
         if child.restart_at is not None:
             if now >= child.restart_at:
                 child.started, child.restart_at = now, None

@@ -34,7 +34,7 @@ _STYLESHEET: Final = Path(rendering.__file__).parent / "static" / "thidua.css"
 _MAX_BODY_BYTES: Final = 4096
 
 
-class _Answers(BaseModel):
+class _SetupAnswers(BaseModel):
     """The fields of the form."""
 
     name: Annotated[str, Field(alias=NAME)]
@@ -104,7 +104,9 @@ def setup_app(
             return JSONResponse({"error": "link"}, HTTPStatus.FORBIDDEN)
         body = await request.body()
         try:
-            answers = _Answers.model_validate_json(body if len(body) <= _MAX_BODY_BYTES else b"")
+            answers = _SetupAnswers.model_validate_json(
+                body if len(body) <= _MAX_BODY_BYTES else b""
+            )
             code = (
                 {AUTHORITY: answers.authority.strip().upper()} if answers.authority.strip() else {}
             )

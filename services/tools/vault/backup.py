@@ -11,7 +11,7 @@ from pydantic import BaseModel, ConfigDict, ValidationError
 from services.tools.backup.atomic_folder import Draft
 from services.tools.backup.manifest import (
     MAX_FILE_BYTES,
-    BackupFaultError,
+    InvalidBackupError,
     KeysManifest,
     check_files,
     read_keys_manifest,
@@ -96,14 +96,14 @@ def restore(
 
 
 def read_vault_backup(folder: Path) -> VaultBackup:
-    """Read and check a vault backup; raise :class:`BackupFaultError`, which names the file but never a value in it."""
+    """Read and check a vault backup; raise :class:`InvalidBackupError`, which names the file but never a value in it."""
     check_files(folder, read_keys_manifest(folder).files)
     try:
         return VaultBackup.model_validate_json(read_inside(folder, FILE, MAX_FILE_BYTES))
     except ValidationError as error:
         first = error.errors(include_url=False, include_input=False, include_context=False)[0]
         place = ".".join(str(part) for part in first["loc"])
-        raise BackupFaultError(f"{FILE} {place}", "a copy of the vault", first["type"]) from None
+        raise InvalidBackupError(f"{FILE} {place}", "a copy of the vault", first["type"]) from None
 
 
 def _erasure_from_event(row: DisclosedRow, position: int, event: PersonalDataErased) -> Erasure:

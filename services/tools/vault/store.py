@@ -85,7 +85,7 @@ class NotInVaultError(RejectError):
         )
 
 
-class RefTakenError(RejectError):
+class DuplicateReferenceError(RejectError):
     """The error raised if a ``ref`` is already used for different content, or belonged to an erased row."""
 
     remedy = (
@@ -158,13 +158,13 @@ class Vault:
         self._engine.dispose()
 
     def put(self, row: DisclosedRow) -> bool:
-        """Store a row and return whether it is new; raise :class:`RefTakenError` if its ``ref`` is used for other content."""
+        """Store a row and return whether it is new; raise :class:`DuplicateReferenceError` if its ``ref`` is used for other content."""
         with self._transaction() as connection:
             existing = _find_row(connection, row.ref)
             if (existing is not None and existing != row) or _find_erasure(
                 connection, row.ref
             ) is not None:
-                raise RefTakenError(row.ref)
+                raise DuplicateReferenceError(row.ref)
             if existing is None:
                 connection.execute(insert(_rows).values(**row.model_dump(mode="json")))
         return existing is None

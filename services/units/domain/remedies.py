@@ -182,7 +182,7 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
         ):
             return check_scoring_open(context) or check_not_own_unit(context, unit)
         case u.PaperAttached(event=event) if context.event.unit is not None:
-            return signed_documents.check_attacher(context, event)
+            return signed_documents.check_may_attach_document(context, event)
         case c.ClassesAdopted():
             return classes.check_classes_withdrawable(context)
         case c.UnitClassed(unit=unit):

@@ -17,14 +17,14 @@ def judge_paper_attached(data: u.PaperAttached, context: CycleContext) -> Judgem
     That event's publisher attaches each file once. The ranking is published by the service itself, so the
     chair or deputy attaches its document.
     """
-    if refusal := check_publisher(context, data) or check_attacher(context, data.event):
+    if refusal := check_publisher(context, data) or check_may_attach_document(context, data.event):
         return refusal
     if (data.event, data.document) in context.cycle.signed:
         return Refused(Code.ALREADY_DONE, {"what": Fact.SIGNED_PAPER(data.document)})
     return Recorded()
 
 
-def check_attacher(context: CycleContext, event: str) -> Refused | None:
+def check_may_attach_document(context: CycleContext, event: str) -> Refused | None:
     """
     Refuse a publisher that may not attach a signed document to an event.
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final
 
-from services.ballots.page.setup import BallotSetup, BoxedVote, VoteLookup, Voter
+from services.ballots.page.setup import BallotBoxVote, BallotSetup, VoteLookup, Voter
 from services.ballots.page.site import page_routes
 from tests.shared.browser.door import PROBLEM, Answer, Chains, Served, body_of, respond
 from tests.shared.voting.making import found
@@ -47,7 +47,7 @@ class Desk(Served):
     bodies: list[bytes] = field(default_factory=list)
     running: list[dict[str, Any]] = field(default_factory=list)
     missing: set[str] = field(default_factory=set)
-    box: dict[str, BoxedVote] = field(default_factory=dict)
+    box: dict[str, BallotBoxVote] = field(default_factory=dict)
     """The votes in the ballot box, by tracker."""
     read_to: int | None = None
     """The log position that the page's service has read up to; ``None`` means all accepted events."""
@@ -134,7 +134,7 @@ class Desk(Served):
                 tracker: replace(vote, state="replaced") if vote.unit == unit else vote
                 for tracker, vote in self.box.items()
             }
-            boxed = BoxedVote(unit, data.sequence, "counts", checked=False, text=data.vote)
+            boxed = BallotBoxVote(unit, data.sequence, "counts", checked=False, text=data.vote)
             self.box[data.tracker] = boxed
             self.held.ballots.append(ballot)
             self.held.writer.ballot(ballot.text)

@@ -29,7 +29,7 @@ from thidua.signing import Algorithm, SigningKey
 from thidua.testing.story import local
 
 if TYPE_CHECKING:
-    from services.ballots.page.setup import BallotSetup, BoxedVote
+    from services.ballots.page.setup import BallotBoxVote, BallotSetup
     from tests.ballots.secret.phieu_kin import Held
 
 
@@ -155,7 +155,7 @@ def test_an_election_to_an_office_is_called_so(about: str, said: str) -> None:
     assert told(held)["matter"]["vi"] == said
 
 
-def boxed(held: Held, tracker: str) -> BoxedVote | None:
+def boxed(held: Held, tracker: str) -> BallotBoxVote | None:
     box = find_vote(held.story.fold, 812, CYCLE, NAME, tracker)
     assert box is not None
     assert (box.fingerprint, box.position) == (held.election.fingerprint, 812)

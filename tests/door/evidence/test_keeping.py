@@ -9,7 +9,7 @@ import pytest
 
 from services.door.admission import NotAdmittedError
 from services.door.evidence.scanning import (
-    NoVerdictError,
+    NoScanResultError,
     ScannerUnavailableError,
     TooLargeToScanError,
 )
@@ -143,7 +143,7 @@ def test_a_file_without_a_verdict_keeps_no_other_from_being_stored(
 
     def scan(path: Path) -> bool:
         if path.stem == first.id:
-            raise NoVerdictError("stub")
+            raise NoScanResultError("stub")
         return True
 
     keeping = StorageWorker(spool, store, scan)

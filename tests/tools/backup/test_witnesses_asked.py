@@ -13,7 +13,7 @@ import redis
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.witnesses import (
     EntriesLostError,
-    WitnessesSilentError,
+    WitnessesUnreachableError,
     check_no_entries_lost,
     query_witnesses,
 )
@@ -118,7 +118,7 @@ async def test_who_does_not_answer_counts_as_having_seen_more_once_they_could_be
     check_no_entries_lost(heard, policy, ours)
     del provinces.urls["HGI"]
     heard = await query_witnesses(played.last, policy, ours)
-    with pytest.raises(WitnessesSilentError, match="HGI, LCA"):
+    with pytest.raises(WitnessesUnreachableError, match="HGI, LCA"):
         check_no_entries_lost(heard, policy, ours)
     check_no_entries_lost(heard, provinces.policy(NONE), ours)
 
@@ -149,7 +149,7 @@ async def test_a_witness_that_nobody_understands_is_as_good_as_silent_and_its_se
 
     heard = await query_witnesses(played.last, policy, ours, httpx.MockTransport(answer))
     assert (heard.vouching, heard.silent) == (("HGI",), ("DBN", "LCA"))
-    with pytest.raises(WitnessesSilentError, match="DBN, LCA"):
+    with pytest.raises(WitnessesUnreachableError, match="DBN, LCA"):
         check_no_entries_lost(heard, policy, ours)
 
 

@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from services.tools.operations.founding_record import FoundingRecord
+from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import LogLostError
 from services.tools.serve.children import kill_orphans, spawn
 from services.tools.serve.data_folder import DataFolder, FolderError
@@ -45,7 +45,7 @@ def test_only_what_was_not_given_is_asked_for(folder, redis_url):
     ensure_log(
         folder, redis_url, {ORIGIN: "thidua.test/p0"}, lambda _, given: {**given, NAME: "Bộ Nội vụ"}
     )
-    record = FoundingRecord.read(folder.home)
+    record = GenesisRecord.read(folder.home)
     assert (record.origin, record.authority) == ("thidua.test/p0", "BNV")
 
 

@@ -11,8 +11,8 @@ import pytest
 from sqlalchemy import make_url
 
 from services.tools.vault.store import (
+    DuplicateReferenceError,
     NotInVaultError,
-    RefTakenError,
     RetentionNotOverError,
     Vault,
     VaultUnavailableError,
@@ -58,7 +58,7 @@ def test_what_is_put_is_kept_over_a_restart_and_put_again_changes_nothing(
 
 
 def test_no_value_is_swapped_for_another(vault: Vault) -> None:
-    with pytest.raises(RefTakenError):
+    with pytest.raises(DuplicateReferenceError):
         vault.put(row("LCA", value="Người Khác"))
     assert vault.get(REFS["LCA"]) == row("LCA")
 
@@ -68,7 +68,7 @@ def test_an_erased_row_is_gone_once_and_for_all_and_its_erasure_names_nobody(vau
     assert vault.stored_rows() == [row("HGI")]
     with pytest.raises(NotInVaultError):
         vault.get(REFS["LCA"])
-    with pytest.raises(RefTakenError):
+    with pytest.raises(DuplicateReferenceError):
         vault.put(row("LCA"))
     assert made.data() == {
         "unit": "LCA",

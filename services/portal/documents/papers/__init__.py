@@ -67,7 +67,7 @@ class Kind:
 DOCUMENT_KINDS: Final = {
     kind.code: kind
     for kind in (
-        Kind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.year_if_officers, recognition.recognition_decision),
+        Kind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.year_if_officers_elected, recognition.recognition_decision),
         Kind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", subjects.year_if_launched, launch.movement_plan, sources=recorded.rows(launches)),
         Kind("dang-ky", "Bản đăng ký thi đua", "Registration", subjects.registered_units, launch.registration, is_list=True, sources=recorded.rows(steps, about="unit", step="registration")),
         Kind("giao-uoc", "Giao ước thi đua", "Pledge", subjects.year_if_pledged, launch.pledge_paper, sources=recorded.pledge_answers),

@@ -43,7 +43,7 @@ def cluster_report(facts: DocumentData) -> Paper:
         *facts.by_cluster("BC", "BÁO CÁO", subject, to=facts.authority_name),
         Line(f"{facts.cluster} báo cáo kết quả công tác thi đua, khen thưởng năm {facts.year_named} như sau:"),
         Heading("I. Đặc điểm tình hình"),
-        *_membership(facts),
+        *_membership_lines(facts),
         Line(f"Thuận lợi, khó khăn: {DOTS}"),
         Heading("II. Kết quả thực hiện nhiệm vụ"),
         Subheading("1. Kết quả thực hiện các chỉ tiêu thi đua"),
@@ -52,15 +52,15 @@ def cluster_report(facts: DocumentData) -> Paper:
         Subheading("2. Kết quả của từng đơn vị"),
         *_member_summaries(facts),
         Heading("III. Công tác thi đua, khen thưởng"),
-        *list_or_blank("1. Tổ chức phong trào thi đua", _activities(facts)),
-        *list_or_blank("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", _of_all_units(facts, describe_examples)),
-        *list_with_lead(Line("3. Khen thưởng đột xuất, theo chuyên đề:"), _of_all_units(facts, describe_commendations)),
+        *list_or_blank("1. Tổ chức phong trào thi đua", _activity_sentences(facts)),
+        *list_or_blank("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", _describe_all_units(facts, describe_examples)),
+        *list_with_lead(Line("3. Khen thưởng đột xuất, theo chuyên đề:"), _describe_all_units(facts, describe_commendations)),
         Heading("IV. Kết quả chấm điểm, bình xét"),
-        *_results(facts),
+        *_result_blocks(facts),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
-        *list_or_blank("Qua kiểm tra phong trào thi đua", _of_all_units(facts, describe_shortcomings), empty=DOTS),
+        *list_or_blank("Qua kiểm tra phong trào thi đua", _describe_all_units(facts, describe_shortcomings), empty=DOTS),
         Heading(f"VI. Phương hướng năm {facts.formatter.year(facts.year + 1)}"),
-        *_next_year(facts),
+        *_next_year_section(facts),
         Heading("VII. Kiến nghị, đề xuất"),
         Line(DOTS),
         Line(f"{facts.cluster} trân trọng báo cáo {facts.authority_name}./."),
@@ -69,7 +69,7 @@ def cluster_report(facts: DocumentData) -> Paper:
     )  # fmt: skip
 
 
-def _membership(facts: DocumentData) -> list[Line]:
+def _membership_lines(facts: DocumentData) -> list[Line]:
     offices = (("Cụm trưởng", facts.officers.chair), ("Cụm phó", facts.officers.deputy))
     officers = "; ".join(
         f"{facts.own(office)} là {facts.unit(unit)}" for office, unit in offices if unit
@@ -98,7 +98,7 @@ def _member_summaries(facts: DocumentData) -> list[Line]:
     ]
 
 
-def _activities(facts: DocumentData) -> tuple[str, ...]:
+def _activity_sentences(facts: DocumentData) -> tuple[str, ...]:
     lines = []
     if launch := movement_launch(facts.read, facts.cycle):
         lines.append(f"Phát động phong trào thi đua với chủ đề “{launch['theme']}”")
@@ -117,7 +117,7 @@ def _activities(facts: DocumentData) -> tuple[str, ...]:
     return tuple(lines)
 
 
-def _of_all_units(
+def _describe_all_units(
     facts: DocumentData, describe: Callable[[DocumentData, str], tuple[str, ...]]
 ) -> tuple[str, ...]:
     return tuple(
@@ -127,7 +127,7 @@ def _of_all_units(
     )
 
 
-def _results(facts: DocumentData) -> list[Block]:
+def _result_blocks(facts: DocumentData) -> list[Block]:
     blocks: list[Block] = [Line(f"1. Xếp hạng: {DOTS}")]
     if facts.ranking is not None:
         previous = ranking(facts.read, facts.other_year(-1))
@@ -143,7 +143,7 @@ def _results(facts: DocumentData) -> list[Block]:
     return [*blocks, *list_or_blank("2. Đề nghị khen thưởng", proposals)]
 
 
-def _next_year(facts: DocumentData) -> list[Block]:
+def _next_year_section(facts: DocumentData) -> list[Block]:
     launch = movement_launch(facts.read, facts.other_year(1))
     if launch is None or not facts.knows(launch["rx"]):
         return [Line(DOTS)]

@@ -18,7 +18,7 @@ from services.portal.documents.blocks import (
     Signature,
     Table,
 )
-from services.portal.documents.counting_minutes import counting_minutes, held_at
+from services.portal.documents.counting_minutes import ballot_time, counting_minutes
 from services.portal.documents.papers.facts import (
     absentees,
     format_date,
@@ -55,7 +55,7 @@ def counting_minutes_paper(facts: DocumentData) -> Paper | None:
         source += f", kết quả ở mục {ballot.decided_at}"
     return Paper(
         f"Biên bản kiểm phiếu {ballot.ballot}, {minutes.cycle}",
-        parse_instant(held_at(ballot, minutes.conference)),
+        parse_instant(ballot_time(ballot, minutes.conference)),
         (*_opening_blocks(facts, minutes), *_MinutesBody(minutes, facts.formatter).blocks),
         source,
     )
@@ -110,7 +110,7 @@ class _MinutesBody:
         else:
             self._add_blocks(
                 Line(
-                    f"1. Tại hội nghị bắt đầu lúc {format_time(held_at(self.minutes.ballot, conference))}."
+                    f"1. Tại hội nghị bắt đầu lúc {format_time(ballot_time(self.minutes.ballot, conference))}."
                 )
             )
         if conference is None:

@@ -98,15 +98,15 @@ def summary_table(facts: DocumentData, figures: list[Figure]) -> list[Block]:
         target = figure.target
         met = sum(_is_met(facts, figure, unit) for unit in figure.values)
         comparison = (
-            _number(facts, figure.overall(figure.previous.values())),
-            _change(facts, figure.change),
+            _format_number(facts, figure.overall(figure.previous.values())),
+            _format_change(facts, figure.change),
         )
         rows.append(
             (
                 f"{number}",
-                _heading(figure),
+                _figure_heading(figure),
                 facts.target(target) if target else NOTHING,
-                _number(facts, figure.overall(figure.values.values())),
+                _format_number(facts, figure.overall(figure.values.values())),
                 *(comparison if compares else ()),
                 f"{met}/{len(figure.values)}" if target and figure.values else NOTHING,
             )
@@ -131,8 +131,12 @@ def detail_table(facts: DocumentData, figure: Figure) -> Table:
     """Return the table of one figure with a row for each unit."""
 
     def cells(now: Decimal | None, before: Decimal | None, change: Decimal | None) -> list[str]:
-        comparison = [_number(facts, before), _change(facts, change)] if figure.previous else []
-        return [_number(facts, now), *comparison]
+        comparison = (
+            [_format_number(facts, before), _format_change(facts, change)]
+            if figure.previous
+            else []
+        )
+        return [_format_number(facts, now), *comparison]
 
     expected = (figure.target and figure.target.of) or facts.units
     rows = []
@@ -141,7 +145,7 @@ def detail_table(facts: DocumentData, figure: Figure) -> Table:
         change = None if now is None or before is None else now - before
         verdict = "Chưa báo cáo" if unit in expected else ""
         if now is not None:
-            verdict = _verdict(facts, figure, unit)
+            verdict = _target_status_text(facts, figure, unit)
         rows.append((f"{number}", facts.short_name(unit), *cells(now, before, change), verdict))
     overall = (figure.overall(figure.values.values()), figure.overall(figure.previous.values()))
     rows.append(("", "Bình quân" if figure.is_rate else "Tổng cộng", *cells(*overall, figure.change), ""))  # fmt: skip
@@ -156,10 +160,10 @@ def detail_table(facts: DocumentData, figure: Figure) -> Table:
         *(earlier if figure.previous else ()),
         Column("Đánh giá", 28 if figure.previous else 34),
     )
-    return Table(_heading(figure), columns, tuple(rows), has_total=True)
+    return Table(_figure_heading(figure), columns, tuple(rows), has_total=True)
 
 
-def _verdict(facts: DocumentData, figure: Figure, unit: str) -> str:
+def _target_status_text(facts: DocumentData, figure: Figure, unit: str) -> str:
     if figure.target is None:
         return ""
     if _is_met(facts, figure, unit):
@@ -182,13 +186,13 @@ def _is_met(facts: DocumentData, figure: Figure, unit: str) -> bool:
     )
 
 
-def _heading(figure: Figure) -> str:
+def _figure_heading(figure: Figure) -> str:
     return f"{figure.name} ({figure.target.measure})" if figure.target else figure.name
 
 
-def _number(facts: DocumentData, value: Decimal | None) -> str:
+def _format_number(facts: DocumentData, value: Decimal | None) -> str:
     return NOTHING if value is None else facts.formatter.number(f"{value.normalize():f}")
 
 
-def _change(facts: DocumentData, change: Decimal | None) -> str:
-    return f"{'+' if change and change > 0 else ''}{_number(facts, change)}"
+def _format_change(facts: DocumentData, change: Decimal | None) -> str:
+    return f"{'+' if change and change > 0 else ''}{_format_number(facts, change)}"

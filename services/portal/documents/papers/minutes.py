@@ -71,11 +71,11 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
     facts = facts.as_on(began, next((b.rulebook for b in ballots if b.rulebook), None))
     entries = _entries_during(facts)
     items = [
-        _discussion(conference),
-        _scores(facts, conference, entries),
-        _awards(facts, conference, [b for b in ballots if not is_election(b)], entries),
-        _elections(facts, [b for b in ballots if is_election(b)]),
-        _pledge(facts, conference),
+        _discussion_item(conference),
+        _scores_item(facts, conference, entries),
+        _awards_item(facts, conference, [b for b in ballots if not is_election(b)], entries),
+        _elections_item(facts, [b for b in ballots if is_election(b)]),
+        _pledge_item(facts, conference),
     ]
     items = [item for item in items if item.blocks]
     ended = (
@@ -90,7 +90,7 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
         Heading("I. Thời gian, địa điểm, thành phần"),
         Line(f"1. Thời gian bắt đầu: {format_time(began)}."),
         Line(f"2. Địa điểm: {conference.place or DOTS}."),
-        *_attendance(facts, conference),
+        *_attendance_blocks(facts, conference),
         Heading("II. Nội dung hội nghị"),
         *list_with_lead(Line("Hội nghị làm việc theo chương trình sau:"), conference.agenda),
         *(
@@ -99,7 +99,7 @@ def conference_minutes(facts: DocumentData) -> Paper | None:
             for block in (Subheading(f"{number}. {item.title}"), *item.blocks)
         ),
         Heading("III. Kết luận"),
-        *_conclusions(conference, items),
+        *_conclusion_blocks(conference, items),
         Line(
             f"Hội nghị kết thúc vào {ended}. Biên bản đã được đọc lại trước Hội nghị và được thông qua./."
         ),
@@ -118,7 +118,7 @@ def _entries_during(facts: DocumentData) -> range:
     return range(row["position"] or row["opened_at"], row["closed_at"] or sys.maxsize)
 
 
-def _attendance(facts: DocumentData, conference: Conference) -> list[Block]:
+def _attendance_blocks(facts: DocumentData, conference: Conference) -> list[Block]:
     attending = facts.in_order([*conference.present, *conference.remote])
     total = len(attending) + len(conference.absent)
     lines = [f"Đại diện các đơn vị thành viên: {DOTS}"]
@@ -144,7 +144,7 @@ def _attendance(facts: DocumentData, conference: Conference) -> list[Block]:
     ]
 
 
-def _discussion(conference: Conference) -> _AgendaItem:
+def _discussion_item(conference: Conference) -> _AgendaItem:
     blocks: list[Block] = [Line(f"Ý kiến của các đại biểu: {DOTS}")]
     if conference.discussion:
         blocks = [*paragraphs(conference.discussion)]
@@ -153,7 +153,7 @@ def _discussion(conference: Conference) -> _AgendaItem:
     return _AgendaItem("Thảo luận", blocks, [])
 
 
-def _scores(facts: DocumentData, conference: Conference, entries: range) -> _AgendaItem:
+def _scores_item(facts: DocumentData, conference: Conference, entries: range) -> _AgendaItem:
     title = "Chấm điểm, xếp hạng thi đua"
     version = conference.ranking_approved or conference.ranking_accepted
     ranked = ranking(facts.read, facts.cycle, version) if version else None
@@ -170,7 +170,7 @@ def _scores(facts: DocumentData, conference: Conference, entries: range) -> _Age
     return _AgendaItem(title, blocks, [approved] if conference.ranking_approved else [])
 
 
-def _awards(
+def _awards_item(
     facts: DocumentData, conference: Conference, ballots: list[Ballot], entries: range
 ) -> _AgendaItem:
     blocks: list[Block] = []
@@ -212,7 +212,7 @@ def _awards(
     return _AgendaItem("Bình xét danh hiệu thi đua, hình thức khen thưởng", blocks if chosen else [], conclusions)  # fmt: skip
 
 
-def _elections(facts: DocumentData, ballots: list[Ballot]) -> _AgendaItem:
+def _elections_item(facts: DocumentData, ballots: list[Ballot]) -> _AgendaItem:
     offices = dict.fromkeys(facts.formatter.title(ballot.about) for ballot in ballots)
     return _AgendaItem(
         f"Bầu {', '.join(offices)}",
@@ -225,7 +225,7 @@ def _elections(facts: DocumentData, ballots: list[Ballot]) -> _AgendaItem:
     )
 
 
-def _pledge(facts: DocumentData, conference: Conference) -> _AgendaItem:
+def _pledge_item(facts: DocumentData, conference: Conference) -> _AgendaItem:
     """Describe the pledge, of this year or the next, that members signed on the days of the conference."""
     is_live = not conference.recorded_afterwards
     last_day = to_day(conference.closed) if is_live and conference.closed else facts.day
@@ -253,7 +253,7 @@ def _pledge(facts: DocumentData, conference: Conference) -> _AgendaItem:
     return _AgendaItem("", [], [])
 
 
-def _conclusions(conference: Conference, items: list[_AgendaItem]) -> list[Block]:
+def _conclusion_blocks(conference: Conference, items: list[_AgendaItem]) -> list[Block]:
     decided = [conclusion for item in items for conclusion in item.conclusions]
     blocks = list(list_with_lead(Line("Hội nghị thống nhất:"), decided))
     if conference.conclusions or not blocks:
@@ -276,13 +276,15 @@ def _changes_annex(facts: DocumentData) -> list[Block]:
     columns = (Column("Ngày", 26), Column("Nội dung", 84), Column("Lý do", 50))
     blocks = [
         *([Table("Các nội dung đã đính chính, rút lại trong năm", columns, rows)] if rows else []),
-        *list_with_lead(Line("Kết quả cần xem lại vì căn cứ đã thay đổi:"), _outdated(facts)),
+        *list_with_lead(
+            Line("Kết quả cần xem lại vì căn cứ đã thay đổi:"), _outdated_result_notes(facts)
+        ),
     ]
     about = f"Các thay đổi đã ghi nhận đến {format_date(local_day(facts.now))}"
     return [Annex("PHỤ LỤC", about, "Biên bản"), *blocks] if blocks else []
 
 
-def _outdated(facts: DocumentData) -> list[str]:
+def _outdated_result_notes(facts: DocumentData) -> list[str]:
     formatter, lines = facts.formatter, []
     for result in outdated_results(facts.read, facts.cycle):
         what = formatter.label("outdated result", result.kind)

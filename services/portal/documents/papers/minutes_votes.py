@@ -39,7 +39,7 @@ def describe_ballot(facts: DocumentData, ballot: Ballot) -> list[Block]:
     if ballot.valid is None:
         text = no_result.text if ballot.state == "void" else "Chưa có kết quả."
         return [Line(text, f"{name}:")]
-    procedure = [_method(facts, ballot), _numbers(ballot)]
+    procedure = [_describe_voting_method(facts, ballot), _describe_vote_counts(ballot)]
     if ballot.needed is not None:
         procedure.append(f"{facts.formatter.threshold(ballot)}.")
     blocks: list[Block] = [
@@ -55,7 +55,7 @@ def describe_ballot(facts: DocumentData, ballot: Ballot) -> list[Block]:
     return blocks
 
 
-def _method(facts: DocumentData, ballot: Ballot) -> str:
+def _describe_voting_method(facts: DocumentData, ballot: Ballot) -> str:
     if ballot.mode == "secret":
         return "Hội nghị bỏ phiếu kín điện tử."
     if ballot.mode == "paper":
@@ -69,7 +69,7 @@ def _method(facts: DocumentData, ballot: Ballot) -> str:
     return f"Hội nghị biểu quyết công khai{by_hand}."
 
 
-def _numbers(ballot: Ballot) -> str:
+def _describe_vote_counts(ballot: Ballot) -> str:
     written = f", trong đó {ballot.written} ý kiến bằng văn bản" if ballot.written else ""
     if ballot.mode == "roll-call":
         return f"Có {ballot.returned} đơn vị biểu quyết{written}."

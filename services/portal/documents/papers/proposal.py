@@ -36,7 +36,7 @@ def submission(facts: DocumentData) -> Paper | None:
     proposed = facts.proposed
     if not proposed:
         return None
-    facts = _as_proposed(facts)
+    facts = _data_on_proposal_date(facts)
     counted = Counter(item.award for item in proposed)
     others = conferring_bodies(facts.read, facts.cycle)
     asked = tuple(
@@ -67,7 +67,7 @@ def submission(facts: DocumentData) -> Paper | None:
     )
 
 
-def _as_proposed(facts: DocumentData) -> DocumentData:
+def _data_on_proposal_date(facts: DocumentData) -> DocumentData:
     """Return the data on the day of the cluster's last proposal, with the rulebook of its ranking."""
     last = max(award.proposed or "" for award in facts.proposed)
     return facts.as_on(last, facts.ranking.rulebook if facts.ranking else None)
@@ -104,7 +104,7 @@ def achievement_report(facts: DocumentData) -> Paper | None:
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
-    facts = _as_proposed(facts)
+    facts = _data_on_proposal_date(facts)
     titles = ", ".join(facts.formatter.title(item.award) for item in proposed)
     ranked = facts.ranking
     line = (
@@ -158,7 +158,7 @@ def council_minutes(facts: DocumentData) -> Paper | None:
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
-    facts = _as_proposed(facts)
+    facts = _data_on_proposal_date(facts)
     rows = tuple(
         (f"{place}", facts.formatter.title(item.award), SHORT_BLANK, SHORT_BLANK)
         for place, item in enumerate(proposed, 1)

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.officers import OfficerStep
 
 
-def year_if_officers(facts: DocumentData) -> list[str]:
+def year_if_officers_elected(facts: DocumentData) -> list[str]:
     """
     List the subjects for which the decision that recognises a cluster's officers can be drafted.
 

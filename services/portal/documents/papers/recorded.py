@@ -37,7 +37,7 @@ def recording_note(facts: DocumentData, positions: Iterable[int | None]) -> Note
     if not records:
         return None
     sentences = [
-        _describe(facts, [record for record in records if record.recorder == recorder])
+        _describe_records(facts, [record for record in records if record.recorder == recorder])
         for recorder in dict.fromkeys(record.recorder for record in records)
     ]
     if disputed := _unit_names(facts, (r for r in records if r.state == "disputed")):
@@ -47,7 +47,7 @@ def recording_note(facts: DocumentData, positions: Iterable[int | None]) -> Note
     return Note(f"Ghi chú: {' '.join(sentences)}")
 
 
-def _describe(facts: DocumentData, records: list[Record]) -> str:
+def _describe_records(facts: DocumentData, records: list[Record]) -> str:
     first, source = records[0], "văn bản giấy"
     if len({(record.document, record.stated) for record in records}) == 1:
         cited = "bản chụp lưu trong hệ thống" if first.is_file else first.document
