@@ -41,7 +41,7 @@ _EXCERPT_WORDS: Final = 40
 _WORDS_BEFORE_MATCH: Final = 8
 _CATEGORIES: Final = {
     "dien-hinh": wire_names(p.ExampleReported, p.ExampleFollowed, p.ExampleAdopted),
-    "bao-cao": wire_names(u.ReportSubmitted, u.PeriodReported),
+    "bao-cao": wire_names(u.ReportSubmittedV3, u.PeriodReportedV2),
 }
 """The event types of each value of the ``loai`` filter."""
 

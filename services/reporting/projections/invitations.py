@@ -85,7 +85,7 @@ def _on_revoked(_entry: ProjectedEntry, data: u.InvitationRevoked, rows: Rows) -
     rows.upsert(invitations, data.invitation, status="revoked")
 
 
-@INVITATIONS.on(u.KeyRegisteredV2)
+@INVITATIONS.on(u.KeyRegisteredV2, fills=False)
 def _on_key_registered(_entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Rows) -> None:
     for row in rows.where(invitations, new_kid=data.kid, status="pending"):
         # If another key took the requested id, the request can never be confirmed.
@@ -93,7 +93,7 @@ def _on_key_registered(_entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Ro
         rows.upsert(invitations, row["kid"], status=status)
 
 
-@INVITATIONS.on(u.KeyRevoked)
+@INVITATIONS.on(u.KeyRevoked, fills=False)
 def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> None:
     issued = rows.where(invitations, authority=entry.subject, issued_with=data.kid, status="open")
     for row in issued:

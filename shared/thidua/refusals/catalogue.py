@@ -1509,7 +1509,7 @@ _ROWS: Final = (
     _define_refusal(
         Code.GRANT_REQUIRED,
         Stage.RULE,
-        403,
+        422,
         "recorder",
         "unit",
         vi=(
@@ -1573,7 +1573,7 @@ _ROWS: Final = (
     _define_refusal(
         Code.SUBMITTED_BY_UNIT,
         Stage.RULE,
-        409,
+        422,
         "unit",
         vi=(
             "Đơn vị đã tự gửi nội dung này",
@@ -1589,7 +1589,7 @@ _ROWS: Final = (
     _define_refusal(
         Code.NOT_OWN_RECORD,
         Stage.RULE,
-        403,
+        422,
         "recorder",
         vi=(
             "Không phải nội dung do mình nhập thay",
