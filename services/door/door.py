@@ -115,10 +115,10 @@ class Door:
         for index, event in authenticate_events(parsed_tokens, tokens, keys, self.origin).items():
             results[index] = event
             if isinstance(event, AuthenticatedEvent) and (key := keys[event.kid]):
-                results[index] = self._ended_unit_error(event, key.owner, directory) or event
+                results[index] = self.ended_unit_error(event, key.owner, directory) or event
         return _values_by_index(results)
 
-    def _ended_unit_error(
+    def ended_unit_error(
         self, event: AuthenticatedEvent, owner: str, directory: Directory
     ) -> NotAdmittedError | None:
         """Keep the events of a unit that no longer exists out of the log, which would store even refused ones."""

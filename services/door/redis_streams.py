@@ -178,14 +178,17 @@ class PublisherStreams:
             await asyncio.sleep(0)
             try:
                 jws = parse_token(token)
-                if may_catch_up and self._door.receipts.key(jws.kid) is None:
+                if may_catch_up and self._door.receipts.event_key(jws.kid) is None:
                     # Catch up once per batch at most, so that a stream full of unknown keys cannot cause a
                     # lookup for each.
                     may_catch_up = False
                     await self._door.reading.catch_up()
-                key = self._door.receipts.key(jws.kid)
+                key = self._door.receipts.event_key(jws.kid)
                 event = authenticate_event(jws, token, key, self._door.origin)
                 _check_stream_owner(publisher, event, "" if key is None else key.owner)
+                owner = Fact.UNIT_SOURCE(publisher)
+                if ended := self._door.ended_unit_error(event, owner, self._door.directory()):
+                    raise ended
             except NotAdmittedError as error:
                 self._door.metrics.count_rejected(error.code)
                 batch.answers.append(_rejection_answer(publisher, error))
