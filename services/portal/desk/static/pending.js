@@ -10,8 +10,9 @@ const shown = document.getElementById("pending");
 const { origin, root, signed, entry } = shown.dataset;
 
 /** Describe an event's outcome, with a link to its entry once it is recorded. */
-function told({ event, called, receipt, problem }) {
-  const line = Object.assign(document.createElement("p"), { className: "result" });
+function told({ event, called, receipt, problem, waiting }) {
+  const className = receipt ? "result" : waiting ? "next" : "wrong";
+  const line = Object.assign(document.createElement("p"), { className });
   const what = `${called ?? event.type.split(".")[2]}, ${signed} ${momentOf(event.time)}: `;
   line.append(what, receipt ? entryLink(entry, receipt.position) : sentences({ problem }));
   return line;
