@@ -127,7 +127,7 @@ def test_what_was_signed_before_the_lid_closed_is_told_by_its_name_on_the_next_d
     page.goto("about:blank")
     desk.is_cut = False
     page.goto(desk.url("/ban-lam-viec/LSN"))
-    expect(page.locator("#pending")).to_contain_text("✓ đã ghi")
+    expect(page.locator("#pending .result")).to_contain_text("đã ghi nhận")
     assert "Ký giao ước, Sở VHTTDL Lạng Sơn" in page.locator("#pending").inner_text()
     assert len(said(desk, p.PledgeSigned, "LSN")) == 1
     assert page.evaluate("Object.keys(localStorage).filter((one) => one.includes('pledge'))") == []

@@ -22,7 +22,7 @@ def test_lines_that_were_added_to_a_table_stand_there_when_the_form_is_opened_ag
     page: Page, tmp_path: Path
 ) -> None:
     with OpenDesk(tmp_path) as desk:
-        page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}"))
+        page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}/danh-muc/quy-dinh"))
         form = page.locator("a[href*='/regulation-issued.']").first.get_attribute("href")
         page.goto(desk.url(form))
         names = page.locator("[name$=name_vi]")

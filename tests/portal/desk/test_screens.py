@@ -37,11 +37,14 @@ FORMS: Final = (
 )  # fmt: skip
 """In the order in which the year comes to them."""
 BESIDE: Final = {
-    "regulation-issued": ("/khoa", "/chu-ky", "/giua-nam"),
+    "regulation-issued": ("/khoa", "/chu-ky", "/giua-nam", f"/{AUTHORITY}/thiet-lap"),
+    "pledge-signed": (f"/{AUTHORITY}/nhap/don-vi", f"/{AUTHORITY}/nhap-thay/{CYCLE}"),
     "score-sheet-submitted": ("/LCH",),
     "protest-resolved": (f"/LCH/dieu-hanh/{CYCLE}",),
+    "conference-convened": (f"/LCH/ghi-hoi-nghi/{CYCLE}",),
     "count-signed": (f"/DBN/hoi-nghi/{CYCLE}", "/DBN"),
     "vote-cast": (f"/LCH/hoi-nghi/{CYCLE}", f"/LCA/hoi-nghi/{CYCLE}"),
+    "dossier-received": (f"/{AUTHORITY}/ho-so",),
     "award-decided": (
         "",
         f"/{AUTHORITY}",
@@ -52,6 +55,8 @@ BESIDE: Final = {
     ),
 }
 """Pages of the desk that have most to show before the first event of a kind."""
+HOMES: Final = ("regulation-issued", "report-submitted", "cross-check-recorded")
+"""The events whose publishers' home screens are checked: an authority without a year, a member and a checker."""
 PROJECTED: Final = ("attendance-recorded", "vote-cast", "minutes-issued")
 """Before the first of these the projector shows that the conference is open, who has voted, and an outcome."""
 PUBLIC: Final = (
@@ -180,6 +185,8 @@ def test_nothing_serious_on_any_kind_of_screen_keeps_people_out(page: Page, tmp_
                 visitor.reviews()
             if kind == "score-sheet-submitted":
                 visitor.opens(f"{form}/excel")
+            if kind in HOMES:
+                visitor.opens(f"{DESK}/{line.publisher}")
             for path in BESIDE.get(kind, ()):
                 visitor.opens(DESK + path)
             if kind in PROJECTED:

@@ -121,7 +121,7 @@ def test_a_clerk_prepares_the_head_returns_it_once_and_signs(
     clerk.hands_over()
 
     head.page.goto(f"{box.site}{DESK}")
-    head.reads("unseen", "Mở khóa thì thấy")
+    head.reads("unseen", "Mở khóa để xem")
     head.sits_down(box.system.folder / "keys" / "SLA.pem")
     expect(head.page.locator("#unseen")).to_be_hidden()
     head.sees_what_waits(tmp_path / "2-to-sign.png")
