@@ -63,14 +63,21 @@ def a_year_later(line: Line) -> Line:
     return line.model_copy(update=changed)
 
 
+def open_cycle(authority: Seated) -> None:
+    """Open the page that lists the authority's tasks in the second year."""
+    authority.page.goto(authority.desk.url(f"{ROOT}/{authority.code}/dieu-hanh/{YEAR}"))
+
+
 def set_up(authority: Seated) -> None:
     """The authority takes over last year's regulation, and opens the year."""
     authority.sits_at(f"{ROOT}/{authority.code}")
-    authority.click("Quy định thi đua")
+    authority.click("Quy định", "nav.sections")
+    authority.click("Ban hành: Quy định thi đua", 'tr:has(th:text-is("2024"))')
     assert "Giữ như năm 2023" in authority.page.locator("#noi-dung").inner_text()
     for field, figure in {"basis": "Quy chế thử năm 2024", **FIGURES}.items():
         authority.types(field, figure)
     authority.signs(back=DESK)
+    open_cycle(authority)
     authority.click("Mở năm thi đua")
     authority.signs(back=DESK)
 
@@ -110,7 +117,7 @@ def test_a_second_year_begins_from_the_first_and_its_deputy_sees_it_through_a_ti
         )
         set_up(authority)
         desk.play_rest(said=2)
-        authority.looks()
+        open_cycle(authority)
         authority.click("Công nhận")
         authority.types("decision", "QĐ 1/QĐ-BNV")
         authority.signs(back=DESK)
@@ -139,7 +146,7 @@ def test_a_second_year_begins_from_the_first_and_its_deputy_sees_it_through_a_ti
         deputy.goes_on("Bế mạc")
         assert "đã bế mạc" in deputy.stage
 
-        authority.looks()
+        open_cycle(authority)
         authority.click("Kết thúc năm thi đua")
         authority.signs(back=DESK)
         assert len(desk.said(u.CycleClosed)) == 1
