@@ -9,6 +9,7 @@ from services.reporting.projections.awards import awards, notices, proposals
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.dossiers import dossiers
 from services.reporting.projections.officers import officer_steps
+from services.reporting.projections.records import record_responses
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
@@ -29,15 +30,28 @@ def waiting_work(read: ReadSnapshot, cycles: Sequence[Cycle]) -> dict[str, Count
     Count the items that wait for the authority by cycle and kind, with a fixed number of queries.
 
     The kinds are ``receive`` and ``appraise`` (dossiers), ``decide`` (proposals), ``notify`` (units),
-    ``commend`` (ad hoc proposals), ``recognise`` (elected officers) and ``appoint`` (a missing chair).
-    Nothing waits in a closed cycle.
+    ``commend`` (ad hoc proposals), ``recognise`` (elected officers), ``appoint`` (a missing chair) and
+    ``answer`` (disputed records). Nothing waits in a closed cycle.
     """
     running = [cycle for cycle in cycles if not cycle.closed]
     subjects = {cycle.cycle for cycle in running}
     work: dict[str, Counter[str]] = defaultdict(Counter)
-    for subject, kind in (*_award_work(read, subjects), *_officer_work(read, running)):
+    items = (
+        *_disputes(read, subjects),
+        *_award_work(read, subjects),
+        *_officer_work(read, running),
+    )
+    for subject, kind in items:
         work[subject][kind] += 1
     return dict(work)
+
+
+def _disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:
+    responses = read.values(
+        record_responses, "position", "subject", "record", "state", subject=subjects
+    )
+    latest = {(subject, record): state for _, subject, record, state in sorted(responses)}
+    return ((subject, "answer") for (subject, _), state in latest.items() if state == "disputed")
 
 
 def _award_work(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:

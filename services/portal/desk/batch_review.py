@@ -129,6 +129,7 @@ def _describe_fields(request: DeskRequest, specs: Iterable[FieldSpec]) -> dict[s
         spec.name: {
             "label": request.formatter.t(spec.words.vi, spec.words.en),
             "kind": spec.kind,
+            "isYear": spec.kind == "whole" and spec.name in {"year", "for_year", "until"},
             "vocabulary": _name_kind_of_field(spec),
             "internal": spec.is_internal or bool(spec.words.made),
             "parts": _describe_fields(

@@ -112,7 +112,7 @@ def _build_field_spec(
         return FieldSpec(name, "file", words, required=required)
     if hint in _MULTILINE_TYPES:
         return FieldSpec(name, "text", words, required=required)
-    is_internal = hint in _INTERNAL_TYPES and not words.known
+    is_internal = hint in _INTERNAL_TYPES and (bool(words.made) or not words.known)
     if get_origin(hint) is Annotated:
         hint = get_args(hint)[0]
     if get_origin(hint) is tuple:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import unicodedata
 from typing import TYPE_CHECKING, Any, Final
+from urllib.parse import urlencode
 
 from fastapi import APIRouter, Request, Response
 from pydantic import ValidationError
@@ -199,8 +200,6 @@ class _ImportPages(DeskPages):
         self, context: ImportContext, plan: BatchPlan, preview: Preview, typed: FormInput
     ) -> Response:
         request, formatter = context.request, context.request.formatter
-        is_setting_up = request.code == context.registry.authority and self.kind in (UNITS, SCORING)
-        setup = f"{formatter.root}{ROOT}/{request.code}/thiet-lap"
         return render_batch_review(
             self,
             request,
@@ -208,12 +207,29 @@ class _ImportPages(DeskPages):
             title=formatter.t(self.kind.title.vi, self.kind.title.en),
             back=self._page_path(context),
             typed=typed,
-            next_page=(setup, formatter.t("Tiếp tục thiết lập", "Continue the set-up"))
-            if is_setting_up
-            else None,
+            next_page=self._next_page(context),
             template="import_review.html",
             preview=preview,
         )
+
+    def _next_page(self, context: ImportContext) -> tuple[str, str] | None:
+        """Return the address and label of the step that follows this import, if the signer has one."""
+        request, formatter = context.request, context.request.formatter
+        desk = f"{formatter.root}{ROOT}/{request.code}"
+        if request.code == context.registry.authority and self.kind in (UNITS, SCORING):
+            query = urlencode(
+                dict(zip(("cum", "nam"), context.subject.split("/")[1:], strict=False))
+            )
+            label = formatter.t("Tiếp tục thiết lập", "Continue the set-up")
+            return f"{desk}/thiet-lap{query and '?'}{query}", label
+        if self.kind is TARGETS and request.ledger.frame(context.subject).recording.units_of(
+            request.code
+        ):
+            label = formatter.t(
+                "Tiếp theo: Đăng ký thi đua và ký giao ước", "Next: Registrations and the pledge"
+            )
+            return f"{desk}/nhap-thay/{context.subject}/giao-uoc", label
+        return None
 
     def _render(self, context: ImportContext, **state: Any) -> Response:
         request, path = context.request, f"{ROOT}/{context.request.code}/{self._page_path(context)}"

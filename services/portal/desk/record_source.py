@@ -21,7 +21,7 @@ STATED: Final = FieldSpec(
     FieldWords(
         "Ngày nhận văn bản",
         "Date received",
-        "Ngày nhận văn bản, hoặc ngày việc này diễn ra, ví dụ 20/3/2025. Đúng hạn hay quá hạn được tính theo ngày này.",
+        "Hoặc ngày việc này diễn ra, ví dụ 20/3/2025. Đúng hạn hay quá hạn được tính theo ngày này.",
         "The day on which the paper was received or the act took place, such as 20/3/2025. It decides lateness.",
     ),
 )
@@ -31,8 +31,8 @@ SOURCE_REFERENCE: Final = FieldSpec(
     FieldWords(
         "Số và ngày của văn bản gốc",
         "Number and date of the source document",
-        "Ví dụ 12/BC-SVHTTDL ngày 18/3/2025. Không cần ghi nếu có tệp.",
-        "Such as 12/BC-SVHTTDL of 18/3/2025. Not needed if there is a file.",
+        "Ví dụ 12/BC-SVHTTDL ngày 18/3/2025. Phải ghi nếu không có tệp.",
+        "Such as 12/BC-SVHTTDL of 18/3/2025. Required unless there is a file.",
     ),
     required=False,
 )

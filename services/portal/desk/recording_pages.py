@@ -14,7 +14,7 @@ from services.portal.desk.display_names import Names, task_title
 from services.portal.desk.form_parsing import FieldError, format_input, parse_form
 from services.portal.desk.forms import FormBuilder, labels
 from services.portal.desk.record_responses import response_tasks
-from services.portal.desk.recording_steps import STEPS, Recorder
+from services.portal.desk.recording_steps import STEPS, ClosingStep, Recorder
 from services.portal.desk.represented_tasks import can_record, represented_tasks
 from services.portal.desk.request_context import (
     EDIT_FIELD,
@@ -25,6 +25,7 @@ from services.portal.desk.request_context import (
     submission_time,
 )
 from services.portal.desk.tasks import Task
+from services.portal.desk.year_checklist import next_item, year_checklist
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.records import records_of
@@ -102,9 +103,11 @@ class RecordingPages(DeskPages):
         typed: FormInput,
         **context: Any,
     ) -> Response:
-        """Render the review of a batch, which leads back to the overview or on to the ranking."""
+        """Render the review of a batch, which leads on to the next step or back to the overview."""
         request, cycle, formatter = recorder.request, recorder.cycle, recorder.request.formatter
         ranking = last_ranking(tuple(plan.derived))
+        # The conference needs a ranking, so cross-checks alone lead back to the overview.
+        moves_on = suffix and (ranking or STEPS.get(suffix[1:]) is not ClosingStep)
         next_page = (
             f"{formatter.root}{ROOT}/{request.code}/nhap-thay/{cycle}",
             formatter.t("Về trang nhập thay", "Back to the records"),
@@ -120,6 +123,7 @@ class RecordingPages(DeskPages):
             template="recording_review.html",
             cycle=cycle,
             ranking=ranking,
+            upcoming=next_item(year_checklist(recorder), suffix) if moves_on else None,
             **{"sheets": (), **context},
         )
 
@@ -145,14 +149,15 @@ class _RecordingHandlers(RecordingPages):
                 else ()
             )
             entries = _records_for(request, cycle)
+            steps = year_checklist(recorder) if recorder.units else []
             return self.render(
                 "recording.html",
                 recorder,
                 is_available=can_record(request.ledger),
                 is_authority=request.source == f"/authorities/{frame.authority}",
                 units=recorder.units,
-                pending=recorder.pending,
-                has_rulebook=frame.rulebook is not None,
+                steps=steps,
+                upcoming=next_item(steps),
                 grants={name: frame.recording.units_of(name) for name in frame.recording.recorders},
                 chosen=chosen,
                 forms=_tasks_with_titles(request, forms),

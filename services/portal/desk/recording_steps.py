@@ -235,6 +235,8 @@ class PledgeStep(Step):
             **super().initial(),
             "title": tuple(titles[:1]),
             "signer_role": ("Thủ trưởng đơn vị",),
+            "pledge/theme": (f"Giao ước thi đua năm {frame.year}",),
+            "pledge/text": ("Các đơn vị thành viên cam kết thi đua thực hiện các chỉ tiêu sau.",),
         }
 
     def add_events(self, plan: BatchPlan, values: Values) -> None:

@@ -10,7 +10,9 @@ from urllib.parse import urlencode
 from fastapi import APIRouter, Request, Response
 
 from services.portal.desk.batch_review import render_batch_review
+from services.portal.desk.recording_steps import Recorder
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.desk.year_checklist import next_item, year_checklist
 from services.portal.desk.year_setup import DEADLINES, YearSetup
 from services.portal.rendering.errors import require_found
 from services.reporting.name_order import sorted_by_name
@@ -65,6 +67,8 @@ class _SetupPages(DeskPages):
             frame = next((frame for frame in frames if str(frame.year) == query.get(YEAR)), None)
             frame = frame or next((frame for frame in reversed(frames) if frame.opened), None)
             choice = {CLUSTER: cluster, YEAR: frame and frame.year}
+            is_recorder = frame is not None and frame.recording.units_of(code)
+            steps = year_checklist(Recorder(desk, frame.subject)) if frame and is_recorder else []
             return self.page(
                 "setup.html",
                 f"{ROOT}/{code}/{CHECKLIST}",
@@ -77,6 +81,8 @@ class _SetupPages(DeskPages):
                 chosen_cluster=cluster,
                 years=_selectable_years(desk),
                 frame=frame,
+                steps=steps,
+                upcoming=next_item(steps),
                 has_regulation=frame is not None and regulation_of(registry, frame) is not None,
                 choice=urlencode({name: value for name, value in choice.items() if value}),
             )
@@ -116,7 +122,7 @@ class _SetupPages(DeskPages):
                 typed=typed,
                 next_page=(
                     f"{desk.formatter.root}{ROOT}/{code}/{CHECKLIST}?{query}",
-                    t("Bước tiếp theo", "Next step"),
+                    t("Tiếp tục thiết lập", "Continue the set-up"),
                 ),
                 template="setup_review.html",
                 frame=frame,

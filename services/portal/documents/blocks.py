@@ -94,9 +94,9 @@ class LegalBases:
 
     @property
     def lines(self) -> tuple[str, ...]:
-        """One paragraph per legal basis."""
+        """One paragraph per distinct legal basis."""
         proposal = [f"Theo đề nghị của {self.proposer}"] if self.proposer else []
-        return _punctuate([*(f"Căn cứ {text}" for text in self.texts), *proposal])
+        return _punctuate([*(f"Căn cứ {text}" for text in dict.fromkeys(self.texts)), *proposal])
 
 
 @dataclass(frozen=True, slots=True)

@@ -92,6 +92,7 @@ def document_pages(
             )
 
     @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}")
+    @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}.docx")
     def paper_of_kind(request: Request, cycle: given.Cycle, kind: Paper) -> RedirectResponse:
         """Redirect to the year's only document of a kind, or to the list if it has several or none."""
         with read_models.reading() as read:
@@ -99,6 +100,8 @@ def document_pages(
             subjects = subjects_of(read, boxes, DOCUMENT_KINDS[kind], cycle)
         base = f"{'/en' if language == 'en' else ''}/nam/{cycle}/van-ban"
         query = f"?{request.url.query}" if request.url.query else ""
+        if len(subjects) == 1 and request.url.path.endswith(".docx"):
+            return RedirectResponse(f"/nam/{cycle}/van-ban/{kind}/{subjects[0]}.docx{query}")
         if len(subjects) == 1:
             return RedirectResponse(f"{base}/{kind}/{subjects[0]}{query}")
         return RedirectResponse(f"{base}{query}#{kind}")

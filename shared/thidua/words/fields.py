@@ -527,8 +527,8 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "regulation-issued/group": FieldWords(
         "Mã nhóm cụm",
         "Code of the group",
-        "Chỉ ghi khi quy định áp dụng riêng cho một số cụm, ví dụ truong-hoc.",
-        "Only for a regulation that applies to some clusters, for example truong-hoc.",
+        "Chỉ ghi khi quy định áp dụng riêng cho một số cụm. Tự đặt một tên ngắn, không dấu, cho nhóm cụm đó.",
+        "Only for a regulation that applies to some clusters. Choose a short name without accents for them.",
     ),
     "membership-started/cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster"),
     "membership-ended/cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster"),

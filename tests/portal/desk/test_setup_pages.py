@@ -45,7 +45,7 @@ def sign(page):
 def test_one_confirmation_opens_last_year_and_later_years_and_clusters_reuse_its_rules(desk, page):
     desk.sit_down(page)
     page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}/thiet-lap"))
-    page.get_by_role("link", name="Mở năm thi đua").click()
+    page.get_by_role("link", name="Tiếp theo: Mở năm thi đua").click()
     page.get_by_label("năm trước, nhập").check()
     page.get_by_role("button", name="Tiếp tục").click()
     page.locator("#chair").select_option("LCA")
@@ -54,7 +54,7 @@ def test_one_confirmation_opens_last_year_and_later_years_and_clusters_reuse_its
     page.locator("#yearly_report").fill("15/11")
     page.locator("[name='quota/co-bo']").fill("1")
     sign(page)
-    page.get_by_role("link", name="Bước tiếp theo").click()
+    page.get_by_role("link", name="Tiếp tục thiết lập").click()
     expect(page.locator(".tasks li", has_text="Mở năm thi đua")).to_contain_text("Đã xong")
 
     cycle, ledger = f"{AUTHORITY}/BGPB/{LAST_YEAR}", desk._ledger.newest()

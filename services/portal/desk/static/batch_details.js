@@ -34,13 +34,15 @@ const list = (pairs) =>
   Object.assign(element("dl", ...pairs.map(([label, value]) => element("div", element("dt", label), element("dd", value)))), { className: "said" });
 
 const isObject = (value) => typeof value === "object" && value !== null;
+const isBlank = (value) => value === undefined || (isObject(value) && Object.keys(value).length === 0);
 const usedParts = (parts, records) =>
-  Object.entries(parts).filter(([name, part]) => (!part.internal || part.vocabulary) && records.some((record) => record[name] !== undefined));
+  Object.entries(parts).filter(([name, part]) => (!part.internal || part.vocabulary) && records.some((record) => !isBlank(record[name])));
 
 /** Return a value as text or as an element; `names` holds the display names of codes, by vocabulary. */
 function render(value, field, names) {
   if (value === undefined || value === null) return "";
   const { label, kind, parts = {} } = field;
+  if (field.isYear) return String(value);
   const nameOf = (code, vocabulary) => names[vocabulary]?.[code];
   if (kind === "keyed") {
     const item = { label, parts, vocabulary: field.itemVocabulary };

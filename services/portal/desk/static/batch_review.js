@@ -56,6 +56,7 @@ async function signAll() {
   showProgress();
   try {
     await sender.send(key, showProgress);
+    await sender.awaitPages();
   } catch (error) {
     button.disabled = false;
     showFailure(error);
@@ -64,6 +65,8 @@ async function signAll() {
     isSending = false;
   }
   dropDraft(draft);
+  // This page answers a POST. Without this, the Back button would later end on the browser's resubmission error.
+  history.replaceState(null, "", location.href);
   document.querySelector("h1").textContent = t("Đã ghi vào sổ", "Recorded");
   for (const node of document.querySelectorAll("#buttons, #tried, #progress, .key")) node.hidden = true;
   document.getElementById("after").hidden = false;

@@ -18,6 +18,7 @@ const RETRY_FOR_MS = 60_000;
 /** The time that other services get to react to the events sent so far. */
 const REACTION_MS = 15_000;
 const MAX_CLOCK_SKEW_MS = 60_000;
+const PAGES_WAIT_MS = 5000;
 const MAX_CONFLICTS = 5;
 const CHAIN_CONFLICTS = ["CHAIN_FORK", "CHAIN_EXPECTED"];
 
@@ -78,6 +79,7 @@ export class BatchSender {
     this.remaining = [...events];
     this.limit = MAX_EVENTS;
     this.awaitsReactions = false;
+    this.position = 0;
   }
 
   /**
@@ -98,6 +100,20 @@ export class BatchSender {
         progress();
       }
     });
+  }
+
+  /** Wait briefly until the pages show the batch, so that the next step's form is built from it. */
+  async awaitPages() {
+    const until = Date.now() + PAGES_WAIT_MS;
+    try {
+      while (Date.now() < until) {
+        const response = await fetch("/v1/timeline?most=1", { cache: "no-store" });
+        if (!response.ok || (await response.json()).position >= this.position) return;
+        await pause(100);
+      }
+    } catch {
+      // The batch is recorded, whether or not the pages can be reached.
+    }
   }
 
   /** Return the next events that can share a request. A refusal stops the batch before the next type. */
@@ -128,6 +144,7 @@ export class BatchSender {
       const event = run[index];
       if (isRecorded(result) || result.code === "DUPLICATE_ID") {
         this.remaining.splice(this.remaining.indexOf(event), 1);
+        this.position = Math.max(this.position, result.position ?? 0);
         this.awaitsReactions ||= event.sending?.remoteEffects === true;
       } else if (!CHAIN_CONFLICTS.includes(result.code)) {
         failure ??= Object.assign(new Refused(result), { event });
