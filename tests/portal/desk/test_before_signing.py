@@ -20,7 +20,7 @@ async def shown(tmp_path, event):
     [
         ("conference-opened", "Chưa đến ngày họp (21/11/2020"),
         ("scores-accepted", "Bảng xếp hạng được xem xét"),
-        ("dossier-completed", "Cần bổ sung: Biên bản"),
+        ("dossier-completed", "Còn thiếu Biên bản"),
     ],
 )
 async def test_a_task_tells_what_it_rests_on(tmp_path, event, words):

@@ -121,8 +121,8 @@ async def test_once_it_is_closed_all_that_was_decided_is_shown(visiting: Coming)
 
 async def test_a_year_that_is_not_open_yet_is_named_and_has_no_link(visiting: Coming) -> None:
     async with visiting(first_pledge) as visitor:
-        desk = (await visitor.get("/BVHTTDL")).text
-        assert "Mở năm thi đua: 2021" in words(desk)
+        desk = (await visitor.get("/BVHTTDL/dieu-hanh/BVHTTDL/BGPB/2021")).text
+        assert "Mở năm thi đua" in words(desk)
         review = (await visitor.get(form_of(desk, "cycle-opened"))).text
         assert "năm 2021" in review
         assert 'href="/nam/BVHTTDL/BGPB/2021"' not in review

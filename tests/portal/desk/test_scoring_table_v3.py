@@ -54,9 +54,10 @@ async def page(visitor, path, typed=None):
 
 
 async def form_path(visitor, code, event):
-    return re.search(
-        rf'href="([^"]+/{event}\.[^"]+)"', await page(visitor, f"/ban-lam-viec/{code}")
-    )[1]
+    home = f"/ban-lam-viec/{code}"
+    # An authority's tasks are listed on the page of their year.
+    path = f"{home}/dieu-hanh/BVHTTDL/BGPB/2020" if code == "BVHTTDL" else home
+    return re.search(rf'href="([^"]+/{event}\.[^"]+)"', await page(visitor, path))[1]
 
 
 async def test_the_self_score_form_has_the_guidance_and_only_the_units_criteria(tmp_path) -> None:

@@ -167,7 +167,9 @@ async def test_the_board_says_who_did_what_and_what_is_next_until_when(
     }
     assert states["LCA", "registration"] == "done"
     assert states["SLA", "report"] == "late"
-    assert [one["step"] for one in board["next"]] == ["half-year-report"]
+    # The regulation sets no deadline for half-year reports, so the yearly reports replace the missing ones.
+    assert states["SLA", "half-year-report"] == "not-needed"
+    assert board["next"] == []
 
 
 async def test_the_ranking_gives_points_and_reasons(client: httpx.AsyncClient) -> None:
