@@ -163,7 +163,8 @@ def _paths(of: Iterable[Any], prefix: str = "") -> Iterator[str]:
         elif isinstance(route, tuple):
             yield from (route[0],) if Path(route[0]).suffix not in {".js", ".css"} else ()
         else:
-            yield f"{prefix}{route.path}"
+            # This converter accepts the same addresses that the releases served with a plain parameter.
+            yield f"{prefix}{route.path}".replace(":office_file", "")
 
 
 def _operation(operation: Json, document: Json) -> Json:

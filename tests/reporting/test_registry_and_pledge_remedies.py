@@ -113,7 +113,7 @@ def test_a_new_draft_clears_the_signatures_and_revisions_of_the_old_one(engine) 
             for row in board(read, CYCLE).rows
             for cell in row.cells
             if cell.step == "pledge"
-        } == {"open"}
+        } == {"missed"}
 
 
 def test_a_revised_target_is_still_revised_in_the_next_year(engine) -> None:

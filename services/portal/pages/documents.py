@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Path, Request
 from fastapi.responses import HTMLResponse, RedirectResponse, Response
+from starlette.convertors import StringConvertor, register_url_convertor
 
 from services.portal.documents.dossier import build_dossier, missing_documents
 from services.portal.documents.files import MEDIA, file_extensions, render_file
@@ -38,6 +39,15 @@ _COUNTING: Final = "bien-ban-kiem-phieu"
 _PAPER: Final = f"/nam/{_YEAR}/van-ban/{{kind}}/{{about}}"
 Paper = Annotated[str, Path(pattern=rf"^({'|'.join(DOCUMENT_KINDS)})$")]
 About = Annotated[str, Path(pattern=r"^[A-Za-z0-9][A-Za-z0-9.-]{0,63}$")]
+
+
+class _OfficeFileEnding(StringConvertor):
+    """A path parameter that matches only known file extensions, because a document's subject may contain a dot."""
+
+    regex = "docx|xlsx"
+
+
+register_url_convertor("office_file", _OfficeFileEnding())
 
 
 def document_pages(
@@ -123,7 +133,8 @@ def document_files(
     """Return the routes that serve the drafts as office files."""
     routes = APIRouter()
 
-    def paper(cycle: str, kind: str, about: str, ending: str) -> Response:
+    @routes.get(f"{_PAPER}.{{ending:office_file}}")
+    def paper(cycle: given.Cycle, kind: Paper, about: About, ending: str) -> Response:
         document_kind, name = DOCUMENT_KINDS[kind], f"{kind}/{about}"
         with read_models.reading() as read:
             require_found(cycle_of(read, cycle), cycle)
@@ -136,15 +147,6 @@ def document_files(
             media_type=MEDIA[ending],
             headers={"content-disposition": f'attachment; filename="{file.name}"'},
         )
-
-    # The endings are fixed in the routes, because the code of a document's subject may contain a dot.
-    @routes.get(f"{_PAPER}.docx")
-    def word_file(cycle: given.Cycle, kind: Paper, about: About) -> Response:
-        return paper(cycle, kind, about, "docx")
-
-    @routes.get(f"{_PAPER}.xlsx")
-    def excel_file(cycle: given.Cycle, kind: Paper, about: About) -> Response:
-        return paper(cycle, kind, about, "xlsx")
 
     @routes.get(f"/nam/{_YEAR}/bo-phieu/{{ballot}}/bien-ban.docx")
     def minutes(cycle: given.Cycle, ballot: given.Slug) -> Response:
