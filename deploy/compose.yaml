@@ -195,7 +195,7 @@ services:
       THIDUA_EVIDENCE_FOLDER: /evidence
       THIDUA_EVIDENCE_MAX_BYTES: ${THIDUA_EVIDENCE_MAX_BYTES:-52428800}
       THIDUA_EVIDENCE_QUOTA: ${THIDUA_EVIDENCE_QUOTA:-5368709120}
-      THIDUA_EVIDENCE_TYPES: ${THIDUA_EVIDENCE_TYPES:-pdf,png,jpg,heic,webp,tiff,docx,xlsx,pptx,odt,ods}
+      THIDUA_EVIDENCE_TYPES: ${THIDUA_EVIDENCE_TYPES:-pdf,png,jpg,heic,webp,tiff,docx,xlsx,pptx,odt,ods,doc}
       THIDUA_EVIDENCE_SCAN: ${THIDUA_EVIDENCE_SCAN:-}
       THIDUA_EVIDENCE_DAYS: ${THIDUA_EVIDENCE_DAYS:-7}
       THIDUA_SIGNATURE_ROOTS: /run/secrets/signature_roots.pem

@@ -23,6 +23,7 @@ from thidua.deciding.log_index import own_source
 from thidua.log import read_entry
 from thidua.refusals import Code
 from thidua.service.indexing import entries_under, standing
+from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -36,6 +37,9 @@ if TYPE_CHECKING:
 
 PAGE: Final = 1000
 FOLLOWERS: Final = (*SERVICES, "projector", "archive")
+
+_SEARCH_PAGE: Final = 200
+_SIGNING_ATTRIBUTES: Final = frozenset({"time", "seq", "prev", "seen", "traceparent", "tracestate"})
 
 
 class LogReader:
@@ -201,6 +205,27 @@ class LogReader:
             positions[most - 1] if len(positions) > most else None
         )
 
+    async def original_receipt(self, event_hash: str) -> dict[str, Any] | None:
+        """
+        Return the receipt of the recorded event that an event refused as ``DUPLICATE_ID`` repeats exactly.
+
+        Return ``None`` for any other event, including one that reuses an id for different content.
+        """
+        repeat = (await self.entries_by_hash([event_hash])).get(event_hash)
+        if repeat is None or (repeat.refused or {}).get("code") != Code.DUPLICATE_ID:
+            return None
+        content, after = _event_content(repeat), 0
+        publisher = content["source"].rpartition("/")[2]
+        while after < repeat.position and (
+            positions := await self.places.positions_by_publisher(publisher, after, _SEARCH_PAGE)
+        ):
+            for entry in await self.log.read_at(positions):
+                if entry.is_recorded and _event_content(entry) == content:
+                    terms = self.receipts.terms_for_entry(entry)
+                    return build_receipt(hash_in(entry), entry, terms)
+            after = positions[-1]
+        return None
+
     async def status(self) -> dict[str, Any]:
         """Return the log's status: last position, whether writes are allowed, inbox lengths and each consumer's progress."""
         followed = await self.log.followed()
@@ -228,3 +253,9 @@ class LogReader:
             seq, _, last = text.partition(" ")
             heads[name] = {"seq": int(seq or 0), "hash": last or None}
         return {"kid": kid, "heads": heads}
+
+
+def _event_content(entry: Entry) -> dict[str, Any]:
+    """Return an event's attributes and data, without those that change each time it is signed."""
+    payload: dict[str, Any] = json.loads(parse_jws(entry.jws or b"").payload)
+    return {name: value for name, value in payload.items() if name not in _SIGNING_ATTRIBUTES}

@@ -142,11 +142,19 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
         signed: Annotated[
             bool, Query(description="Biên nhận có chữ ký của cổng / signed by the door")
         ] = False,
+        original: Annotated[
+            bool,
+            Query(
+                description="Với sự kiện gửi lặp: biên nhận của lần đã ghi / for an exact repeat, the receipt of the recorded event"
+            ),
+        ] = False,
         accept: Annotated[str | None, Header(description=f"`{JOSE}` = signed")] = None,
         if_none_match: IfNoneMatch = None,
     ) -> Response:
         """Return an event's outcome by its hash. `signed=true` returns a JWS that `thidua` can verify offline."""
         await door.reading.catch_up()
+        if original and (receipt := await door.reading.original_receipt(event_hash)):
+            return json_response(200, receipt)
         if signed or JOSE in (accept or ""):
             token = await door.reading.signed_receipt(event_hash)
             if token is not None:

@@ -31,6 +31,7 @@ from tests.bench.measures import (
 )
 from tests.bench.open_votes import open_votes_judged
 from tests.bench.page_costs import pages_measured
+from tests.bench.parsers import uploads_parsed
 from tests.bench.peers import peers_compared
 from tests.bench.sealing import WAYS, sealed
 from tests.bench.starting import started
@@ -43,7 +44,7 @@ from thidua.testing.servers import postgres_server
 T = TypeVar("T")
 
 PARTS: Final = ("start", "excel", "door", "log", "votes", "desk")
-LONG: Final = ("peers", "years", "archive", "pages", "import")
+LONG: Final = ("peers", "years", "archive", "pages", "import", "parsers")
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
 SHORT: Final = (1, 3_000, 6_000, 4.0)
@@ -122,6 +123,8 @@ def _run_parts(
         _with_progress("start", started(report, folder / "started", runs))
     if "excel" in parts:
         _with_progress("excel", workbook_read(report, runs))
+    if "parsers" in parts:
+        _with_progress("parsers", uploads_parsed(report))
     if "door" in parts:
         door_measured(report, folder / "door", runs, events, min(QUEUED, events))
         door_memory(report, folder / "held", _with_progress("door", events))

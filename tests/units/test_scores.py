@@ -119,6 +119,18 @@ def test_only_the_store_says_that_it_holds_a_file_and_once_for_each_unit() -> No
     accept(story, AT, STORE, u.EvidenceStored(unit="LCH", evidence=file("I.5")))
 
 
+def test_only_the_store_records_verdicts_and_only_on_files_that_it_holds() -> None:
+    story = scenarios.registered()
+    checks = (u.SignatureCheck(validity="valid", changes="none"),)
+    verdict = u.EvidenceChecked(unit="LCA", sha256=file().sha256, signatures=checks)
+
+    assert_refused(story.when(AT, STORE, verdict), Code.STATE_FORBIDS)
+    accept(story, AT, STORE, u.EvidenceStored(unit="LCA", evidence=file()))
+    assert_refused(story.when(AT, "/units/LCA", verdict), Code.ROLE_REQUIRED)
+    accept(story, AT, STORE, verdict)
+    accept(story, AT, STORE, verdict.model_copy(update={"signatures": ()}))
+
+
 def test_a_file_is_stored_for_members_of_the_cluster_alone() -> None:
     story = scenarios.registered()
     stranger = u.EvidenceStored(unit="XXX", evidence=file())

@@ -1,7 +1,7 @@
 """
-Publication of an ``evidence-stored`` event for each evidence file that a unit has uploaded.
+Publication of ``evidence-stored`` for each uploaded file, and of ``evidence-checked`` for its signatures.
 
-The event is signed with the gateway's key and is queued for the ``units`` service like any other. Its bytes
+An event is signed with the gateway's key and is queued for the ``units`` service like any other. Its bytes
 depend only on the file's usage record and on the previous event signed with that key. A retry after a crash
 therefore produces the same event, and the log records it once.
 """
@@ -13,17 +13,18 @@ import fcntl
 import json
 import os
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, Literal
 
 import structlog
 
 from services.door.admission import AuthenticatedEvent, NotAdmittedError
+from services.door.evidence.recheck import RecheckRequest, RecheckResult
 from services.door.evidence.store import StoreFullError, StoreUnavailableError
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms
 from thidua.contracts import event_of, taken_by
 from thidua.contracts.base import EvidenceV2
-from thidua.contracts.units import EvidenceStoredV2
+from thidua.contracts.units import EvidenceChecked, EvidenceStoredV2, SignatureCheck
 from thidua.deciding.log_index import ChainHead, own_source
 from thidua.deciding.own_events import derived_id
 from thidua.signing import header_of, parse_jws
@@ -35,6 +36,7 @@ if TYPE_CHECKING:
     from services.door.door import Door
     from services.door.evidence.signatures import SignatureReader
     from services.door.evidence.store import FileUsage
+    from thidua.contracts import EventData
     from thidua.log import Entry
     from thidua.signing import SigningKey
 
@@ -66,6 +68,11 @@ class EvidenceAnnouncer:
         self._sent: str | None = None
         self._warned_no_key = False
         self._refusals: dict[UseKey, int] = {}
+        self._request = RecheckRequest(folder)
+        self._recheck: tuple[list[FileUsage], RecheckResult] | None = None
+        self._summarised: set[UseKey] = set()
+        self._verdicts: dict[UseKey, tuple[SignatureCheck, ...]] = {}
+        self._verdict_events: dict[UseKey, int] = {}
         self.recorded: dict[UseKey, int] = {}
         self.refused: dict[UseKey, str] = {}
 
@@ -101,8 +108,85 @@ class EvidenceAnnouncer:
                 await self._read_new_entries()
 
     async def _announce_file(self, use: FileUsage, kid: str) -> bool:
+        """Submit the event for one file and return whether it reached the log."""
+        name = f"{use.sha256[:16]}.{use.kind}"
+        evidence = EvidenceV2(sha256=use.sha256, bytes=use.size, name=name)
+        try:
+            signatures = await asyncio.to_thread(self._signatures.read_signatures, use)
+        except (StoreUnavailableError, StoreFullError):
+            # The storage task reports this error. The file is announced once it can be read again.
+            return False
+        states = (
+            None if signatures is None else tuple(signature.check.state for signature in signatures)
+        )
+        stored = EvidenceStoredV2(unit=use.unit, evidence=evidence, signatures=states)
+        data = taken_by(stored, self._door.receipts.judge_version("units"))
+        attempt = str(self._refusals.get(use.key, 0))
+        return await self._publish(data, use, kid, ("evidence", *use.key, attempt))
+
+    async def announce_next_verdict(self, uses: list[FileUsage]) -> None:
         """
-        Submit the event for one file and return whether it reached the log.
+        Validate the signatures of one recorded PDF, and publish the result unless the log already has it.
+
+        The PDF is one whose signatures the log only summarises, or one that the operator's request covers.
+        Taking one at a time keeps new uploads from waiting.
+        """
+        is_recordable = self._door.receipts.judge_version("units") >= EvidenceChecked.SINCE
+        if self._recheck is None and self._request.is_pending():
+            pdfs = [use for use in uses if use.kind == "pdf" and use.key in self.recorded]
+            self._recheck = (pdfs if is_recordable else [], RecheckResult(recordable=is_recordable))
+        kid = self._registered_kid()
+        if is_recordable and kid is not None:
+            summarised = next((use for use in uses if use.key in self._summarised), None)
+            if summarised is not None:
+                if await self._announce_verdict(summarised, kid) != "retry":
+                    self._summarised.discard(summarised.key)
+            elif self._recheck is not None and self._recheck[0]:
+                remaining, result = self._recheck
+                # The file may have been deleted since the request.
+                is_stored = remaining[-1] in uses
+                outcome = await self._announce_verdict(remaining[-1], kid) if is_stored else None
+                if outcome != "retry":
+                    remaining.pop()
+                result.checked += outcome in {"same", "changed"}
+                result.changed += outcome == "changed"
+                result.skipped += outcome == "skipped"
+        if self._recheck is not None and not self._recheck[0]:
+            self._request.finish(self._recheck[1])
+            self._recheck = None
+
+    async def _announce_verdict(
+        self, use: FileUsage, kid: str
+    ) -> Literal["same", "changed", "skipped", "retry"]:
+        with _try_signing_lock(self._lock) as acquired:
+            if not acquired:
+                return "retry"
+            try:
+                signatures = await asyncio.to_thread(self._signatures.read_signatures, use)
+            except (StoreUnavailableError, StoreFullError, FileNotFoundError):
+                signatures = None
+            if signatures is None:
+                return "skipped"
+            checks = tuple(signature.check for signature in signatures)
+            await self._read_new_entries()
+            known = self._verdicts.get(use.key)
+            if checks == known:
+                return "same"
+            if known is None and not checks:
+                # The file was stored before judge version 2 and is unsigned: no page would change.
+                return "same"
+            data = EvidenceChecked(unit=use.unit, sha256=use.sha256, signatures=checks)
+            attempt = str(self._verdict_events.get(use.key, 0))
+            if not await self._publish(data, use, kid, ("verdict", *use.key, attempt)):
+                return "retry"
+            await self._read_new_entries()
+            return "changed" if checks == self._verdicts.get(use.key) else "skipped"
+
+    async def _publish(
+        self, data: EventData, use: FileUsage, kid: str, identity: tuple[str, ...]
+    ) -> bool:
+        """
+        Submit an event about a file, with an id derived from *identity*, and return whether it reached the log.
 
         The next event cannot be signed until it has, because each event contains the hash of the previous
         one.
@@ -111,18 +195,7 @@ class EvidenceAnnouncer:
         seq, _, last = (await self._door.log.chain(f"units/{kid}")).partition(" ")
         head = ChainHead(int(seq), last) if seq else ChainHead()
         publisher = Publisher(self._door.origin, SOURCE, kid, self._key, {"units": head})
-        name = f"{use.sha256[:16]}.{use.kind}"
-        evidence = EvidenceV2(sha256=use.sha256, bytes=use.size, name=name)
-        try:
-            signatures = await asyncio.to_thread(self._signatures.read_signatures, use)
-        except (StoreUnavailableError, StoreFullError):
-            # The storage task reports this error. The file is announced once it can be read again.
-            return False
-        states = None if signatures is None else tuple(signature.state for signature in signatures)
-        stored = EvidenceStoredV2(unit=use.unit, evidence=evidence, signatures=states)
-        data = taken_by(stored, self._door.receipts.judge_version("units"))
-        attempt = str(self._refusals.get(use.key, 0))
-        event_id = str(derived_id("\0".join((self._door.origin, "evidence", *use.key, attempt))))
+        event_id = str(derived_id("\0".join((self._door.origin, *identity))))
         moment = from_ms(use.at_ms)
         jws = publisher.sign(
             data.TYPE,
@@ -183,14 +256,27 @@ class EvidenceAnnouncer:
                     self._apply_entry(entry)
                 self._position = entry.position
 
+    def _apply_verdict(self, entry: Entry, subject: str, data: dict[str, Any]) -> None:
+        key = (subject, data["unit"], data["sha256"])
+        self._summarised.discard(key)
+        self._verdict_events[key] = self._verdict_events.get(key, 0) + 1
+        if entry.refused is None:
+            self._verdicts[key] = tuple(SignatureCheck(**fields) for fields in data["signatures"])
+
     def _apply_entry(self, entry: Entry) -> None:
         payload: dict[str, Any] = json.loads(parse_jws(entry.jws or b"").payload)
+        if payload["type"] == EvidenceChecked.TYPE:
+            self._apply_verdict(entry, payload["subject"], payload["data"])
         if event_of(payload["type"]) is not EvidenceStoredV2:
             return
         data = payload["data"]
         key = (payload["subject"], data["unit"], data["evidence"]["sha256"])
         if entry.refused is None:
             self.recorded[key] = entry.position
+            if data.get("signatures") == []:
+                self._verdicts[key] = ()
+            elif data["evidence"]["name"].endswith(".pdf"):
+                self._summarised.add(key)
             self.refused.pop(key, None)
         else:
             self._refusals[key] = self._refusals.get(key, 0) + 1

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import lzma
+import os
 import struct
 import zipfile
 import zlib
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, BinaryIO, Final
+
+from services.parser_runner import MEBIBYTE, ParserLimitError, ParserRunner
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -65,10 +69,16 @@ _OPENDOCUMENT_TYPES: Final = {
 _HEAD_BYTES: Final = 4096
 _MAX_DIRECTORY_BYTES: Final = 1 << 20
 """The maximum size in bytes of a ZIP directory that is read. A real document needs a few kilobytes."""
+_ZIP_PARSER: Final = ParserRunner(memory_bytes=48 * MEBIBYTE, cpu_seconds=5, wait_seconds=50)
+"""A small runner of its own, so that uploads do not wait for the validation of a PDF."""
 
 
 def detect_file_type(path: Path) -> str | None:
-    """Detect a file's type from its content, returning ``None`` if the type is not supported."""
+    """
+    Detect a file's type from its content, returning ``None`` if the type is not supported.
+
+    Raise :class:`ParserLimitError` if the server is too busy to look inside a ZIP archive.
+    """
     with path.open("rb") as file:
         head = file.read(_HEAD_BYTES)
     for magic, kind in _MAGIC:
@@ -79,7 +89,13 @@ def detect_file_type(path: Path) -> str | None:
     if head[:4] == b"RIFF" and head[8:12] == b"WEBP":
         return "webp"
     if head.startswith(b"PK\x03\x04"):
-        return _detect_office_file_type(path, head)
+        try:
+            with path.open("rb") as file:
+                return _ZIP_PARSER.run(_detect_office_file_type, file=file)
+        except ParserLimitError as error:
+            if error.limit == "busy":
+                raise
+            return None
     return "pdf" if _PDF in head[: _PDF_HEADER_WINDOW + len(_PDF)] else None
 
 
@@ -88,24 +104,18 @@ def extension_matches(name: str, kind: str) -> bool:
     return name.rpartition(".")[2].lower() in EXTENSIONS[kind]
 
 
-def _detect_office_file_type(path: Path, head: bytes) -> str | None:
+def _detect_office_file_type(file: BinaryIO) -> str | None:
     """
     Return the type of a ZIP-based office document, or ``None`` if it is unknown or contains macros.
 
-    Only the list of content types is decompressed.
+    Only the parts that name the type are decompressed. Repacking may have moved or compressed ``mimetype``.
     """
-    for mime, kind in _OPENDOCUMENT_TYPES.items():
-        if head[30:].startswith(b"mimetype" + mime) and not head[38 + len(mime) :].startswith(b"-"):
-            return kind
-    if not _has_small_directory(path):
+    if not _has_small_directory(file):
         return None
     try:
-        with zipfile.ZipFile(path) as archive:
+        with zipfile.ZipFile(file) as archive:
             names = set(archive.namelist())
-            types = b""
-            if _CONTENT_TYPES_PART in names:
-                with archive.open(_CONTENT_TYPES_PART) as types_file:
-                    types = types_file.read(_MAX_DIRECTORY_BYTES)
+            types, mime = (_read_start(archive, name) for name in (_CONTENT_TYPES_PART, "mimetype"))
     except (
         zipfile.BadZipFile,
         OSError,
@@ -114,21 +124,30 @@ def _detect_office_file_type(path: Path, head: bytes) -> str | None:
         RuntimeError,
         EOFError,
         zlib.error,
+        lzma.LZMAError,
+        struct.error,
     ):
         return None
     if any(name.lower().endswith("vbaproject.bin") for name in names):
         return None
+    if mime.strip() in _OPENDOCUMENT_TYPES:
+        return _OPENDOCUMENT_TYPES[mime.strip()]
     kinds = [kind for part, kind in _OFFICE_PARTS.items() if part in names]
     kinds += [kind for main, kind in _MAIN_PART_TYPES.items() if main in types]
     return next(iter(kinds), None)
 
 
-def _has_small_directory(path: Path) -> bool:
+def _read_start(archive: zipfile.ZipFile, name: str) -> bytes:
+    if name not in archive.namelist():
+        return b""
+    with archive.open(name) as part:
+        return part.read(_MAX_DIRECTORY_BYTES)
+
+
+def _has_small_directory(file: BinaryIO) -> bool:
     """Return whether a ZIP archive's central directory is small enough to read into memory."""
-    size = path.stat().st_size
-    with path.open("rb") as file:
-        file.seek(max(0, size - 65_557))
-        tail = file.read()
+    file.seek(max(0, file.seek(0, os.SEEK_END) - 65_557))
+    tail = file.read()
     offset = tail.rfind(b"PK\x05\x06")
     if offset < 0 or len(tail) < offset + 22:
         return False

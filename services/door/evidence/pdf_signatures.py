@@ -1,106 +1,236 @@
-"""
-A subprocess, started by ``signatures``, that reads the digital signatures in one PDF.
-
-A crafted file can consume unlimited time and memory, so this process runs with tight limits and exits if it
-exceeds them.
-"""
+"""Validation of the digital signatures in one PDF. Only the parser subprocess imports this module."""
 
 from __future__ import annotations
 
-import json
-import resource
-import sys
+import asyncio
+from contextlib import contextmanager
 from datetime import UTC, datetime
-from pathlib import Path
+from functools import cache, partial
 from typing import TYPE_CHECKING, Any, BinaryIO, Final
 
 from asn1crypto.x509 import Certificate
 from cryptography.hazmat.primitives.serialization import Encoding
 from cryptography.x509 import load_pem_x509_certificates
-from pyhanko.pdf_utils.misc import PdfError
+from pyhanko.pdf_utils.generic import Reference
 from pyhanko.pdf_utils.reader import PdfFileReader
-from pyhanko.sign.diff_analysis import ModificationLevel
-from pyhanko.sign.validation import (
-    SignatureCoverageLevel,
-    validate_pdf_signature,
+from pyhanko.sign.diff_analysis import (
+    DEFAULT_DIFF_POLICY,
+    FormUpdatingRule,
+    GenericFieldModificationRule,
+    SigFieldCreationRule,
+    SigFieldModificationRule,
+    StandardDiffPolicy,
+    SuspiciousModification,
 )
+from pyhanko.sign.fields import enumerate_sig_fields
+from pyhanko.sign.validation import EmbeddedPdfSignature, SignatureCoverageLevel
+from pyhanko.sign.validation.generic_cms import async_validate_cms_signature
 from pyhanko.sign.validation.settings import KeyUsageConstraints
 from pyhanko_certvalidator import ValidationContext
 
 from services.door.evidence.revocation import is_revoked, parse_revocation_lists
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Callable, Generator, Iterator, Sequence
 
     from asn1crypto.x509 import Name
-    from pyhanko.sign.validation import PdfSignatureStatus
 
-MAX_MEMORY_BYTES: Final = 256 * 1024 * 1024
-MAX_CPU_SECONDS: Final = 20
-"""The CPU time limit in seconds, which does not depend on the machine's load."""
+Fields = dict[str, Any]
+"""The fields of one ``signatures.Signature``; those not yet determined are absent."""
+
 MAX_SIGNATURES: Final = 50
 MAX_NAME_LENGTH: Final = 200
 _ANY_KEY_USAGE: Final = KeyUsageConstraints(key_usage=frozenset())
 """A key usage constraint that accepts any certificate from a trusted authority, whatever its declared purpose."""
+_SHA1_FORMAT: Final = "/adbe.pkcs7.sha1"
+"""The format that signs the SHA-1 digest of the document instead of the document (ISO 32000-1, 12.8.3.3)."""
+_FORMATS: Final = frozenset({"/adbe.pkcs7.detached", "/ETSI.CAdES.detached", _SHA1_FORMAT})
+_CONSTRUCTED_NULL: Final = b"\x25\x00"
+"""The malformed "no parameters" value that VGCACrypto 1.0.11 writes. The signature does not cover it."""
+_TIMESTAMP_FORMAT: Final = "/ETSI.RFC3161"
+_SEALING_POLICY: Final = StandardDiffPolicy(
+    global_rules=DEFAULT_DIFF_POLICY.global_rules,
+    form_rule=FormUpdatingRule(
+        field_rules=[
+            SigFieldCreationRule(allow_new_visible_after_certify=True),  # type: ignore[no-untyped-call]
+            SigFieldModificationRule(),
+            GenericFieldModificationRule(),
+        ]
+    ),
+    # Signing tools free object numbers that they never used. _changed_fields checks the others.
+    reject_object_freeing=False,
+)
+"""The changes that may follow a signature: an official paper is signed first and visibly sealed afterwards."""
 
 
-def main() -> None:
+def validate_signatures(
+    pdf: BinaryIO, moment: datetime, trust_pem: bytes
+) -> Generator[list[Fields], None, None]:
     """
-    Read a PDF from standard input and print its signatures as JSON.
+    Yield the results for a PDF's signatures in signing order, each time with more fields determined.
 
-    The arguments are the validation time in milliseconds and a PEM file of trusted root certificates.
+    Validity and trust come first, because comparing revisions can exceed the time limit. *trust_pem* holds
+    the operator's certificates and revocation lists.
     """
-    resource.setrlimit(resource.RLIMIT_DATA, (MAX_MEMORY_BYTES, MAX_MEMORY_BYTES))
-    resource.setrlimit(resource.RLIMIT_CPU, (MAX_CPU_SECONDS, MAX_CPU_SECONDS))
-    moment, *roots = sys.argv[1:]
-    checked = datetime.fromtimestamp(int(moment) / 1000, UTC)
-    json.dump([*_validate_signatures(sys.stdin.buffer, checked, roots)], sys.stdout)
-
-
-def _validate_signatures(
-    pdf: BinaryIO, moment: datetime, roots: Sequence[str]
-) -> Iterator[dict[str, Any]]:
-    reader = PdfFileReader(pdf, strict=False)
-    if reader.encrypted:
-        # Such a file opens without a password; its password only protects it against changes.
-        reader.decrypt("")
-    root_certificates = (
-        root for file in roots for root in load_pem_x509_certificates(Path(file).read_bytes())
-    )
-    trusted = [Certificate.load(root.public_bytes(Encoding.DER)) for root in root_certificates]
-    crls = [crl for file in roots for crl in parse_revocation_lists(Path(file).read_bytes())]
-    signatures = reader.embedded_regular_signatures
-    if len(signatures) > MAX_SIGNATURES:
-        yield {"state": "unreadable"}
+    signatures: list[EmbeddedPdfSignature] = []
+    unchecked: list[Fields] = [{"validity": "unreadable"}]
+    with _ignoring_malformed_input():
+        reader = PdfFileReader(pdf, strict=False)
+        if reader.encrypted:
+            # Such a file opens without a password; its password only protects it against changes.
+            reader.decrypt("")
+        signatures, unchecked = _find_signatures(reader)
+    results: list[Fields] = [{"validity": "unreadable"} for _ in signatures]
+    yield results + unchecked
+    if not signatures:
         return
-    for signature in signatures:
-        context = ValidationContext(trust_roots=trusted, moment=moment, allow_fetching=False)
-        try:
-            status = validate_pdf_signature(signature, context, key_usage_settings=_ANY_KEY_USAGE)
-        except (PdfError, ValueError):
-            yield {"state": "unreadable"}
-            continue
-        signed_at = status.signer_reported_dt
-        chain = status.validation_path or (status.signing_cert,)
-        revoked = any(is_revoked(certificate, crls, moment) for certificate in chain)
-        yield {
-            "state": _signature_state(status, revoked=revoked),
-            "signer": _display_name(status.signing_cert.subject),
-            "issuer": _display_name(status.signing_cert.issuer),
-            "signed": None if signed_at is None else signed_at.astimezone(UTC).isoformat(),
-        }
+    for signature, result in zip(signatures, results, strict=True):
+        with _ignoring_malformed_input():
+            result.update(_validate(signature, signatures, moment, trust_pem))
+        yield results + unchecked
+    changed_fields = cache(partial(_changed_fields, reader))
+    # The last signature has the fewest revisions after it.
+    for signature, result in reversed(list(zip(signatures, results, strict=True))):
+        if result["validity"] == "valid":
+            with _ignoring_malformed_input():
+                result["changes"] = _later_changes(signature, changed_fields)
+            yield results + unchecked
 
 
-def _signature_state(status: PdfSignatureStatus, *, revoked: bool) -> str:
-    if not (status.intact and status.valid):
-        return "changed"
-    if revoked:
-        return "revoked"
-    covers_its_revision = status.coverage >= SignatureCoverageLevel.ENTIRE_REVISION
-    # Later signatures append to the file, and so does filling in a form that the signer left open.
-    if not covers_its_revision or status.modification_level is ModificationLevel.OTHER:
-        return "partial"
-    return "trusted" if status.trusted else "intact"
+@contextmanager
+def _ignoring_malformed_input() -> Iterator[None]:
+    """Leave a result undetermined if the libraries fail; they raise many built-in exceptions for malformed files."""
+    try:
+        yield
+    except MemoryError:
+        raise
+    except Exception:  # noqa: BLE001 - see the docstring
+        return
+
+
+def _find_signatures(reader: PdfFileReader) -> tuple[list[EmbeddedPdfSignature], list[Fields]]:
+    """Return the signatures that can be validated, and a result for each of the others."""
+    fields = list(enumerate_sig_fields(reader, filled_status=True))
+    has_usage_rights = "/Perms" in reader.root and "/UR3" in reader.root["/Perms"]
+    # The caller has seen signed byte ranges, so a file without signature fields is not simply unsigned.
+    if len(fields) > MAX_SIGNATURES or not (fields or has_usage_rights):
+        return [], [{"validity": "unreadable"}]
+    signatures: list[EmbeddedPdfSignature] = []
+    unchecked: list[Fields] = []
+    for name, value, field in fields:
+        signature_format = value.get_object().get("/SubFilter")
+        if signature_format in _FORMATS:
+            signature = None
+            with _ignoring_malformed_input():
+                signature = EmbeddedPdfSignature(reader, field, name)
+            if signature is None:
+                unchecked.append({"validity": "unreadable"})
+            else:
+                signatures.append(signature)
+        elif signature_format != _TIMESTAMP_FORMAT:
+            unchecked.append({"validity": "unsupported"})
+    return sorted(signatures, key=lambda signature: signature.signed_revision), unchecked
+
+
+def _validate(
+    signature: EmbeddedPdfSignature,
+    in_file: Sequence[EmbeddedPdfSignature],
+    moment: datetime,
+    trust_pem: bytes,
+) -> Fields:
+    roots, intermediates = _installed_certificates(trust_pem)
+    for other in in_file:
+        with _ignoring_malformed_input():
+            intermediates += other.other_embedded_certs
+    context = ValidationContext(
+        trust_roots=roots, other_certs=intermediates, moment=moment, allow_fetching=False
+    )
+    algorithm = signature.signer_info["signature_algorithm"]
+    if algorithm.contents.endswith(_CONSTRUCTED_NULL):
+        signature.signer_info["signature_algorithm"] = {"algorithm": algorithm["algorithm"].dotted}
+    signs_digest = signature.sig_object["/SubFilter"] == _SHA1_FORMAT
+    status = asyncio.run(
+        async_validate_cms_signature(
+            signature.signed_data,
+            raw_digest=None if signs_digest else signature.compute_digest(),
+            validation_context=context,
+            key_usage_settings=_ANY_KEY_USAGE,
+        )
+    )
+    is_valid = status.intact and status.valid
+    if signs_digest:
+        signed_digest = bytes(signature.signed_data["encap_content_info"]["content"])
+        is_valid = is_valid and signed_digest == signature.compute_digest("sha1")
+    crls = parse_revocation_lists(trust_pem)
+    chain = status.validation_path or (status.signing_cert,)
+    revoked = any(is_revoked(certificate, crls, moment) for certificate in chain)
+    result: Fields = {
+        "validity": "valid" if is_valid else "invalid",
+        "trust": "revoked" if revoked else "trusted" if status.trusted else "unverified",
+    }
+    with _ignoring_malformed_input():
+        result["signer"] = _display_name(status.signing_cert.subject)
+        result["issuer"] = _display_name(status.signing_cert.issuer)
+        if (signed_at := signature.self_reported_timestamp) is not None:
+            result["signed"] = signed_at.astimezone(UTC).isoformat()
+    return result
+
+
+def _installed_certificates(pem: bytes) -> tuple[list[Certificate], list[Certificate]]:
+    """
+    Split the operator's certificates into trust anchors and intermediates.
+
+    A certificate whose issuer is also installed is an intermediate, so its validity period and its issuer's
+    constraints apply.
+    """
+    loaded = load_pem_x509_certificates(pem) if b"BEGIN CERTIFICATE" in pem else []
+    roots: list[Certificate] = []
+    intermediates: list[Certificate] = []
+    for item in loaded:
+        has_issuer = item.issuer != item.subject and any(c.subject == item.issuer for c in loaded)
+        certificate = Certificate.load(item.public_bytes(Encoding.DER))
+        (intermediates if has_issuer else roots).append(certificate)
+    return roots, intermediates
+
+
+def _later_changes(
+    signature: EmbeddedPdfSignature, changed_fields: Callable[[int], set[str] | None]
+) -> str:
+    coverage = signature.evaluate_signature_coverage()
+    if coverage is SignatureCoverageLevel.ENTIRE_FILE:
+        return "none"
+    if coverage is not SignatureCoverageLevel.ENTIRE_REVISION:
+        return "content"
+    changed: set[str] = set()
+    for revision in range(signature.signed_revision + 1, signature.reader.xrefs.total_revisions):
+        if (fields := changed_fields(revision)) is None:
+            return "content"
+        changed |= fields
+    filled = changed - {name for name, _, _ in enumerate_sig_fields(signature.reader)}
+    if (locks := signature.fieldmdp) is not None and any(map(locks.is_locked, filled)):
+        return "content"
+    return "form" if filled else "signatures" if changed else "none"
+
+
+def _changed_fields(reader: PdfFileReader, revision: int) -> set[str] | None:
+    """Return the form fields that one revision changes, or ``None`` if it changes other content."""
+    old, new = (reader.get_historical_resolver(number) for number in (revision - 1, revision))
+    if freed := {reference.idnum for reference in new.refs_freed_in_revision()}:  # type: ignore[no-untyped-call]
+        # Freeing an object that is in use removes it from the page.
+        for earlier in range(revision):
+            for written in reader.xrefs.explicit_refs_in_revision(earlier):
+                reference = Reference(written.idnum, written.generation, old)
+                if written.idnum in freed and _is_in_use(old, reference):
+                    return None
+    try:
+        return set(_SEALING_POLICY.apply(old, new).changed_form_fields)
+    except SuspiciousModification:
+        return None
+
+
+def _is_in_use(revision: Any, reference: Reference) -> bool:
+    revision._load_reverse_xref_cache()
+    return bool(revision._get_usages_of_ref(reference))
 
 
 def _display_name(name: Name) -> str:
@@ -109,7 +239,3 @@ def _display_name(name: Name) -> str:
     parts = (attributes.get(part) for part in ("common_name", "organization_name"))
     texts = [value if isinstance(value, str) else ", ".join(value) for value in parts if value]
     return ", ".join(dict.fromkeys(texts))[:MAX_NAME_LENGTH]
-
-
-if __name__ == "__main__":
-    main()

@@ -105,7 +105,9 @@ def _background_tasks(
         await asyncio.to_thread(worker.process_uploads, clock.now_ms())
 
     async def announce() -> None:
-        await announcer.announce_new_files(sorted(worker.uses.values()))
+        uses = sorted(worker.uses.values())
+        await announcer.announce_new_files(uses)
+        await announcer.announce_next_verdict(uses)
 
     async def repeat(step: Callable[[], Coroutine[Any, Any, None]]) -> None:
         while True:
@@ -261,7 +263,7 @@ def _file_routes(
             raise busy_error()
         headers = {"cache-control": "private, no-store"}
         return JSONResponse(
-            {"signatures": [signature._asdict() for signature in results]}, headers=headers
+            {"signatures": [signature.document() for signature in results]}, headers=headers
         )
 
     @routes.get("/{sha256}", summary="Tải một tệp / fetch a file", response_class=StreamingResponse)

@@ -29,8 +29,8 @@ class EvidenceSettings(Settings):
     """Maximum size of one file in bytes."""
     evidence_quota: Annotated[int, Field(ge=1)] = 5 * 1024**3
     """Maximum total size in bytes of one unit's files, across all years."""
-    evidence_types: str = "pdf,png,jpg,heic,webp,tiff,docx,xlsx,pptx,odt,ods"
-    """Accepted file types; doc (legacy Office) and mp4 are also supported."""
+    evidence_types: str = "pdf,png,jpg,heic,webp,tiff,docx,xlsx,pptx,odt,ods,doc"
+    """Accepted file types; doc covers .doc, .xls and .ppt, and mp4 is also supported."""
     evidence_scan: str = ""
     """Command that scans a file for malware, or ``tcp://host:3310`` for clamd; if empty, files are not scanned."""
     signature_roots: Path | None = None

@@ -2,26 +2,25 @@
 
 from __future__ import annotations
 
-import json
-import subprocess
-import sys
 from tempfile import TemporaryFile
-from typing import TYPE_CHECKING, BinaryIO, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, BinaryIO, Final, NamedTuple
 
 import structlog
 
 from services.door.evidence.store import StoreDamagedError, translate_disk_full
+from services.parser_runner import PARSERS, ParserFailedError, ParserLimitError
+from thidua.clock import from_ms
+from thidua.contracts.units import SignatureCheck
 
 if TYPE_CHECKING:
+    from collections.abc import Generator
+    from datetime import datetime
     from pathlib import Path
 
     from services.door.evidence.store import EvidenceStore, FileUsage
-    from thidua.contracts.units import SignatureState
 
 log = structlog.get_logger(__name__)
 
-SECONDS: Final = 30.0
-"""The wall-clock timeout in seconds for reading one PDF. The subprocess limits its own CPU time."""
 _SIGNATURE_MARKER: Final = b"/ByteRange"
 """The PDF key that lists the signed byte ranges. It appears uncompressed in every signed PDF."""
 
@@ -34,14 +33,28 @@ class Signature(NamedTuple):
     signer.
     """
 
-    state: SignatureState
+    check: SignatureCheck
     signer: str = ""
     issuer: str = ""
     signed: str | None = None
 
+    def document(self) -> dict[str, Any]:
+        """Return the signature as JSON data."""
+        return {
+            "state": self.check.state,
+            "signer": self.signer,
+            "issuer": self.issuer,
+            "signed": self.signed,
+            **self.check.model_dump(),
+            "findings": self.check.findings,
+        }
+
+
+_UNREADABLE: Final = (Signature(SignatureCheck(validity="unreadable")),)
+
 
 class SignatureReader:
-    """A reader of the signatures in the PDFs in *store*, which trusts the root certificates in the PEM file *roots*."""
+    """A reader of the signatures in the PDFs in *store*, which trusts the certificates in the PEM file *roots*."""
 
     def __init__(self, store: EvidenceStore, folder: Path, roots: Path | None) -> None:
         self._store = store
@@ -50,7 +63,7 @@ class SignatureReader:
 
     def read_signatures(self, use: FileUsage) -> tuple[Signature, ...] | None:
         """
-        Return a stored PDF's digital signatures, or ``None`` if reading them times out.
+        Return a stored PDF's digital signatures, or ``None`` if the server is too busy to read them.
 
         The signatures are validated as of the time at which the file was stored. This call blocks.
         """
@@ -63,7 +76,7 @@ class SignatureReader:
                 )
         except StoreDamagedError as error:
             log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
-            return (Signature("unreadable"),)
+            return _UNREADABLE
 
     def _download(self, sha256: str, file: BinaryIO) -> bool:
         """Copy a PDF from the evidence store into an open file, and return whether the PDF contains a digital signature."""
@@ -76,20 +89,29 @@ class SignatureReader:
         return is_signed
 
     def _run_validator(self, file: BinaryIO, moment_ms: int) -> tuple[Signature, ...] | None:
-        command = [sys.executable, "-W", "ignore", "-m", "services.door.evidence.pdf_signatures"]
-        roots = [] if self._roots is None else [str(self._roots)]
+        trust_pem = b"" if self._roots is None else self._roots.read_bytes()
         try:
-            result = subprocess.run(  # noqa: S603 - our own module
-                [*command, str(moment_ms), *roots],
-                stdin=file,
-                capture_output=True,
-                timeout=SECONDS,
-                check=True,
-            )
-        except subprocess.TimeoutExpired:
-            log.warning("signatures_not_read", seconds=SECONDS)
-            return None
-        except subprocess.CalledProcessError as error:
-            log.info("signatures_unreadable", status=error.returncode)
-            return (Signature("unreadable"),)
-        return tuple(Signature(**fields) for fields in json.loads(result.stdout))
+            results = PARSERS.run(_validate_signatures, from_ms(moment_ms), trust_pem, file=file)
+        except ParserLimitError as error:
+            log.warning("signatures_not_read", limit=error.limit)
+            results = error.partial or []
+            if not any(fields["validity"] != "unreadable" for fields in results):
+                return None if error.limit == "busy" else _UNREADABLE
+        except ParserFailedError as error:
+            log.warning("signatures_unreadable", error=str(error))
+            return _UNREADABLE
+        return tuple(map(_signature, results))
+
+
+def _signature(fields: dict[str, Any]) -> Signature:
+    check = {name: value for name, value in fields.items() if name in SignatureCheck.model_fields}
+    names = {name: value for name, value in fields.items() if name not in check}
+    return Signature(SignatureCheck(**check), **names)
+
+
+def _validate_signatures(
+    pdf: BinaryIO, moment: datetime, trust_pem: bytes
+) -> Generator[list[dict[str, Any]], None, None]:
+    from services.door.evidence.pdf_signatures import validate_signatures  # noqa: PLC0415 - only the subprocess needs pyHanko
+
+    yield from validate_signatures(pdf, moment, trust_pem)

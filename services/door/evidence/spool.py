@@ -25,6 +25,7 @@ from services.door.evidence.store import (
     upload_id,
     write_and_fsync,
 )
+from services.parser_runner import ParserLimitError
 from thidua.client.evidence import sha256_of
 from thidua.refusals import Code
 
@@ -183,7 +184,11 @@ class Spool:
                 "given": actual[:_HASH_PREFIX_LENGTH],
             }
             raise self.reject_upload(upload, Code.EVIDENCE_HASH_MISMATCH, facts)
-        kind = detect_file_type(part)
+        try:
+            kind = detect_file_type(part)
+        except ParserLimitError:
+            # The storage worker verifies complete uploads that are still unverified.
+            return
         if kind not in self.kinds or not extension_matches(upload.name, kind):
             facts = {"given": kind or "?", "expected": list(self.kinds)}
             raise self.reject_upload(upload, Code.EVIDENCE_TYPE, facts)

@@ -15,7 +15,7 @@ from services.portal.documents.dossier import MAX_DOSSIER_BYTES, uploaded_files
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import cycle_of
-from services.reporting.projections.file_signatures import signatures_of
+from services.reporting.projections.file_signatures import signature_findings_of
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
@@ -62,7 +62,7 @@ class _DossierPages(DeskPages):
                 files=proposed_units(read, cycle, visit.now, required),
                 required=required,
                 most_bytes=MAX_DOSSIER_BYTES,
-                signatures=signatures_of(read, cycle),
+                signatures=signature_findings_of(read, cycle),
                 sent=lambda unit: [item._asdict() for item in uploaded_files(read, cycle, unit)],
                 listing=next(
                     (

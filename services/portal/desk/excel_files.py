@@ -10,6 +10,7 @@ from fastapi import Request
 from starlette.datastructures import UploadFile
 from starlette.formparsers import MultiPartException
 
+from services.parser_runner import PARSERS
 from services.portal.documents.files import MEDIA
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
@@ -17,7 +18,7 @@ from thidua.excel.faults import SheetCode, WorkbookError
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from thidua.excel.checking import Report
+    from services.portal.importing.parsers import CheckedForm
 
 T = TypeVar("T")
 
@@ -31,15 +32,19 @@ PASTE_FIELD: Final = "noi-dung"
 _MULTIPART_OVERHEAD: Final = 20_000
 """The bytes allowed for multipart boundaries and other fields, in addition to the file."""
 _UPLOAD_TIMEOUT_SECONDS: Final = 60
-_MAX_CONCURRENT_READS: Final = 2
-HTTP_STATUS_BY_ERROR: Final = {SheetCode.FILE_TOO_LARGE: 413, SheetCode.FILE_NOT_XLSX: 400}
+HTTP_STATUS_BY_ERROR: Final = {
+    SheetCode.FILE_TOO_LARGE: 413,
+    SheetCode.FILE_TOO_COMPLEX: 413,
+    SheetCode.FILE_NOT_XLSX: 400,
+    SheetCode.SERVER_BUSY: 503,
+}
 
 
 class WorkbookReader:
-    """A reader of uploaded workbooks that limits concurrency, because parsing uses much memory and CPU."""
+    """A reader of uploaded workbooks whose requests take turns, so that waiting for the parser occupies only one thread."""
 
     def __init__(self) -> None:
-        self._busy = asyncio.Semaphore(_MAX_CONCURRENT_READS)
+        self._busy = asyncio.Lock()
 
     async def read(self, request: Request, check: Callable[[bytes], T]) -> T:
         """Return what *check* makes of the uploaded file; raise WorkbookError if the upload is missing or times out."""
@@ -52,8 +57,15 @@ class WorkbookReader:
             ) from None
         if raw is None:
             raise WorkbookError(SheetCode.FILE_NOT_XLSX, ACCEPTED_EXTENSIONS.replace(",", ", "))
-        async with self._busy:
+        try:
+            async with asyncio.timeout(PARSERS.wait_seconds):
+                await self._busy.acquire()
+        except TimeoutError:
+            raise WorkbookError(SheetCode.SERVER_BUSY) from None
+        try:
             return await asyncio.to_thread(check, raw)
+        finally:
+            self._busy.release()
 
 
 async def _read_upload(request: Request) -> bytes | None:
@@ -81,15 +93,9 @@ async def _read_upload(request: Request) -> bytes | None:
         return None
 
 
-def annotated_workbook_url(report: Report) -> str | None:
+def annotated_workbook_url(form: CheckedForm) -> str | None:
     """Return a data URL of the user's workbook with errors noted beside the rows."""
-    from thidua.excel.marking import marked  # noqa: PLC0415 - keeps Excel libraries out of startup
-
-    try:
-        book = marked(report)
-    except WorkbookError:
-        return None
-    return None if book is None else data_url(XLSX, book)
+    return None if form.annotated is None else data_url(XLSX, form.annotated)
 
 
 def data_url(media: str, content: bytes) -> str:

@@ -29,7 +29,7 @@ from services.portal.desk.import_form import (
 from services.portal.desk.import_kinds import AWARDS, CLUSTER_SETTING, UNITS, ImportContext
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
 from services.portal.importing.cells import Problem, written
-from services.portal.importing.grids import parse_grids
+from services.portal.importing.parsers import read_grids
 from services.portal.importing.tables import missing_columns
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
@@ -105,7 +105,7 @@ class _ImportPages(DeskPages):
         submitted: FormInput | WorkbookError = {}
         if request.headers.get("content-type", "").startswith("multipart/"):
             try:
-                packed = await self.reader.read(request, lambda raw: pack_grids(parse_grids(raw)))
+                packed = await self.reader.read(request, lambda raw: pack_grids(read_grids(raw)))
                 submitted = {GRIDS_FIELD: (packed,)}
             except WorkbookError as error:
                 submitted = error

@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 import re
+from functools import partial
 from hashlib import sha256
 from itertools import takewhile
 from operator import eq
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from services.parser_runner import PARSERS
 from services.portal.importing.grids import parse_grids
+from services.portal.importing.parsers import limits_as_workbook_errors
 from services.portal.importing.scores import read_scores
 from thidua.contracts.base import format_points
 from thidua.excel._layout import plain_words
@@ -51,6 +54,17 @@ def read_workbook(
     workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
 ) -> Reading:
     """Read a workbook as the template, and otherwise as a table of criteria and points for one of ``rules.units``."""
+    try:
+        with limits_as_workbook_errors():
+            return PARSERS.run(partial(_parse_workbook, english=english), workbook, rules, rulebook)
+    except WorkbookError as error:
+        advice = error.fault.fix_en if english else error.fault.fix_vi
+        return Reading([], [f"{_describe_error(error.fault, english=english)}. {advice}"])
+
+
+def _parse_workbook(
+    workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
+) -> Reading:
     report = check(
         workbook.content, rules=rules, unit=workbook.unit, files=lambda _: FoundFile("", 0)
     )

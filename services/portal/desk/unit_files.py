@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.portal.desk.dossiers import proposed_units
 from services.portal.documents.dossier import uploaded_files
 from services.reporting.projections.awards import proposals
-from services.reporting.projections.file_signatures import signatures_of
+from services.reporting.projections.file_signatures import signature_findings_of
 from services.reporting.projections.signed_papers import signed_papers_of
 
 if TYPE_CHECKING:
@@ -46,4 +46,6 @@ def unit_files(request: DeskRequest, cycle: str) -> UnitFiles | None:
     if not dossier and not signed:
         return None
     sent = [item._asdict() for item in uploaded_files(read, cycle, code)]
-    return UnitFiles(cycle, required is not None, dossier, sent, signed, signatures_of(read, cycle))
+    return UnitFiles(
+        cycle, required is not None, dossier, sent, signed, signature_findings_of(read, cycle)
+    )

@@ -21,11 +21,11 @@ from services.portal.desk.represented_tasks import represented_tasks
 from services.portal.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.desk.tasks import Task
 from services.portal.desk.workbooks import match_to_tasks, rules_for
+from services.portal.importing.parsers import CheckedForm, check_task_form
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from thidua.excel.checking import Report, check
+from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
-from thidua.excel.evidence import FoundFile
 from thidua.excel.faults import WorkbookError
 
 if TYPE_CHECKING:
@@ -63,17 +63,6 @@ class _TaskContext(NamedTuple):
     open_tasks: tuple[Task, ...]
 
 
-class _FileNameCollector:
-    """A file resolver that only collects the names in a workbook; users attach the files later in the form."""
-
-    def __init__(self) -> None:
-        self.names: dict[str, None] = {}
-
-    def __call__(self, name: str) -> FoundFile:
-        self.names[name] = None
-        return FoundFile("", 0)
-
-
 class _Pages(DeskPages):
     """The Excel pages' handlers for one language."""
 
@@ -96,16 +85,15 @@ class _Pages(DeskPages):
 
     async def submit(self, request: Request, code: given.Code, task: TaskName) -> Response:
         """Handle an uploaded workbook: show its events or all its errors."""
-        files = _FileNameCollector()
         rules, unit = await asyncio.to_thread(self._load_workbook_rules, code, task)
-        reading = partial(check, rules=rules, unit=unit, files=files)
+        reading = partial(check_task_form, rules=rules, unit=unit)
         try:
-            report = await self.reader.read(request, reading)
-            status = 422 if report.faults else 200
+            form = await self.reader.read(request, reading)
+            status = 422 if form.report.faults else 200
         except WorkbookError as error:
-            report = Report((error.fault,))
+            form = CheckedForm(Report((error.fault,)))
             status = HTTP_STATUS_BY_ERROR.get(error.fault.code, 408)
-        return await asyncio.to_thread(self._render_report, code, task, report, files, status)
+        return await asyncio.to_thread(self._render_report, code, task, form, status)
 
     def _load_workbook_rules(self, code: str, name: str) -> tuple[Rules, str | None]:
         with self.moments.reading() as read:
@@ -113,13 +101,11 @@ class _Pages(DeskPages):
         own = code if context.visit.source.startswith("/units/") else None
         return context.rules, context.task.onbehalfof or own
 
-    def _render_report(
-        self, code: str, name: str, report: Report, files: _FileNameCollector, status: int
-    ) -> Response:
-        marked = annotated_workbook_url(report) if report.faults else None
+    def _render_report(self, code: str, name: str, form: CheckedForm, status: int) -> Response:
+        marked = annotated_workbook_url(form)
         with self.moments.reading() as read:
             response = self._render_upload_page(
-                self._task_context(read, code, name), report, tuple(files.names), marked
+                self._task_context(read, code, name), form.report, form.file_names, marked
             )
         response.status_code = status
         return response

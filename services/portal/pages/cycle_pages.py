@@ -28,7 +28,7 @@ from services.reporting.projections.cycles import cycle_of, milestones_of
 from services.reporting.projections.dossiers import dossiers_of
 from services.reporting.projections.eligibility import eligibility
 from services.reporting.projections.examples import examples_of, filter_examples
-from services.reporting.projections.file_signatures import signatures_of
+from services.reporting.projections.file_signatures import signature_findings_of
 from services.reporting.projections.inspections import inspections_of
 from services.reporting.projections.leadership import acting_officers
 from services.reporting.projections.officers import officers_of
@@ -199,6 +199,7 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
                 ],
                 "periodic": period_reports_of(read, cycle, code),
                 "evidence": evidence_of(read, cycle, code),
+                "signatures": signature_findings_of(read, cycle),
                 "row": next((r for r in board(read, cycle).rows if r.unit == code), None),
                 "awards": [item for item in awards_of(read, cycle).rows if item.unit == code],
                 "commendations": [
@@ -312,7 +313,7 @@ def _add_award_pages(routes: APIRouter, render_cycle_page: Show) -> None:
                 "dossiers": sent,
                 "missing": _missing_documents(read, cycle, sent),
                 "owing": sorted(proposed - {item.unit for item in sent}),
-                "signatures": signatures_of(read, cycle),
+                "signatures": signature_findings_of(read, cycle),
             }
 
         return render_cycle_page("dossiers.html", cycle, "/ho-so", "/dossiers", query_page_data)

@@ -23,7 +23,7 @@ from services.portal.rendering.errors import require_found
 from services.portal.rendering.qr_codes import qr_code
 from services.reporting.projections.awards import awards_of
 from services.reporting.projections.cycles import cycle_of
-from services.reporting.projections.file_signatures import signatures_of
+from services.reporting.projections.file_signatures import signature_findings_of
 from services.reporting.projections.signed_papers import signed_papers_of
 from services.reporting.projections.unit_queries import names
 
@@ -97,7 +97,7 @@ def document_pages(
                 papers=list(available_documents(read, boxes, cycle)),
                 labels=subject_labels(read, boxes, cycle, language),
                 signed=signed_papers_of(read, cycle),
-                signatures=signatures_of(read, cycle),
+                signatures=signature_findings_of(read, cycle),
                 dossiers={unit: missing_documents(read, cycle, unit) for unit in proposed},
             )
 

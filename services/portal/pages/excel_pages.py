@@ -19,10 +19,11 @@ from services.portal.desk.excel_files import (
     data_url,
 )
 from services.portal.desk.excel_rules import form_rules
+from services.portal.importing.parsers import CheckedForm, check_any_form
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.cycles import all_cycles
-from thidua.excel.checking import Report, check
+from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import WorkbookError
 from thidua.excel.forms import FORMS, form_of
@@ -76,12 +77,12 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
     @routes.post(PATH)
     async def checked(request: Request) -> HTMLResponse:
         try:
-            report = await reader.read(request, partial(check, known=known))
+            form = await reader.read(request, partial(check_any_form, known=known))
         except WorkbookError as error:
             report = Report((error.fault,))
             return page(HTTP_STATUS_BY_ERROR.get(error.fault.code, 408), report=report)
-        files = await asyncio.to_thread(_download_urls, report)
-        return page(422 if report.faults else 200, report=report, files=files)
+        files = await asyncio.to_thread(_download_urls, form)
+        return page(422 if form.report.faults else 200, report=form.report, files=files)
 
     @routes.get(PATH + "/mau/{kind}/{authority}/{cluster}/{year}")
     def form(kind: str, authority: str, cluster: str, year: str) -> Response:
@@ -98,10 +99,10 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
     return routes
 
 
-def _download_urls(report: Report) -> dict[str, str | None]:
+def _download_urls(form: CheckedForm) -> dict[str, str | None]:
     """Return the download URL of either the annotated workbook or the events to sign."""
-    if report.faults:
-        return {**NO_DOWNLOADS, "marked": annotated_workbook_url(report)}
-    events = report.events()
+    if form.report.faults:
+        return {**NO_DOWNLOADS, "marked": annotated_workbook_url(form)}
+    events = form.report.events()
     content = json.dumps(events[0] if len(events) == 1 else events, ensure_ascii=False, indent=1)
     return {**NO_DOWNLOADS, "events": data_url("application/json", content.encode())}

@@ -15,7 +15,7 @@ from services.reporting.projections.cycles import CYCLES
 from services.reporting.projections.dossiers import DOSSIERS
 from services.reporting.projections.eligibility import ELIGIBILITY
 from services.reporting.projections.examples import EXAMPLES
-from services.reporting.projections.file_signatures import FILE_SIGNATURES
+from services.reporting.projections.file_signatures import FILE_SIGNATURES, SIGNATURE_CHECKS
 from services.reporting.projections.imported_awards import IMPORTED_AWARDS
 from services.reporting.projections.inspections import INSPECTIONS
 from services.reporting.projections.invitations import INVITATIONS
@@ -76,6 +76,7 @@ ALL: tuple[Projection, ...] = (
     TIMELINE,
     SIGNED_PAPERS,
     FILE_SIGNATURES,
+    SIGNATURE_CHECKS,
     LETTERHEADS,
     IMPORTED_AWARDS,
     CLASSES,

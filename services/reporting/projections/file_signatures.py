@@ -33,6 +33,35 @@ FILE_SIGNATURES = Projection(
     "file-signatures", "Chữ ký số", "Digital signatures", 1, file_signatures
 )
 
+signature_checks = read_model(
+    "signature_checks",
+    "Kết quả kiểm tra chữ ký số mới nhất",
+    "Latest validation of digital signatures",
+    code("cycle", key=True),
+    digest("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
+    document(
+        "signatures",
+        "kết quả của từng chữ ký",
+        "validity, trust and later changes of each signature",
+    ),
+    position(),
+)
+
+SIGNATURE_CHECKS = Projection(
+    "signature-checks", "Kiểm tra chữ ký số", "Signature checks", 1, signature_checks
+)
+
+
+@SIGNATURE_CHECKS.on(u.EvidenceChecked)
+def _on_evidence_checked(entry: ProjectedEntry, data: u.EvidenceChecked, rows: Rows) -> None:
+    rows.put(
+        signature_checks,
+        cycle=entry.subject,
+        sha256=data.sha256,
+        signatures=[check.model_dump() for check in data.signatures],
+        position=entry.position,
+    )
+
 
 @FILE_SIGNATURES.on(u.EvidenceStoredV2)
 def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None:
@@ -52,4 +81,25 @@ def signatures_of(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]
 
     The value is ``None`` for a file whose signatures were not checked.
     """
+    return _stored_states(read, cycle) | {
+        sha256: [check.state for check in checks] for sha256, checks in _latest_checks(read, cycle)
+    }
+
+
+def signature_findings_of(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
+    """Return what :func:`signatures_of` does, but with separate label codes for trust and for later changes."""
+    return _stored_states(read, cycle) | {
+        sha256: [finding for check in checks for finding in check.findings]
+        for sha256, checks in _latest_checks(read, cycle)
+    }
+
+
+def _stored_states(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
     return {row["sha256"]: row["signatures"] for row in read.rows(file_signatures, cycle=cycle)}
+
+
+def _latest_checks(read: ReadSnapshot, cycle: str) -> list[tuple[str, list[u.SignatureCheck]]]:
+    return [
+        (row["sha256"], [u.SignatureCheck(**fields) for fields in row["signatures"]])
+        for row in read.rows(signature_checks, cycle=cycle)
+    ]

@@ -58,7 +58,9 @@ search_names.info[FULL_TEXT] = search_entries.info[FULL_TEXT] = True
 
 SEARCH = Projection("search", "Tìm kiếm", "Search", 1, search_names, search_entries, search_units)
 
-_NOT_INDEXED: Final = frozenset({b.VoteCast, u.EvidenceStoredV2, *get_args(sb.SecretBallotsEvent)})
+_NOT_INDEXED: Final = frozenset(
+    {b.VoteCast, u.EvidenceStoredV2, u.EvidenceChecked, *get_args(sb.SecretBallotsEvent)}
+)
 """The most frequent event types. Nobody writes text in them."""
 _FREE_TEXT: Final = tuple(get_args(alias)[1] for alias in (Name, Text, Reason))
 """The constraints that mark a string field as prose rather than a code, hash or key."""

@@ -228,6 +228,8 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return periods.judge_period_reported(data, context)
         case u.EvidenceStoredV2():
             return reports.judge_evidence_stored(data, context)
+        case u.EvidenceChecked():
+            return reports.judge_evidence_checked(data, context)
         case u.ScoreSheetSubmittedV3():
             return score_sheets.judge_score_sheet_submitted(data, context)
         case u.CrossCheckPlanned():

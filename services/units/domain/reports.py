@@ -81,6 +81,21 @@ def judge_evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Ju
     return _check_evidence_criterion(context, data.evidence) or Recorded()
 
 
+def judge_evidence_checked(data: u.EvidenceChecked, context: CycleContext) -> Judgement:
+    """Validate a new verdict on the signatures in a stored file; the year may be closed."""
+    if context.event.source != EVIDENCE_STORE_SOURCE:
+        return Refused(
+            Code.ROLE_REQUIRED,
+            {"required": [EVIDENCE_STORE_SOURCE], "held": [context.event.source]},
+        )
+    if (data.unit, data.sha256) not in context.cycle.evidence:
+        return Refused(
+            Code.STATE_FORBIDS,
+            {"state": Fact.EVIDENCE(data.sha256), "needed": u.EvidenceStoredV2.word()},
+        )
+    return Recorded()
+
+
 def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
     """
     Return the points that *unit* earns for submitting its report on time.

@@ -236,7 +236,7 @@ def document_of(item: Item) -> dict[str, Any]:
         "type": item.type,
         "subject": item.subject,
         "state": str(item.state),
-        "hash": item.signed.hash if item.signed is not None else None,
+        "hash": item.event_hash,
         "answer": item.answer,
         **({} if item.correction is None else {"correction": item.correction}),
         **item.paper,
@@ -250,6 +250,8 @@ def line_of(item: Item) -> str:
     if answer.get("position") is not None:
         columns.append(f"vị trí / position {answer['position']}")
     line = "\t".join(columns)
+    if answer.get("already_recorded"):
+        line += "\n\tĐã được ghi từ trước; không cần làm gì thêm. / Already recorded earlier; nothing more to do."
     if item.state in (State.REFUSED, State.STUCK):
         line += f"\n\t{answer.get('code')}: {answer.get('detail_vi', '')} / {answer.get('detail_en', '')}"
         line += f"\n\t{answer.get('fix_vi', '')} / {answer.get('fix_en', '')}"

@@ -249,6 +249,10 @@ class DoorClient:
         """Fetch an event's receipt by the event's hash."""
         return self._request("GET", f"/v1/receipts/{event_hash}")
 
+    def original_receipt(self, event_hash: str) -> Reply:
+        """Fetch the receipt of the recorded event that this event repeats exactly, or else its own receipt."""
+        return self._request("GET", f"/v1/receipts/{event_hash}?original=true")
+
     def signed_receipt(self, event_hash: str) -> str:
         """Fetch an event's signed receipt as a JWS; raise ``NoReceiptError`` if there is none."""
         path = f"/v1/receipts/{event_hash}"

@@ -93,6 +93,13 @@ class Item:
         """Whether the event is not yet known to be in the log: it is queued, signed or permanently rejected."""
         return self.state in UNSENT
 
+    @property
+    def event_hash(self) -> str | None:
+        """The hash that identifies the event; for an exact repeat, that of the event recorded earlier."""
+        if self.answer is not None and self.answer.get("already_recorded"):
+            return str(self.answer["hash"])
+        return None if self.signed is None else self.signed.hash
+
     def says(self, wire_type: str, subject: str, data: dict[str, Any]) -> bool:
         """Return whether the event has the given type, subject and data."""
         return (self.type, self.subject, self.data) == (wire_type, subject, data)

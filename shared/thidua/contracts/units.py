@@ -962,6 +962,57 @@ class EvidenceStoredV2(EvidenceStored):
     signatures: tuple[SignatureState, ...] | None = None
 
 
+class SignatureCheck(Value):
+    """
+    The three separate results of validating one digital signature in a file.
+
+    *validity*: whether the signature matches the bytes that it covers. *trust*: whether the certificate leads
+    to an issuer that the operator trusts. *changes*: what was added after signing: nothing, further
+    signatures or seals, values in form fields, or other content; ``unchecked`` if that was not determined.
+    """
+
+    validity: Literal["valid", "invalid", "unsupported", "unreadable"]
+    trust: Literal["trusted", "unverified", "revoked"] = "unverified"
+    changes: Literal["none", "signatures", "form", "content", "unchecked"] = "unchecked"
+
+    @property
+    def state(self) -> SignatureState:
+        """The results summarised as in ``evidence-stored``; unchecked additions count as ``partial``."""
+        if self.validity != "valid":
+            return "changed" if self.validity == "invalid" else "unreadable"
+        if self.trust == "revoked":
+            return "revoked"
+        if self.changes in {"content", "unchecked"}:
+            return "partial"
+        return "trusted" if self.trust == "trusted" else "intact"
+
+    @property
+    def findings(self) -> tuple[str, ...]:
+        """The codes of the labels that describe the results to a reader."""
+        if self.validity != "valid":
+            return ("changed" if self.validity == "invalid" else self.validity,)
+        trust = "intact" if self.trust == "unverified" else self.trust
+        if self.changes == "none":
+            return (trust,)
+        return trust, "partial" if self.changes == "content" else f"later-{self.changes}"
+
+
+class EvidenceChecked(EventData):
+    """
+    The evidence store has validated the digital signatures in a file that it holds for *unit*.
+
+    The result replaces earlier ones, including the summary in ``evidence-stored``. It changes no decision, so
+    it is also accepted in a closed year.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.evidence-checked.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.SERVICE,)
+    unit: Code
+    sha256: Sha256
+    signatures: tuple[SignatureCheck, ...]
+
+
 class Mark(Value):
     """
     A unit's self-assessed score on one criterion.
@@ -1336,6 +1387,7 @@ UnitsCycleEvent = (
     | ReportWithdrawn
     | PeriodReportedV2
     | EvidenceStoredV2
+    | EvidenceChecked
     | ScoreSheetSubmittedV3
     | CrossCheckPlanned
     | CrossCheckRecordedV3

@@ -199,6 +199,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "Once scoring is closed, the cluster changes points only after the authority reopens it; closing again gives a new ranking.",
         ),
         Change(
+            "Chữ ký số trong tệp đã lưu được kiểm tra lại, kể cả ở năm đã kết thúc; các trang hiện kết quả mới nhất.",
+            "The digital signatures in stored files can be checked again, also in a closed year; pages show the latest result.",
+        ),
+        Change(
             "Cơ quan chủ trì mở lại được năm thi đua đã kết thúc.",
             "The authority can reopen a closed year.",
         ),

@@ -14,6 +14,7 @@ import zlib
 from dataclasses import dataclass
 from typing import Final
 
+from thidua.excel._pruning import without_trailing_empty_rows
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import SheetFacts, elements, sheet_facts, string_lengths
 from thidua.excel.showing import number_formats
@@ -62,6 +63,10 @@ def clean_container(parts: dict[str, bytes]) -> Container:
         raise WorkbookError(SheetCode.FILE_MACROS, ".xlsx", ".xlsm")
     if any(_LINKS.search(name) for name in parts):
         raise WorkbookError(SheetCode.FILE_LINKS)
+    parts = {
+        name: without_trailing_empty_rows(part) if _is_xml(name) else part
+        for name, part in parts.items()
+    }
     lengths: list[int] = []
     for name, part in parts.items():
         if not name.lower().startswith("xl/worksheets/") and _is_xml(name):

@@ -17,6 +17,8 @@ class SheetCode(StrEnum):
     """The code of a workbook validation error; a code that is also in the refusal catalogue has the same meaning there."""
 
     FILE_TOO_LARGE = "FILE_TOO_LARGE"
+    FILE_TOO_COMPLEX = "FILE_TOO_COMPLEX"
+    SERVER_BUSY = "SERVER_BUSY"
     FILE_NOT_XLSX = "FILE_NOT_XLSX"
     FILE_OLD_XLS = "FILE_OLD_XLS"
     CSV_NOT_UNICODE = "CSV_NOT_UNICODE"
@@ -75,6 +77,18 @@ _MESSAGES: Final[dict[SheetCode, tuple[str, str, str, str]]] = {
         "Xóa các trang tính và định dạng thừa rồi lưu lại, hoặc chia thành nhiều tệp.",
         "The file is too large",
         "Remove sheets and formats that are not needed, or split the file.",
+    ),
+    SheetCode.FILE_TOO_COMPLEX: (
+        "Tệp cần quá nhiều bộ nhớ hoặc thời gian để đọc",
+        "Chép riêng phần số liệu sang tệp mới (Dán đặc biệt → Giá trị), hoặc chia thành nhiều tệp.",
+        "The file needs too much memory or time to read",
+        "Copy only the data into a new file (Paste Special → Values), or split the file.",
+    ),
+    SheetCode.SERVER_BUSY: (
+        "Máy chủ đang bận đọc các tệp khác",
+        "Gửi lại tệp này sau ít phút; không cần sửa tệp.",
+        "The server is busy reading other files",
+        "Upload the file again in a few minutes; it needs no changes.",
     ),
     SheetCode.FILE_NOT_XLSX: (
         "Tệp không phải bảng tính của biểu mẫu",

@@ -51,8 +51,7 @@ class OutboxSending:
         item = self.client.publish(
             told.type, told.subject, told.data, event_id=event_id(told), again=True
         )
-        event_hash = item.signed.hash if item.signed is not None else ""
-        return Sent(str(item.state), event_hash, item.answer or {})
+        return Sent(str(item.state), item.event_hash or "", item.answer or {})
 
 
 def event_id(told: Told) -> str:

@@ -15,7 +15,8 @@ from xml.sax.saxutils import escape
 import openpyxl
 from openpyxl.styles import Alignment, Font, PatternFill
 
-from thidua.excel.container import open_container
+from thidua.excel._pruning import prepare_for_editing
+from thidua.excel.container import _zip_workbook_parts, clean_container
 from thidua.excel.faults import FAULTS_SHEET, SheetCode, WorkbookError
 from thidua.excel.scanning import column_letters, column_number
 
@@ -51,11 +52,13 @@ def marked(report: Report) -> bytes | None:
     """
     if report.clean is None or not report.headings:
         return None
-    target = io.BytesIO()
+    target, parts = io.BytesIO(), _unzip(report.clean)
     # openpyxl warns about extensions of newer Excel versions that it drops.
     with _WARNINGS_LOCK, warnings.catch_warnings(action="ignore"):
         with _convert_openpyxl_errors():
-            book = openpyxl.load_workbook(io.BytesIO(report.clean))
+            book = openpyxl.load_workbook(
+                io.BytesIO(_zip_workbook_parts(prepare_for_editing(parts)))
+            )
             sheets = {name: book[name] for name in report.headings}
         for name, sheet in sheets.items():
             sheet_faults = tuple(fault for fault in report.faults if fault.sheet == name)
@@ -64,7 +67,13 @@ def marked(report: Report) -> bytes | None:
         with _convert_openpyxl_errors():
             book.save(target)
     names = [sheet.title for sheet in book.worksheets]
-    return _restore_formula_results(target, names, open_container(report.clean).sheets)
+    return _restore_formula_results(target, names, clean_container(parts).sheets)
+
+
+def _unzip(clean: bytes) -> dict[str, bytes]:
+    """Return the parts of a sanitised copy, which is uncompressed and so may exceed the limit for uploads."""
+    with zipfile.ZipFile(io.BytesIO(clean)) as archive:
+        return {name: archive.read(name) for name in archive.namelist()}
 
 
 @contextmanager
@@ -104,16 +113,14 @@ def _restore_formula_result(
 
 
 def _annotate_sheet(sheet: Any, heading_row: int, faults: tuple[Fault, ...]) -> None:
-    headings = {
-        cell.column: str(cell.value).strip()
-        for cell in sheet[heading_row]
-        if cell.value is not None
-    }
+    # openpyxl's public accessors create every cell up to the sheet's last formatted one.
+    filled = [cell for cell in sheet._cells.values() if cell.value is not None]
+    headings = {cell.column: str(cell.value).strip() for cell in filled if cell.row == heading_row}
     error_column = next((number for number, heading in headings.items() if heading == COLUMN), None)
     error_column = error_column or max(headings, default=0) + 1
-    for row in range(heading_row, sheet.max_row + 1):
-        if sheet.cell(row, error_column).value is not None:
-            sheet.cell(row, error_column).value = None
+    for cell in filled:
+        if cell.column == error_column and cell.row >= heading_row:
+            cell.value = None
     bold, wrap = Font(bold=True, color=_RED), Alignment(wrap_text=True, vertical="top")
     head = sheet.cell(heading_row, error_column, COLUMN)
     head.font = bold

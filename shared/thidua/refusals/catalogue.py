@@ -1264,13 +1264,13 @@ _ROWS: Final = (
         "id",
         vi=(
             "Mã sự kiện đã dùng",
-            "Mã “{id}” đã dùng cho nội dung khác.",
-            "Đặt mã mới cho sự kiện này và gửi lại.",
+            "Sổ đã có một sự kiện mang mã “{id}”.",
+            "Xem kết quả của lần gửi trước. Việc đã được ghi thì không gửi nữa; chỉ nội dung khác hoặc việc từng bị từ chối mới cần mã mới.",
         ),
         en=(
             "The event id was used before",
-            "The id “{id}” is already in the log with different content.",
-            "Give this event a new id and send it again.",
+            "An event with the id “{id}” is already in the log.",
+            "Check the earlier event's result. Do not resend a recorded event; only different content or a refused event needs a new id.",
         ),
     ),
     _define_refusal(

@@ -365,6 +365,16 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         ),
         "changed": ("✗ tệp đã bị sửa sau khi ký số", "✗ changed after it was signed digitally"),
         "unreadable": ("⚠ không đọc được chữ ký số", "⚠ digital signature unreadable"),
+        "unsupported": (
+            "⚠ có chữ ký số thuộc loại chưa kiểm tra được",
+            "⚠ digital signature of an unsupported kind",
+        ),
+        "later-signatures": ("sau đó có ký thêm hoặc đóng dấu", "signed or sealed again later"),
+        "later-form": ("sau khi ký có điền thêm vào biểu mẫu", "form fields were filled in later"),
+        "later-unchecked": (
+            "chưa kiểm tra được phần thêm vào sau khi ký",
+            "later additions could not be checked",
+        ),
     },
     "report kind": {
         "half-year": ("Báo cáo sáu tháng", "Half-year report", "sáu tháng", "half-year"),

@@ -281,6 +281,11 @@ _ROWS: Final = {
         "Kho tài liệu đã lưu một tệp kiểm chứng của {unit}",
         "An evidence file of {unit} was stored",
     ),
+    "units.evidence-checked": (
+        "kiểm tra chữ ký số",
+        "Kho tài liệu đã kiểm tra chữ ký số trong một tệp của {unit}",
+        "The digital signatures in a file of {unit} were checked",
+    ),
     "units.score-sheet-submitted": (
         "tự chấm điểm",
         "{unit} tự chấm điểm",

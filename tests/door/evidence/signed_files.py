@@ -20,7 +20,8 @@ with warnings.catch_warnings():
     from pyhanko.pdf_utils import generic
     from pyhanko.pdf_utils.incremental_writer import IncrementalPdfFileWriter
     from pyhanko.pdf_utils.writer import PageObject, PdfFileWriter
-    from pyhanko.sign import signers
+    from pyhanko.sign import fields, signers
+    from pyhanko_certvalidator.registry import SimpleCertificateStore
 
 ROOT = certificates.issued(certificates.AUTHORITY)
 SIGNER = "Người ký thử"
@@ -36,21 +37,22 @@ def _signer() -> signers.SimpleSigner:
 
 
 @cache
-def plain() -> bytes:
-    """Return an unsigned one-page PDF."""
+def plain(pages: int = 1) -> bytes:
+    """Return an unsigned PDF."""
     writer, output = PdfFileWriter(), io.BytesIO()
     text = writer.add_object(generic.StreamObject(stream_data=b"BT ET"))
     size = generic.ArrayObject(map(generic.NumberObject, (0, 0, 595, 842)))
-    writer.insert_page(PageObject(contents=text, media_box=size))
+    for _ in range(pages):
+        writer.insert_page(PageObject(contents=text, media_box=size))
     writer.write(output)
     return output.getvalue()
 
 
 @cache
-def signed(*fields: str) -> bytes:
-    """Return the one-page PDF signed once for each signature field in *fields*, in order."""
+def signed(*names: str) -> bytes:
+    """Return the one-page PDF signed once for each signature field in *names*, in order."""
     content = plain()
-    for field in fields:
+    for field in names:
         writer = IncrementalPdfFileWriter(io.BytesIO(content))
         metadata = signers.PdfSignatureMetadata(field_name=field)
         content = signers.sign_pdf(writer, metadata, signer=_signer()).getvalue()
@@ -64,6 +66,51 @@ def edited_after_signing(content: bytes) -> bytes:
     writer.add_stream_to_page(0, writer.add_object(text))
     writer.write(output)
     return output.getvalue()
+
+
+def stamped(
+    content: bytes, field: str, signer: signers.Signer | None = None, *, certify: bool = False
+) -> bytes:
+    """Return a PDF with one more visible signature, as a head of office or a clerk with the seal adds it."""
+    metadata = signers.PdfSignatureMetadata(field_name=field, certify=certify)
+    place = fields.SigFieldSpec(field, box=(100, 100, 250, 160))
+    writer = IncrementalPdfFileWriter(io.BytesIO(content))
+    return signers.sign_pdf(writer, metadata, signer or _signer(), new_field_spec=place).getvalue()
+
+
+def with_freed_object(content: bytes, *, page_content: bool) -> bytes:
+    """Return a PDF with an update that frees either the first page's content or an unused object number."""
+    reader = IncrementalPdfFileWriter(io.BytesIO(content)).prev
+    size, page = int(reader.trailer["/Size"]), reader.root["/Pages"]["/Kids"][0]
+    number, generation = (page.raw_get("/Contents").idnum, 1) if page_content else (size, 65535)
+    trailer = (size + 1, reader.root_ref.idnum, reader.last_startxref, len(content) + 1)
+    return (
+        content
+        + b"\nxref\n%d 1\n0000000000 %05d f \n" % (number, generation)
+        + b"trailer\n<< /Size %d /Root %d 0 R /Prev %d >>\nstartxref\n%d\n%%%%EOF\n" % trailer
+    )
+
+
+def signed_under_intermediate(*, embedded: bool) -> tuple[bytes, bytes]:
+    """Return a PDF whose signer's certificate comes from an intermediate CA, and that CA's certificate."""
+    now, middle = datetime.now(UTC), x509.Name.from_rfc4514_string("CN=Example Intermediate CA")
+    validity = now - timedelta(hours=1), now + timedelta(hours=1)
+    intermediate, leaf = (
+        x509.CertificateBuilder(issuer, subject, certificates.KEY.public_key(), 7, *validity)
+        .add_extension(x509.BasicConstraints(ca=subject == middle, path_length=None), critical=True)
+        .sign(certificates.KEY, SHA256())
+        .public_bytes(Encoding.PEM)
+        for issuer, subject in (
+            (certificates.AUTHORITY, middle),
+            (middle, x509.Name.from_rfc4514_string(f"CN={SIGNER}")),
+        )
+    )
+    chain = SimpleCertificateStore.from_certs(
+        load_certs_from_pemder_data(intermediate) if embedded else ()
+    )
+    [certificate] = load_certs_from_pemder_data(leaf)
+    signer = signers.SimpleSigner(certificate, _signer().signing_key, chain)
+    return stamped(plain(), "head", signer), intermediate
 
 
 def revocation_list(

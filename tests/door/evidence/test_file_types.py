@@ -47,6 +47,12 @@ MACROS = archive(word__document_xml=b"<w/>", word__vbaProject_bin=b"x")
         (archive(ppt__presentation_xml=b"<p/>"), "pptx"),
         (archive(mimetype=b"application/vnd.oasis.opendocument.text"), "odt"),
         (archive(mimetype=b"application/vnd.oasis.opendocument.spreadsheet"), "ods"),
+        (
+            archive(
+                content_xml=b"<c/>", mimetype=b"application/vnd.oasis.opendocument.spreadsheet"
+            ),
+            "ods",
+        ),
     ],
 )
 def test_a_file_is_known_by_its_bytes(tmp_path: Path, content: bytes, kind: str) -> None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import json
-from datetime import UTC, datetime
-from io import BytesIO
+import shutil
+import subprocess
 from typing import TYPE_CHECKING
 
 import pytest
@@ -16,6 +16,7 @@ from services.door.evidence import pdf_signatures, signatures
 from services.door.evidence.signatures import Signature, SignatureReader
 from services.door.evidence.store import FileUsage, FolderStore
 from services.door.settings import DoorSettings
+from services.parser_runner import MEBIBYTE, ParserRunner
 from tests.door.evidence.sender import STORED, Sender
 from tests.door.evidence.signed_files import (
     OFFICE,
@@ -25,6 +26,9 @@ from tests.door.evidence.signed_files import (
     plain,
     revocation_list,
     signed,
+    signed_under_intermediate,
+    stamped,
+    with_freed_object,
 )
 from thidua.clock import WallClock
 from thidua.errors import SettingsError
@@ -36,24 +40,27 @@ if TYPE_CHECKING:
     from tests.door.stack import DoorStack
 
 ONE = signed("Giám đốc")
-STATES = {
-    "signed by one": (ONE, ["intact"]),
-    "signed by one after the other": (signed("Giám đốc", "Văn thư"), ["intact", "intact"]),
-    "changed afterwards": (ONE.replace(b"BT ET", b"BT EX", 1), ["changed"]),
-    "with more text afterwards": (edited_after_signing(ONE), ["partial"]),
-}
-FILES = {
+SEALED = stamped(stamped(plain(), "head", certify=True), "seal")
+RESULTS = {
     "not signed": (plain(), []),
-    "signed": STATES["signed by one"],
-    "cut off": (ONE[:-200], ["unreadable"]),
-    "not a PDF behind its first line": (b"%PDF-1.4\n/ByteRange\n%%EOF", ["unreadable"]),
+    "signed once": (ONE, ["valid none"]),
+    "signed twice": (signed("Giám đốc", "Văn thư"), ["valid signatures", "valid none"]),
+    "certified, then sealed": (SEALED, ["valid signatures", "valid none"]),
+    "an unused object freed": (with_freed_object(ONE, page_content=False), ["valid none"]),
+    "the page's content freed": (with_freed_object(ONE, page_content=True), ["valid content"]),
+    "signed bytes changed": (ONE.replace(b"BT ET", b"BT EX", 1), ["invalid unchecked"]),
+    "text added": (edited_after_signing(ONE), ["valid content"]),
+    "text added, then sealed": (
+        stamped(edited_after_signing(ONE), "seal"),
+        ["valid content", "valid none"],
+    ),
+    "an unknown format": (
+        ONE.replace(b"pkcs7.detached", b"pkcs9.detached"),
+        ["unsupported unchecked"],
+    ),
+    "cut off": (ONE[:-200], ["unreadable unchecked"]),
+    "only the first line of a PDF": (b"%PDF-1.4\n/ByteRange\n%%EOF", ["unreadable unchecked"]),
 }
-
-
-@pytest.fixture(autouse=True)
-def patient(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Whatever else this machine does, each file is read."""
-    monkeypatch.setattr(signatures, "SECONDS", 600.0)
 
 
 def roots_of(file: Path) -> Path | None:
@@ -77,24 +84,74 @@ def found_in(
     return SignatureReader(store, folder, roots).read_signatures(use)
 
 
-@pytest.mark.parametrize("name", STATES)
-def test_each_signature_is_said_to_be_what_it_is(name: str) -> None:
-    content, states = STATES[name]
-    found = pdf_signatures._validate_signatures(BytesIO(content), datetime.now(UTC), [])
-    assert [one["state"] for one in found] == states
+@pytest.mark.parametrize("name", RESULTS)
+def test_validity_and_later_changes_are_reported_separately(tmp_path: Path, name: str) -> None:
+    content, expected = RESULTS[name]
+    checks = [signature.check for signature in found_in(tmp_path, content)]
+    assert [f"{check.validity} {check.changes}" for check in checks] == expected
 
 
-@pytest.mark.parametrize("name", FILES)
-def test_a_file_is_read_in_a_process_of_its_own_which_may_fail(tmp_path: Path, name: str) -> None:
-    content, states = FILES[name]
-    assert [one.state for one in found_in(tmp_path, content)] == states
+@pytest.mark.skipif(shutil.which("pdfsig") is None, reason="needs poppler-utils")
+@pytest.mark.parametrize("name", [name for name in RESULTS if "valid" in "".join(RESULTS[name][1])])
+def test_pdfsig_finds_the_same_signatures_valid(tmp_path: Path, name: str) -> None:
+    content, expected = RESULTS[name]
+    (tmp_path / "file.pdf").write_bytes(content)
+    command = ["pdfsig", "-nocert", str(tmp_path / "file.pdf")]
+    output = subprocess.run(command, capture_output=True, check=False).stdout
+    verdicts = [line for line in output.splitlines() if b"Signature Validation" in line]
+    assert [b"is Valid" in line for line in verdicts] == [
+        result.startswith("valid") for result in expected
+    ]
+
+
+def test_sealing_is_no_warning_but_added_text_is(tmp_path: Path) -> None:
+    assert [item.check.state for item in found_in(tmp_path, SEALED)] == ["intact", "intact"]
+    [edited] = found_in(tmp_path, edited_after_signing(ONE))
+    assert (edited.check.state, edited.check.findings) == ("partial", ("intact", "partial"))
+
+
+def _validate_until_out_of_memory(pdf, moment, trust_pem):
+    for results in pdf_signatures.validate_signatures(pdf, moment, trust_pem):
+        yield results
+        if all("trust" in fields for fields in results):
+            raise MemoryError
+
+
+def test_validity_and_trust_survive_a_revision_check_that_exceeds_a_limit(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(signatures, "_validate_signatures", _validate_until_out_of_memory)
+    (tmp_path / "roots.pem").write_bytes(ROOT)
+    found = found_in(tmp_path, SEALED, tmp_path / "roots.pem")
+    assert [item.check.findings for item in found] == [("trusted", "later-unchecked")] * 2
+
+
+@pytest.mark.parametrize(
+    ("embedded", "installed", "trust"),
+    [
+        (False, "root", "unverified"),
+        (True, "root", "trusted"),
+        (False, "root intermediate", "trusted"),
+        (False, "intermediate", "trusted"),
+        (False, "root intermediate revocation", "revoked"),
+        (True, "", "unverified"),
+    ],
+)
+def test_an_intermediate_certificate_is_taken_from_the_file_or_the_operator(
+    tmp_path: Path, embedded: bool, installed: str, trust: str
+) -> None:
+    content, intermediate = signed_under_intermediate(embedded=embedded)
+    pems = {"root": ROOT, "intermediate": intermediate, "revocation": revocation_list(1, serial=7)}
+    (tmp_path / "roots.pem").write_bytes(b"".join(pems[name] for name in installed.split()))
+    [found] = found_in(tmp_path, content, tmp_path / "roots.pem")
+    assert found.check.trust == trust
 
 
 def test_an_issuer_is_trusted_once_the_operator_has_installed_its_root(tmp_path: Path) -> None:
     roots = tmp_path / "roots.pem"
     roots.write_bytes(b"# Roots of the tests\n" + ROOT)
     [found] = found_in(tmp_path, ONE, roots_of(roots))
-    assert found.state == "trusted"
+    assert found.check.state == "trusted"
     assert found.signer == f"{SIGNER}, {OFFICE}"
     assert found.issuer == "Example CA"
 
@@ -123,10 +180,8 @@ def test_a_certificate_that_an_installed_list_revokes_is_not_trusted(
     lists, revoked = LISTS[name]
     roots = tmp_path / "roots.pem"
     roots.write_bytes(ROOT + lists)
-    [found] = pdf_signatures._validate_signatures(
-        BytesIO(ONE), datetime.now(UTC), [str(roots_of(roots))]
-    )
-    assert found["state"] == ("revoked" if revoked else "trusted")
+    [found] = found_in(tmp_path, ONE, roots_of(roots))
+    assert found.check.state == ("revoked" if revoked else "trusted")
 
 
 def test_a_file_of_roots_without_a_certificate_trusts_nobody(tmp_path: Path) -> None:
@@ -151,7 +206,7 @@ def test_roots_that_cannot_be_read_are_named_at_the_start(tmp_path: Path, text: 
 def test_a_machine_that_is_too_busy_to_look_says_nothing_of_the_file(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(signatures, "SECONDS", 0.01)
+    monkeypatch.setattr(signatures, "PARSERS", ParserRunner(256 * MEBIBYTE, 20, wait_seconds=0))
     assert found_in(tmp_path, ONE) is None
 
 

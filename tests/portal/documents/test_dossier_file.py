@@ -56,8 +56,16 @@ def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Engine]:
     head = u.LetterheadSet(unit="HGI", parent="UBND tỉnh Hà Giang", place="Hà Giang", symbol="SVH")
     log.says(unit("HGI"), head)
     scan = EvidenceV2(sha256=SIGNED, bytes=9, name="ban-ky.pdf")
-    kept = u.EvidenceStoredV2(unit="HGI", evidence=scan, signatures=("intact", "intact", "changed"))
+    kept = u.EvidenceStoredV2(
+        unit="HGI", evidence=scan, signatures=("partial", "intact", "changed")
+    )
     log.says("/services/door", kept)
+    checks = (
+        u.SignatureCheck(validity="valid", changes="signatures"),
+        u.SignatureCheck(validity="valid", changes="none"),
+        u.SignatureCheck(validity="invalid"),
+    )
+    log.says("/services/door", u.EvidenceChecked(unit="HGI", sha256=SIGNED, signatures=checks))
     registered = u.ParticipationRegistered(unit="HGI", aims=(u.Aim(title="co-bo"),))
     paper = u.PaperAttached(event=log.says(unit("HGI"), registered), document=SIGNED)
     log.says(unit("HGI"), paper)
@@ -117,6 +125,8 @@ async def test_the_page_names_what_is_missing_and_gives_the_part_that_is_public(
     assert "Sở VHTTDL Hà Giang đăng ký thi đua" in page.text
     assert SIGNED in shown
     assert "✓ chữ ký số nguyên vẹn, nơi cấp chưa được kiểm chứng (2)" in page.text
+    assert "sau đó có ký thêm hoặc đóng dấu" in page.text
+    assert "không gồm nội dung thêm vào" not in page.text
     assert "chưa xác minh với nơi cấp việc chứng thư có bị thu hồi hay không" in page.text
     assert "✗ tệp đã bị sửa sau khi ký số" in page.text
     assert answer.content == dossier.archive()

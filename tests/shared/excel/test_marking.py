@@ -9,9 +9,17 @@ import openpyxl
 import pytest
 from openpyxl.styles import Font
 
+from tests.shared.excel.formatted_forms import (
+    formatted_last_row,
+    formatted_rows,
+    linked_column,
+    unused_styles,
+    wrong_score,
+)
 from tests.shared.excel.workbooks import FIRST, column_of, edited, score_sheet, sheet_of, with_part
 from thidua.excel import marking
 from thidua.excel.checking import check
+from thidua.excel.container import unpacked
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.marking import COLUMN, LIST, marked
 from thidua.excel.template import HEADING_ROW
@@ -115,6 +123,24 @@ def test_a_workbook_that_cannot_be_written_anew_is_called_damaged(
     with pytest.raises(WorkbookError) as caught:
         marked(report)
     assert caught.value.fault.code is SheetCode.FILE_DAMAGED
+
+
+@pytest.mark.parametrize("form", [formatted_last_row, linked_column, unused_styles, formatted_rows])
+def test_formatting_outside_the_filled_cells_does_not_grow_the_annotated_copy(form: Any) -> None:
+    plain, report = check(wrong_score()), check(form())
+    assert report.faults == plain.faults
+    copy = marked(report)
+    assert sum(map(len, unpacked(copy).values())) < 300_000
+    assert check(copy).faults == plain.faults
+    cells = (sheet_of(opened(raw), "tu-cham").cell(HEADING_ROW, 1) for raw in (copy, wrong_score()))
+    assert (
+        len({(cell.font.b, cell.fill.fgColor.rgb, cell.border.left.style) for cell in cells}) == 1
+    )
+
+
+def test_a_value_below_many_empty_rows_is_still_read() -> None:
+    report = check(formatted_rows(2000, last=b'<row r="2100"><c r="G2100"><v>1</v></c></row>'))
+    assert 2100 in {fault.row for fault in report.faults}
 
 
 def test_a_fault_of_our_own_is_never_called_damage(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -56,10 +56,10 @@ async function downloadArchive({ archive, parts, most }, signer, report) {
 /** Describe each signature; a certificate's owner name is untrusted text from the file. */
 async function describeSigners({ signatures: sha256, states }, signer) {
   const labels = JSON.parse(states);
-  const lines = (await fetchSignatures(log, sha256, signer)).map(({ state, signer: name, issuer, signed }) => {
+  const lines = (await fetchSignatures(log, sha256, signer)).map(({ findings, signer: name, issuer, signed }) => {
     const certificate = issuer && `${t("chứng thư do", "certificate issued by")} ${issuer}`;
     const time = signed && `${t("ký lúc", "signed at")} ${momentOf(signed)}`;
-    return [name, certificate, time, labels[state]].filter(Boolean).join("; ");
+    return [name, certificate, time, ...findings.map((finding) => labels[finding])].filter(Boolean).join("; ");
   });
   return lines.join("\n") || t("Tệp không có chữ ký số.", "The file has no digital signature.");
 }

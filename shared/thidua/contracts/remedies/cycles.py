@@ -163,6 +163,12 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
         until=_YEAR_OPEN,
         effect=_NOTHING_DEPENDS,
     ),
+    u.EvidenceChecked: NoRemedy(
+        Bilingual(
+            "Sự kiện do kho tài liệu ghi. Lần kiểm tra sau thay cho lần trước.",
+            "The evidence store publishes it. A later check replaces the result.",
+        )
+    ),
     u.EvidenceStoredV2: NoRemedy(
         Bilingual(
             "Sự kiện do kho tài liệu ghi. Nếu gửi nhầm tệp, hãy đính chính sự kiện dẫn đến tệp đó.",

@@ -1,0 +1,57 @@
+"""``thidua recheck``: the command that has the gateway validate the signatures of all stored PDFs again."""
+
+from __future__ import annotations
+
+import time
+from pathlib import Path
+from typing import Annotated, Final
+
+import typer
+
+from services.door.evidence.recheck import RecheckRequest
+from thidua.cli.answers import Exit
+
+_POLL_SECONDS: Final = 0.5
+
+
+def recheck(
+    evidence: Annotated[
+        Path,
+        typer.Option(
+            help="The folder of evidence files.",
+            envvar="THIDUA_EVIDENCE_FOLDER",
+            exists=True,
+            file_okay=False,
+            writable=True,
+        ),
+    ],
+    wait: Annotated[int, typer.Option(min=0, help="Seconds to wait for the result.")] = 600,
+) -> None:
+    """
+    Kiểm tra lại chữ ký số trong các tệp đã lưu. / Validate the digital signatures of stored PDFs again.
+
+    Exit 0: finished; 3: the log needs judge version 3; 7: not finished yet, or some files were skipped.
+    """
+    request, deadline = RecheckRequest(evidence), time.monotonic() + wait
+    request.submit()
+    while request.is_pending():
+        if time.monotonic() >= deadline:
+            typer.echo(
+                "Chưa xong; cổng tiếp nhận sẽ tự làm tiếp khi đang chạy. / "
+                "Not finished yet; the door continues on its own while it is running."
+            )
+            raise typer.Exit(Exit.UNAVAILABLE)
+        time.sleep(_POLL_SECONDS)
+    result = request.result()
+    if not result.recordable:
+        typer.echo(
+            "Cơ quan chủ trì cần áp dụng bộ quy tắc xét phiên bản 3 thì mới ghi được kết quả mới. / "
+            "The authority must activate judge version 3 before new verdicts can be recorded.",
+            err=True,
+        )
+        raise typer.Exit(Exit.REFUSED)
+    typer.echo(f"tệp đã kiểm tra / files checked   {result.checked}")
+    typer.echo(f"kết quả mới / new verdicts        {result.changed}")
+    if result.skipped:
+        typer.echo(f"bỏ qua, hãy chạy lại sau / skipped, run again later   {result.skipped}")
+        raise typer.Exit(Exit.UNAVAILABLE)

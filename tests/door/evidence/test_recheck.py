@@ -1,0 +1,63 @@
+"""The log records each signature's separate results, and a newer verdict when the operator asks for one."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+
+import pytest
+import typer
+from typer.testing import CliRunner
+
+from services.tools.operations.recheck import recheck
+from tests.door.evidence.conftest import store_settings
+from tests.door.evidence.sender import Sender
+from tests.door.evidence.signed_files import ROOT, plain, revocation_list, signed
+from tests.door.stack import play_until_cross_check, running_stack
+from thidua.contracts.units import EvidenceChecked
+from thidua.signing import parse_jws
+from thidua.testing.waiting import until
+
+COMMAND = typer.Typer()
+COMMAND.command()(recheck)
+
+
+@pytest.mark.asyncio
+async def test_a_recheck_records_only_the_verdicts_that_changed(tmp_path):
+    roots = tmp_path / "roots.pem"
+    roots.write_bytes(ROOT)
+    settings = {**store_settings(tmp_path), "signature_roots": roots}
+    judges = ("units", "ballots", "pledges")
+    async with running_stack(
+        tmp_path, origin="sandbox/three-2023", judges=judges, **settings
+    ) as stack:
+        await play_until_cross_check(stack)
+
+        async def verdicts():
+            entries = [entry for entry in await stack.entries() if entry.is_recorded]
+            payloads = [json.loads(parse_jws(entry.jws).payload) for entry in entries]
+            return [p["data"]["signatures"] for p in payloads if p["type"] == EvidenceChecked.TYPE]
+
+        async def run_recheck():
+            arguments = ["--evidence", str(settings["evidence_folder"]), "--wait", "120"]
+            result = await asyncio.to_thread(CliRunner().invoke, COMMAND, arguments)
+            assert result.exit_code == 0, result.output
+            return [int(word) for word in result.output.split() if word.isdigit()]
+
+        sender = Sender(stack, "SOA")
+        for content in (plain(), signed("Giám đốc")):
+            _, location = await sender.put(content)
+            await sender.becomes(location, content, "recorded")
+        await until(verdicts, "the first verdict is recorded")
+        assert await run_recheck() == [2, 0]
+        roots.write_bytes(ROOT + revocation_list(1))
+        assert await run_recheck() == [2, 1]
+        assert await verdicts() == [
+            [{"validity": "valid", "trust": trust, "changes": "none"}]
+            for trust in ("trusted", "revoked")
+        ]
+
+
+def test_a_request_waits_for_a_stopped_gateway(tmp_path):
+    result = CliRunner().invoke(COMMAND, ["--evidence", str(tmp_path), "--wait", "0"])
+    assert (result.exit_code, (tmp_path / "recheck.request").exists()) == (7, True)

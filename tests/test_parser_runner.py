@@ -1,0 +1,38 @@
+"""A parser that exceeds a limit is stopped, and the next file is parsed as usual."""
+
+from __future__ import annotations
+
+import os
+
+import pytest
+
+from services.parser_runner import MEBIBYTE, ParserFailedError, ParserLimitError, ParserRunner
+
+
+@pytest.fixture
+def runner():
+    runner = ParserRunner(memory_bytes=64 * MEBIBYTE, cpu_seconds=1, wait_seconds=120)
+    yield runner
+    runner.close()
+
+
+def test_the_subprocess_is_reused_and_gets_no_settings(runner, monkeypatch):
+    monkeypatch.setenv("THIDUA_SIGNING_KEY", "secret")
+    assert runner.run(os.getpid) == runner.run(os.getpid) != os.getpid()
+    assert runner.run(os.getenv, "THIDUA_SIGNING_KEY") is None
+
+
+@pytest.mark.parametrize(
+    ("call", "limit"), [((bytearray, 100 * MEBIBYTE), "memory"), ((sum, range(10**15)), "time")]
+)
+def test_a_limit_stops_only_that_call(runner, call, limit):
+    with pytest.raises(ParserLimitError) as caught:
+        runner.run(*call)
+    assert caught.value.limit == limit
+    assert runner.run(len, b"next") == 4
+
+
+def test_a_failure_is_no_limit_and_does_not_quote_the_file(runner):
+    with pytest.raises(ParserFailedError, match="ValueError") as caught:
+        runner.run(int, "private text")
+    assert "private" not in str(caught.value)
