@@ -1,0 +1,45 @@
+"""An auditor downloads and verifies a members-only archive."""
+
+from typer.testing import CliRunner
+
+from services.tools.operations.init import CHECKPOINT_KEY
+from tests.portal.desk.open_desk import ORIGIN, OpenDesk
+from thidua.cli.app import app
+from thidua.client._access import read_token_digest
+from thidua.client.identity import read_key
+from thidua.contracts import units as u
+from thidua.tlog.notes import NoteSigner
+from thidua.tlog.policy import Policy, write_policy
+
+TOKEN = "thidua-read-example"
+
+
+class MembersOnlyDesk(OpenDesk):
+    members_only = True
+
+
+def test_verify_downloads_with_a_read_token_until_it_is_revoked(tmp_path):
+    digest, policy, token = read_token_digest(TOKEN), tmp_path / "policy.txt", tmp_path / "token"
+    token.write_text(f"{TOKEN}\n")
+    with MembersOnlyDesk(tmp_path) as desk:
+        log_key = NoteSigner(ORIGIN, read_key(desk.keys / CHECKPOINT_KEY)).public
+        policy.write_text(
+            write_policy(Policy(log_key, root_spki=desk.founding.root.verifying_key.spki))
+        )
+        command = [
+            "verify",
+            str(tmp_path / "copy"),
+            "--policy",
+            str(policy),
+            "--jobs",
+            "1",
+        ]
+        command += ["--download", desk.url("/archive"), "--read-token-file", str(token)]
+
+        desk.says(u.ReadTokenIssued(digest=digest, name="Thanh tra Bộ", purpose="auditor"))
+        verified = CliRunner().invoke(app, command)
+        assert "V06 ✓" in verified.output, verified.output
+
+        desk.says(u.ReadTokenRevoked(digest=digest))
+        denied = CliRunner().invoke(app, command)
+        assert (denied.exit_code, "read_token_file" in denied.output) == (9, True)
