@@ -14,6 +14,7 @@ from services.tools.servers.installer import InstallError, ensure_server
 from thidua.deciding import Facts, Judgement, Refused
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import said
+from thidua.service.garbage_collection import collect_seldom
 from thidua.testing.story import Story
 
 if TYPE_CHECKING:
@@ -56,9 +57,15 @@ class AtOnce:
 
 @pytest.hookimpl(trylast=True)
 def pytest_configure(config: pytest.Config) -> None:
+    collect_seldom()
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None:
         config.pluginmanager.register(AtOnce(reporter))
+
+
+def pytest_collection_finish() -> None:
+    """Exclude the imported modules and the collected tests from garbage collection, as the services do."""
+    collect_seldom()
 
 
 def pytest_sessionstart() -> None:

@@ -35,7 +35,7 @@ AUTHORITY: Final = "PGD-MAU"
 UNITS: Final = 10
 _LAST_DAY: Final = "2025-06-11"
 """The day on which the dossiers are submitted, so that every cluster waits for the authority."""
-_SYLLABLES: Final = "An Bình Cẩm Đông Hòa Long Minh Phú Sơn Tân Thanh Vĩnh Xuân Yên".split()  # noqa: SIM905
+_SYLLABLES: Final = "An Bình Cẩm Đông Hòa Long Minh Phú Sơn Tân Thanh Vĩnh Xuân Yên".split()  # noqa: SIM905 - shorter than a list
 _BATCH: Final = 1_000
 
 

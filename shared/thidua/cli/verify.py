@@ -105,8 +105,8 @@ def verify_folder(
 
 def _download(url: str, folder: Path, policy: Path, read_token_file: Path | None) -> None:
     # Imported here, so that offline verification loads no HTTP client.
-    from thidua.audit.fetching import fetch  # noqa: PLC0415
-    from thidua.cli.answers import identity  # noqa: PLC0415
+    from thidua.audit.fetching import fetch  # noqa: PLC0415 - only needed for a URL
+    from thidua.cli.answers import identity  # noqa: PLC0415 - only needed for a URL
 
     settings = identity(read_token_file=read_token_file)
     fetch(url, folder, policy_in(policy, folder), auth=settings.proof().auth)

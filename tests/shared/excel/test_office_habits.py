@@ -69,7 +69,9 @@ def test_a_tenth_criterion_that_was_saved_as_the_first_is_found_by_its_name():
 def test_a_formula_that_gives_zero_has_a_result_in_an_xls_from_libreoffice():
     raw = (SAVED / "nhu-hien.xls").read_bytes()
     sheet = next(sheet for sheet in open_book(raw).sheets if sheet.facts.results)
-    zeroed = raw.replace(struct.pack("<d", sheet.raw(*min(sheet.facts.results))), bytes(8))
+    results = (sheet.raw(*cell) for cell in sorted(sheet.facts.results))
+    number = next(result for result in results if isinstance(result, float))
+    zeroed = raw.replace(struct.pack("<d", number), bytes(8))
     assert zeroed != raw
     assert [sheet.facts.broken for sheet in open_book(zeroed).sheets if sheet.facts.broken] == []
 
