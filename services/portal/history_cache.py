@@ -7,14 +7,18 @@ from collections import OrderedDict
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from functools import partial
 from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import Query
 
+from services.portal.api.sealed import sealed_bytes
 from services.reporting.as_of import read_models_as_of as built_as_of
 from services.reporting.fingerprint import FingerprintCache
+from services.reporting.projections.takedowns import withheld_positions
 from services.reporting.projections.timeline import position_at
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
+from services.reporting.withholding import TextMask, load_mask
 from thidua.audit.log_position import MomentError, read_moment
 from thidua.errors import RejectError, RetryError
 
@@ -88,12 +92,19 @@ class ReadModelProvider:
         self._cache: OrderedDict[int, _CachedDatabase] = OrderedDict()
         self._cache_lock = threading.Lock()
         self._build_lock = threading.Lock()
+        self._mask: tuple[object, TextMask] = (None, TextMask())
 
     @contextmanager
     def reading(self) -> Iterator[ReadSnapshot]:
         """Open the read models at the position that the current request asks for."""
         with self.engine() as engine, read_snapshot(engine) as read:
             read.is_earlier = engine is not self.live
+            if read.is_earlier:
+                # Today's withholdings apply to every earlier date.
+                with read_snapshot(self.live) as latest:
+                    read.mask = self._current_mask(latest)
+            else:
+                read.mask = self._current_mask(read)
             yield read
 
     @contextmanager
@@ -120,6 +131,19 @@ class ReadModelProvider:
         with self._cache_lock:
             while self._cache:
                 self._evict_oldest()
+
+    def _current_mask(self, read: ReadSnapshot) -> TextMask:
+        """Return the mask for the withholdings that the read models list, reading the archive only after a change."""
+        withheld = frozenset(withheld_positions(read))
+        if not withheld:
+            return TextMask()
+        # A withheld entry may be sealed only later.
+        key = withheld, min(self._archive.position, max(position for _, position in withheld))
+        cached_key, mask = self._mask
+        if key != cached_key:
+            mask = load_mask(withheld, partial(sealed_bytes, self._archive))
+            self._mask = key, mask
+        return mask
 
     def _resolve_position(self, as_of: str) -> int:
         try:

@@ -15,6 +15,7 @@ from services.reporting.database import (
     read_transaction,
     table_in_generation,
 )
+from services.reporting.withholding import TextMask, maskable_columns
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
@@ -40,7 +41,8 @@ class ReadSnapshot:
 
     Every query takes a snapshot, so the results of several queries agree with each other. ``position`` is the
     last projected log position. ``is_earlier`` is true if the client requested that position instead of the
-    latest.
+    latest. ``mask`` hides withheld text in the rows that the methods return; set it before the first query.
+    A custom SQL statement that selects text must apply it itself.
     """
 
     def __init__(self, connection: Connection, generation: Generation) -> None:
@@ -49,6 +51,7 @@ class ReadSnapshot:
         self.version = generation.version
         self.position = generation.position
         self.is_earlier = False
+        self.mask = TextMask()
         self._columns = generation.columns
         self._cache: dict[tuple[object, ...], list[Row]] = {}
         self._shared: dict[object, object] = {}
@@ -72,7 +75,7 @@ class ReadSnapshot:
             return []
         cache_key = (table.name, *equals.items())
         if cache_key not in self._cache:
-            self._cache[cache_key] = self._fetch(table, equals)
+            self._cache[cache_key] = self._masked(table, self._fetch(table, equals))
         return [*self._cache[cache_key]]
 
     def preload(self, table: Table, column: str, values: Iterable[object]) -> list[Row]:
@@ -85,7 +88,7 @@ class ReadSnapshot:
             return []
         keys = {value: (table.name, (column, value)) for value in values}
         if missing := {value for value, key in keys.items() if key not in self._cache}:
-            rows = self._fetch(table, {column: missing})
+            rows = self._masked(table, self._fetch(table, {column: missing}))
             self._cache.update((keys[value], []) for value in missing)
             for row in rows:
                 self._cache[keys[row[column]]].append(row)
@@ -95,6 +98,9 @@ class ReadSnapshot:
         """Return some columns of the matching rows, in no particular order. A set matches any of its values."""
         if not self.has_table(table):
             return []
+        if self.mask and set(columns).intersection(maskable_columns(table)):
+            rows = self._masked(table, self._fetch(table, equals))
+            return [tuple(row[name] for name in columns) for row in rows]
         return list(map(tuple, self._execute(table, columns, equals).all()))
 
     def shared(self, build: Callable[[ReadSnapshot], T]) -> T:
@@ -119,7 +125,7 @@ class ReadSnapshot:
         if before is not None:
             statement = statement.where(column < before)
         result = self.connection.execute(statement).mappings()
-        return [self._fill_missing_columns(table, dict(row)) for row in result]
+        return self._masked(table, [self._fill_missing_columns(table, dict(row)) for row in result])
 
     def count(self, table: Table, **equals: object) -> int:
         """Return the number of rows with the given column values."""
@@ -136,6 +142,9 @@ class ReadSnapshot:
     def has_table(self, table: Table) -> bool:
         """Return whether the live read models include *table*. Those built by an older release lack newer tables."""
         return table.name in self._columns
+
+    def _masked(self, table: Table, rows: list[Row]) -> list[Row]:
+        return [self.mask.row(table, row) for row in rows] if self.mask else rows
 
     def _fetch(self, table: Table, equals: dict[str, object]) -> list[Row]:
         names = self._stored_columns(table)

@@ -278,20 +278,22 @@ def test_a_file_shows_whether_the_store_holds_it_and_where_else_it_is_used(engin
     log.says(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly", evidence=(report,)))
     mark = u.Mark(criterion="I.2", points=Decimal(5), evidence=(first, second))
     log.says(unit("LCA"), u.ScoreSheetSubmitted(unit="LCA", rulebook=1, marks=(mark,)))
+    log.says(unit("HGI"), u.ReportSubmitted(unit="HGI", kind="yearly", evidence=(report,)))
     store = "/services/door"
     log.says(store, u.EvidenceStored(unit="LCA", evidence=of_store[first]))
     log.says(store, u.EvidenceStored(unit="LCA", evidence=of_store[third]))
+    log.says(store, u.EvidenceStored(unit="SLA", evidence=of_store[first]))
     log.says(store, u.EvidenceStored(unit="HGI", evidence=of_store[first]))
     log.says(store, u.EvidenceStored(unit="LCA", evidence=of_store[first]), NEXT)
 
     with read_snapshot(follow(engine, log)) as read:
         files = {one.sha256: one for one in evidence_of(read, CYCLE, "LCA")}
-    stored, missing, unnamed = files[first], files[second], files[third]
+    stored, missing = files[first], files[second]
     assert (stored.name, stored.criteria) == ("Báo cáo.pdf", ["I.1", "I.2"])
     assert stored.also == [(CYCLE, "HGI"), (NEXT, "LCA")]
     assert stored.position is not None
     assert (missing.position, missing.name, missing.criteria) == (None, None, ["I.2"])
-    assert (unnamed.name, unnamed.criteria, unnamed.also) == (f"{third[:16]}.pdf", [], [])
+    assert third not in files, "an upload that nothing cites is private"
 
 
 def test_the_ranking_shows_its_reasons_and_that_it_was_approved(read: ReadSnapshot) -> None:

@@ -150,6 +150,9 @@ def test_a_person_puts_asks_and_gets_with_the_command(
     )
     assert isinstance(absent.exception, NotTakenError)
     assert not (tmp_path / "none.pdf").exists()
+    deleted = run.invoke(app, ["evidence", "delete", lines[0]["hash"], *mine])
+    assert deleted.exit_code == 0, deleted.output
+    assert not EvidenceClient.has_at(client.url, lines[0]["hash"])
 
 
 def test_a_program_is_told_at_once_that_it_speaks_to_another_log(

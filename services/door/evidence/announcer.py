@@ -13,24 +13,31 @@ import fcntl
 import json
 import os
 from contextlib import contextmanager
+from datetime import datetime
 from typing import TYPE_CHECKING, Any, Final, Literal
 
 import structlog
 
 from services.door.admission import AuthenticatedEvent, NotAdmittedError
+from services.door.evidence.citations import CitedFiles
 from services.door.evidence.recheck import RecheckRequest, RecheckResult
 from services.door.evidence.store import StoreFullError, StoreUnavailableError
 from thidua.client.door_client import Publisher
-from thidua.clock import from_ms
+from thidua.clock import from_ms, to_ms
 from thidua.contracts import event_of, taken_by
 from thidua.contracts.base import EvidenceV2
-from thidua.contracts.units import EvidenceChecked, EvidenceStoredV2, SignatureCheck
+from thidua.contracts.units import (
+    EvidenceChecked,
+    EvidenceDeleted,
+    EvidenceStoredV2,
+    SignatureCheck,
+)
 from thidua.deciding.log_index import ChainHead, own_source
 from thidua.deciding.own_events import derived_id
 from thidua.signing import header_of, parse_jws
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
     from pathlib import Path
 
     from services.door.door import Door
@@ -67,7 +74,7 @@ class EvidenceAnnouncer:
         self._position = 0
         self._sent: str | None = None
         self._warned_no_key = False
-        self._refusals: dict[UseKey, int] = {}
+        self._attempts: dict[UseKey, int] = {}
         self._request = RecheckRequest(folder)
         self._recheck: tuple[list[FileUsage], RecheckResult] | None = None
         self._summarised: set[UseKey] = set()
@@ -75,6 +82,9 @@ class EvidenceAnnouncer:
         self._verdict_events: dict[UseKey, int] = {}
         self.recorded: dict[UseKey, int] = {}
         self.refused: dict[UseKey, str] = {}
+        self.cited = CitedFiles()
+        self._tombstones: set[tuple[UseKey, int]] = set()
+        self._reading = asyncio.Lock()
 
     def allow_retry(self, key: UseKey) -> None:
         """
@@ -90,8 +100,14 @@ class EvidenceAnnouncer:
 
         Stop early if an event is neither accepted nor refused, because the next event depends on it.
         """
-        await self._read_new_entries()
-        todo = [u for u in uses if u.key not in self.recorded and u.key not in self.refused]
+        await self.read_new_entries()
+        todo = [
+            u
+            for u in uses
+            if u.key not in self.recorded
+            and u.key not in self.refused
+            and not self.must_be_deleted(u)
+        ]
         if not todo:
             return
         kid = self._registered_kid()
@@ -103,9 +119,56 @@ class EvidenceAnnouncer:
         self._warned_no_key = False
         with _try_signing_lock(self._lock) as acquired:
             for use in todo if acquired else ():
+                await self.read_new_entries()
+                if use.key in self.recorded or self.must_be_deleted(use):
+                    continue
                 if not await self._announce_file(use, kid):
                     return
-                await self._read_new_entries()
+                await self.read_new_entries()
+
+    def is_taken_down(self, subject: str, sha256: str) -> bool:
+        """Return whether the authority of a cycle has taken down a file."""
+        registry = self._door.receipts.registry(subject.partition("/")[0])
+        return registry is not None and sha256 in registry.files_taken_down
+
+    def must_be_deleted(self, use: FileUsage) -> bool:
+        """Return whether an upload was taken down, or has a tombstone but is still stored or cached."""
+        return (use.key, use.at_ms) in self._tombstones or self.is_taken_down(
+            use.subject, use.sha256
+        )
+
+    async def delete(self, use: FileUsage, remove: Callable[[FileUsage], None]) -> bool:
+        """
+        Log an upload's tombstone and then call *remove*. Return ``False`` if it must be tried again later.
+
+        In this order, the log never lists a file that is gone. An upload that the log does not list needs no
+        tombstone.
+        """
+        with _try_signing_lock(self._lock) as acquired:
+            if not acquired:
+                return False
+            await self.read_new_entries()
+            if (
+                use.key not in self.recorded
+                and use.key not in self.refused
+                and not self.must_be_deleted(use)
+            ):
+                # Its announcement may be on its way to the log.
+                return False
+            if use.key in self.recorded and (use.key, use.at_ms) not in self._tombstones:
+                kid = self._registered_kid()
+                data = EvidenceDeleted(
+                    unit=use.unit, sha256=use.sha256, uploaded=from_ms(use.at_ms)
+                )
+                identity = ("deleted", *use.key, str(self._attempts.get(use.key, 0)))
+                if kid is None or not await self._publish(data, use, kid, identity):
+                    return False
+                await self.read_new_entries()
+                if use.key in self.recorded:
+                    return False
+            await asyncio.to_thread(remove, use)
+            self.refused.pop(use.key, None)
+            return True
 
     async def _announce_file(self, use: FileUsage, kid: str) -> bool:
         """Submit the event for one file and return whether it reached the log."""
@@ -121,7 +184,7 @@ class EvidenceAnnouncer:
         )
         stored = EvidenceStoredV2(unit=use.unit, evidence=evidence, signatures=states)
         data = taken_by(stored, self._door.receipts.judge_version("units"))
-        attempt = str(self._refusals.get(use.key, 0))
+        attempt = str(self._attempts.get(use.key, 0))
         return await self._publish(data, use, kid, ("evidence", *use.key, attempt))
 
     async def announce_next_verdict(self, uses: list[FileUsage]) -> None:
@@ -168,7 +231,7 @@ class EvidenceAnnouncer:
             if signatures is None:
                 return "skipped"
             checks = tuple(signature.check for signature in signatures)
-            await self._read_new_entries()
+            await self.read_new_entries()
             known = self._verdicts.get(use.key)
             if checks == known:
                 return "same"
@@ -179,7 +242,7 @@ class EvidenceAnnouncer:
             attempt = str(self._verdict_events.get(use.key, 0))
             if not await self._publish(data, use, kid, ("verdict", *use.key, attempt)):
                 return "retry"
-            await self._read_new_entries()
+            await self.read_new_entries()
             return "changed" if checks == self._verdicts.get(use.key) else "skipped"
 
     async def _publish(
@@ -243,9 +306,13 @@ class EvidenceAnnouncer:
                 return key.kid
         return None
 
-    async def _read_new_entries(self) -> None:
-        """Read new log entries, and note which evidence files they record or refuse."""
-        await self._door.reading.catch_up()
+    async def read_new_entries(self) -> None:
+        """Read new log entries, and note which evidence files they record, refuse, cite or delete."""
+        async with self._reading:
+            await self._door.reading.catch_up()
+            await self._read_pages()
+
+    async def _read_pages(self) -> None:
         until = self._door.receipts.position
         while self._position < until:
             page = await self._door.log.read(self._position, min(PAGE, until - self._position))
@@ -254,6 +321,8 @@ class EvidenceAnnouncer:
             for entry in page:
                 if entry.jws is not None and entry.jws.startswith(prefixes):
                     self._apply_entry(entry)
+                else:
+                    self.cited.apply_entry(entry)
                 self._position = entry.position
 
     def _apply_verdict(self, entry: Entry, subject: str, data: dict[str, Any]) -> None:
@@ -263,10 +332,22 @@ class EvidenceAnnouncer:
         if entry.refused is None:
             self._verdicts[key] = tuple(SignatureCheck(**fields) for fields in data["signatures"])
 
+    def _apply_tombstone(self, entry: Entry, subject: str, data: dict[str, Any]) -> None:
+        key = (subject, data["unit"], data["sha256"])
+        # A later upload of the same file needs new event ids.
+        self._attempts[key] = self._attempts.get(key, 0) + 1
+        if entry.refused is None:
+            self._tombstones.add((key, to_ms(datetime.fromisoformat(data["uploaded"]))))
+            self.recorded.pop(key, None)
+            self._summarised.discard(key)
+            self._verdicts.pop(key, None)
+
     def _apply_entry(self, entry: Entry) -> None:
         payload: dict[str, Any] = json.loads(parse_jws(entry.jws or b"").payload)
         if payload["type"] == EvidenceChecked.TYPE:
             self._apply_verdict(entry, payload["subject"], payload["data"])
+        if payload["type"] == EvidenceDeleted.TYPE:
+            self._apply_tombstone(entry, payload["subject"], payload["data"])
         if event_of(payload["type"]) is not EvidenceStoredV2:
             return
         data = payload["data"]
@@ -279,7 +360,7 @@ class EvidenceAnnouncer:
                 self._summarised.add(key)
             self.refused.pop(key, None)
         else:
-            self._refusals[key] = self._refusals.get(key, 0) + 1
+            self._attempts[key] = self._attempts.get(key, 0) + 1
             self.refused[key] = str(entry.refused["code"])
             log.warning("evidence_refused", position=entry.position, code=self.refused[key])
 

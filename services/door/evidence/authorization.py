@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING
 
 from services.door.admission import NotAdmittedError
 from services.door.statements import verify_statement
-from thidua.client.evidence import DownloadStatement, UploadStatement, name_fault
+from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, name_fault
 from thidua.clock import WallClock, from_ms, local_day
+from thidua.contracts.units import EvidenceDeleted
 from thidua.deciding.registry import Frame, year_period
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
@@ -17,13 +18,15 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from services.door.door import Door
+    from services.door.evidence.announcer import EvidenceAnnouncer
     from services.door.evidence.store import FileUsage
 
 
 class EvidenceAuthorizer:
     """The access checks for evidence requests. A failed check raises :class:`NotAdmittedError`."""
 
-    def __init__(self, door: Door, clock: WallClock) -> None:
+    def __init__(self, door: Door, clock: WallClock, announcer: EvidenceAnnouncer) -> None:
+        self._announcer = announcer
         self._door = door
         self._clock = clock
 
@@ -54,6 +57,8 @@ class EvidenceAuthorizer:
         if not is_authority and not self._is_member(statement.unit, statement.subject):
             facts = {"unit": statement.unit, "subject": statement.subject}
             raise NotAdmittedError(Code.UPLOAD_FORBIDDEN, facts)
+        if self._announcer.is_taken_down(statement.subject, statement.hash):
+            raise NotAdmittedError(Code.EVIDENCE_TAKEN_DOWN)
         return statement
 
     async def authorize_download(
@@ -62,8 +67,8 @@ class EvidenceAuthorizer:
         """
         Raise an error unless the requester may download the file.
 
-        The file's owner, the other members of the owner's cluster, and the cluster's authority may download
-        it.
+        The file's owner may download it. Once a recorded event cites it, so may the other members of the
+        owner's cluster and the cluster's authority.
         """
         statement, key = await verify_statement(self._door, self._clock, header, DownloadStatement)
         if statement.hash != sha256:
@@ -73,15 +78,43 @@ class EvidenceAuthorizer:
                 "given": statement.hash,
             }
             raise NotAdmittedError(Code.UPLOAD_INVALID, facts)
+        await self._announcer.read_new_entries()
+        uses = [use for use in uses if not self._announcer.must_be_deleted(use)]
         if not uses:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
         _, kind, code = key.owner.split("/")
         for use in uses:
+            if key.owner == _owner_of(use):
+                return
+            if not self._announcer.cited.is_cited(use):
+                continue
             if kind == "authorities" and code == use.subject.partition("/")[0]:
                 return
-            if kind == "units" and (code == use.unit or self._is_member(code, use.subject)):
+            if kind == "units" and self._is_member(code, use.subject):
                 return
         raise NotAdmittedError(Code.EVIDENCE_FORBIDDEN, {"given": key.owner})
+
+    async def authorize_deletion(
+        self, header: str | None, sha256: str, uses: Sequence[FileUsage]
+    ) -> list[FileUsage]:
+        """Return the requester's uploads of a file that no event cites; raise an error if there are none."""
+        statement, key = await verify_statement(self._door, self._clock, header, RequestStatement)
+        expected = f"DELETE /v1/evidence/{sha256}"
+        if statement.request != expected:
+            facts: dict[str, object] = {
+                "path": "Authorization/request",
+                "given": statement.request,
+                "expected": expected,
+            }
+            raise NotAdmittedError(Code.REQUEST_INVALID, facts)
+        await self._announcer.read_new_entries()
+        own = [use for use in uses if key.owner == _owner_of(use)]
+        if not own:
+            raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
+        uncited = [use for use in own if not self._announcer.cited.is_cited(use)]
+        if not uncited or self._door.receipts.judge_version("units") < EvidenceDeleted.SINCE:
+            raise NotAdmittedError(Code.EVIDENCE_KEPT)
+        return uncited
 
     def _is_member(self, unit: str, subject: str) -> bool:
         """Return whether a unit belongs to a cycle's cluster, either today or at the end of the cycle's year."""
@@ -92,3 +125,8 @@ class EvidenceAuthorizer:
             return False
         days = (local_day(from_ms(now_ms)), year_period(registry, Frame(subject))[1])
         return any(unit in registry.members(cluster, day) for day in days)
+
+
+def _owner_of(use: FileUsage) -> str:
+    is_authority = use.unit == use.subject.partition("/")[0]
+    return f"/{'authorities' if is_authority else 'units'}/{use.unit}"

@@ -71,6 +71,18 @@ class BucketStore:
             paths: Iterable[str] = self._files.find(f"{self._root}/uses")
             return sorted(FileUsage.read(self._files.cat_file(path)) for path in paths)
 
+    def delete(self, use: FileUsage) -> None:
+        """Delete a usage record, and the content unless another record needs it."""
+        with _translate_errors():
+            paths: Iterable[str] = self._files.find(f"{self._root}/uses/{use.sha256}")
+            records = [FileUsage.read(self._files.cat_file(path)) for path in paths]
+            # The content goes first: after a crash, the remaining record causes another attempt.
+            if records == [use]:
+                with suppress(FileNotFoundError):
+                    self._files.rm_file(self._object_path(use.sha256))
+            if use in records:
+                self._files.rm_file(f"{self._root}/uses/{use.relative_path}")
+
     def _create_object(self, path: str, write: Callable[[], None]) -> None:
         """Create an object, leaving it unchanged if it already exists."""
         with _translate_errors():

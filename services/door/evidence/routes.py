@@ -88,11 +88,11 @@ def evidence_routes(door: Door, settings: EvidenceSettings) -> APIRouter:
     door.metrics.watch_disk({"evidence": folder})
     door.metrics.watch_evidence(lambda: worker.fault is not None, lambda: len(spool.list_uploads()))
     uploads = UploadHandler(settings, worker, announcer)
+    authorizer = EvidenceAuthorizer(door, clock, announcer)
     routes = APIRouter(lifespan=_background_tasks(worker, announcer, clock))
-    routes.include_router(_upload_routes(uploads, EvidenceAuthorizer(door, clock), clock, settings))
-    routes.include_router(
-        _file_routes(worker, signatures, EvidenceAuthorizer(door, clock), settings)
-    )
+    routes.include_router(_upload_routes(uploads, authorizer, clock, settings))
+    routes.include_router(_file_routes(worker, signatures, authorizer, settings))
+    routes.include_router(_deletion_route(worker, announcer, authorizer))
     return routes
 
 
@@ -105,6 +105,10 @@ def _background_tasks(
         await asyncio.to_thread(worker.process_uploads, clock.now_ms())
 
     async def announce() -> None:
+        await announcer.read_new_entries()
+        for use in [*worker.uses.values()]:
+            if announcer.must_be_deleted(use):
+                await announcer.delete(use, worker.delete)
         uses = sorted(worker.uses.values())
         await announcer.announce_new_files(uses)
         await announcer.announce_next_verdict(uses)
@@ -280,6 +284,25 @@ def _file_routes(
         return StreamingResponse(
             worker.store.read(sha256), headers=headers, media_type="application/octet-stream"
         )
+
+    return routes
+
+
+def _deletion_route(
+    worker: StorageWorker, announcer: EvidenceAnnouncer, authorizer: EvidenceAuthorizer
+) -> APIRouter:
+    routes = APIRouter(prefix="/v1/evidence", route_class=TusRoute)
+
+    @routes.delete(
+        "/{sha256}", summary="Xóa tệp chưa nộp / delete an uncited file", status_code=204
+    )
+    async def delete(sha256: Hash, authorization: Authorization = None) -> Response:
+        """Delete the requester's own uploads of a file that no recorded event cites, and log a tombstone for each."""
+        uses = worker.usage_records_for(sha256)
+        for use in await authorizer.authorize_deletion(authorization, sha256, uses):
+            if not await announcer.delete(use, worker.delete):
+                raise busy_error()
+        return Response(status_code=204)
 
     return routes
 

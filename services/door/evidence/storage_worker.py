@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import fcntl
+import os
+from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
 import structlog
@@ -22,6 +25,8 @@ from services.door.evidence.store import (
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from services.door.evidence.scanning import Scan
     from services.door.evidence.spool import Spool, Upload
     from services.door.evidence.store import EvidenceStore
@@ -59,8 +64,9 @@ class StorageWorker:
 
     def reload(self, now_ms: int) -> None:
         """Reload from the evidence store the records of which unit submitted which file."""
-        for use in self.store.usage_records():
-            self._cache_use(use)
+        with self._store_lock(fcntl.LOCK_SH):
+            for use in self.store.usage_records():
+                self._cache_use(use)
         self._reloaded_ms = now_ms
 
     def usage_records_for(self, sha256: str) -> list[FileUsage]:
@@ -96,6 +102,25 @@ class StorageWorker:
             self.fault = _BLOCKING_REASONS[type(error)]
             if self.fault != previous_fault:
                 log.warning("evidence_waits", reason=self.fault, error=str(error))
+
+    def delete(self, use: FileUsage) -> None:
+        """Delete a unit's upload from the store and from the cache."""
+        with self._store_lock(fcntl.LOCK_EX):
+            self.store.delete(use)
+            if self.uses.get(use.id) == use:
+                del self.uses[use.id]
+                self._by_file[use.sha256] = [u for u in self._by_file[use.sha256] if u != use]
+        log.info("evidence_deleted", upload=use.id)
+
+    @contextmanager
+    def _store_lock(self, mode: int) -> Iterator[None]:
+        """Keep any replica from deleting content between another upload's ``put`` and its usage record."""
+        descriptor = os.open(self.spool.folder, os.O_RDONLY)
+        try:
+            fcntl.flock(descriptor, mode)
+            yield
+        finally:
+            os.close(descriptor)
 
     def _process_upload(self, upload: Upload, now_ms: int) -> None:
         try:
@@ -141,8 +166,9 @@ class StorageWorker:
             detect_file_type(path) or "",
             upload.name,
         )
-        self.store.put(upload.sha256, path)
-        self.store.record_usage(use)
+        with self._store_lock(fcntl.LOCK_SH):
+            self.store.put(upload.sha256, path)
+            self.store.record_usage(use)
         # In this order, a concurrent request finds the file in at least one of the two places.
         self._cache_use(use)
         self.spool.delete_upload(upload)

@@ -138,6 +138,13 @@ class EvidenceStore(Protocol):
     def usage_records(self) -> list[FileUsage]:
         """Return the records of which unit submitted which file, oldest first."""
 
+    def delete(self, use: FileUsage) -> None:
+        """
+        Delete a usage record, and the content unless another record needs it. Repeating the call is harmless.
+
+        A newer record of the same unit, cycle and file is left unchanged.
+        """
+
 
 class FolderStore:
     """An evidence store in a local folder. Each file is written under a temporary name, fsynced and then renamed."""
@@ -177,6 +184,19 @@ class FolderStore:
         return sorted(
             FileUsage.read(path.read_bytes()) for path in (self.folder / "uses").glob("*/*.json")
         )
+
+    def delete(self, use: FileUsage) -> None:
+        """Delete a usage record, and the content unless another record needs it."""
+        path = self.folder / "uses" / use.relative_path
+        records = [FileUsage.read(other.read_bytes()) for other in path.parent.glob("*.json")]
+        # The content goes first: after a crash, the remaining record causes another attempt.
+        content = self._file_path(use.sha256)
+        if records == [use] and content.exists():
+            content.unlink()
+            sync_folder(content.parent)
+        if use in records:
+            path.unlink()
+            sync_folder(path.parent)
 
     def _file_path(self, sha256: str) -> Path:
         return self.folder / "files" / sha256[:2] / sha256

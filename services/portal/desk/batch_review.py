@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import json
-import re
 from base64 import b64encode
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.desk.display_names import Names
 from services.portal.desk.field_specs import field_specs
-from services.portal.desk.personal_data import PERSONAL_DATA_PATTERN, PersonalDataMatch
+from services.portal.desk.personal_data import PersonalDataMatch, personal_data_in
 from services.portal.desk.request_context import ROOT
 from thidua.clock import format_instant
 from thidua.contracts import CONTRACTS
@@ -26,7 +25,6 @@ if TYPE_CHECKING:
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.request_context import DeskPages, DeskRequest
 
-_PERSONAL_DATA: Final = re.compile(PERSONAL_DATA_PATTERN)
 _MAX_PERSONAL_DATA_SHOWN: Final = 20
 _UNIT_ATTRIBUTE: Final = "onbehalfof"
 
@@ -62,8 +60,8 @@ def render_batch_review(
             lookup.note(envelope["subject"], _name_kind_of_field(spec), text)
             if spec.kind in {"line", "text"}:
                 label = request.formatter.t(spec.words.vi, spec.words.en)
-                for match in _PERSONAL_DATA.finditer(text):
-                    persons[PersonalDataMatch(label, match[0].strip(" ,.:;(\n"))] = None
+                for found in personal_data_in(text):
+                    persons[PersonalDataMatch(label, found)] = None
     fields = {name: _describe_fields(request, field_specs(CONTRACTS[name].data)) for name in counts}
     return pages.page(
         template,

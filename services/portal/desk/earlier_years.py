@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
     from services.reporting.projections.subject_index import SubjectIndex
+    from services.reporting.withholding import TextMask
     from thidua.contracts import Event
     from thidua.deciding import Judge
     from thidua.tlog.tiles import TileFolder
@@ -34,8 +35,9 @@ class EarlierYears:
     """
 
     def __init__(
-        self, judges: Sequence[Judge[Any]], files: TileFolder, index: SubjectIndex
+        self, judges: Sequence[Judge[Any]], files: TileFolder, index: SubjectIndex, mask: TextMask
     ) -> None:
+        self._mask = mask
         self._judges, self._files, self._index = judges, files, index
         self._from_elsewhere: dict[str, list[int]] = {}
         for position, event in self._read_events(index.touching):
@@ -84,7 +86,8 @@ class EarlierYears:
         ):
             bundle = self._files.bundle(number)
             for position in bundle_positions:
-                yield position, recorded_event(read_entry(position, bundle[(position - 1) % WIDTH]))
+                entry = read_entry(position, bundle[(position - 1) % WIDTH])
+                yield position, self._mask.event(recorded_event(entry))
 
 
 class _LazyCycleStates(Mapping[str, Any]):

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
@@ -81,16 +80,6 @@ def document_kind(event_type: str, data: Mapping[str, Any], formatter: Formatter
         action = (event_name(event_type, "vi"), event_name(event_type, "en"))
         kind = formatter.t(*_DOCUMENT_KINDS.get(event, action))
     return kind[:1].upper() + kind[1:]
-
-
-def describe_payload(
-    payload: str | None, read: ReadSnapshot, formatter: Formatter
-) -> tuple[EventField, ...]:
-    """Return the labelled fields of the event in a signed *payload*."""
-    if payload is None:
-        return ()
-    event = json.loads(payload)
-    return describe_event(event["type"], event["subject"], event["data"], read, formatter)
 
 
 def describe_event(

@@ -9,16 +9,19 @@ from __future__ import annotations
 import threading
 from dataclasses import dataclass
 from datetime import UTC, date, datetime
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
+from services.portal.api.sealed import sealed_bytes
 from services.portal.desk.earlier_years import EarlierYears
 from services.portal.rendering.errors import LogLoadingError
 from services.reporting.projections.subject_index import subject_index
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.withholding import TextMask, load_mask
 from services.units import queries as units
 from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
@@ -181,6 +184,8 @@ class LiveLedger:
         self._judges = judges
         self._wait = wait
         self._snapshot: Ledger | None = None
+        self._withheld: frozenset[tuple[str, int]] = frozenset()
+        self._mask = TextMask()
         self._lock = threading.Lock()
 
     def begin(self) -> None:
@@ -209,7 +214,8 @@ class LiveLedger:
             return None
         [sealed] = files.entries(position - 1, position)
         entry = read_entry(*sealed)
-        return recorded_event(entry) if entry.is_recorded else None
+        self.newest()  # Brings the mask up to date.
+        return self._mask.event(recorded_event(entry)) if entry.is_recorded else None
 
     def _load_in_background(self) -> None:
         try:
@@ -221,12 +227,25 @@ class LiveLedger:
 
     def _apply_new_entries(self) -> Ledger:
         """Apply the newly archived log entries to the cached snapshot, and return the result."""
-        snapshot = self._snapshot or empty_ledger(self._judges())
         files = self._archive.files()
+        snapshot = self._read_on(self._snapshot or empty_ledger(self._judges()), files)
+        withheld = frozenset(
+            (authority, position)
+            for authority in snapshot.authorities()
+            for position in snapshot.registry(authority).withheld_entries
+        )
+        if withheld != self._withheld:
+            # Forms and home screens show text from this state, so it is rebuilt from masked events.
+            self._mask = load_mask(withheld, partial(sealed_bytes, self._archive))
+            snapshot = self._read_on(empty_ledger(self._judges()), files)
+        self._snapshot, self._withheld = snapshot, withheld
+        return snapshot
+
+    def _read_on(self, snapshot: Ledger, files: TileFolder) -> Ledger:
+        """Return *snapshot* with all later entries of *files* applied."""
         if files.size - snapshot.position >= self._far:
             snapshot = self._skip_to_read_model_position(snapshot, files)
         if files.size == snapshot.position:
-            self._snapshot = snapshot
             return snapshot
         folds = {service: fold.copy() for service, fold in snapshot.folds.items()}
         wanted = frozenset().union(*(fold.wanted for fold in folds.values()))
@@ -238,12 +257,11 @@ class LiveLedger:
                 continue
             passed = outline(payload_of(entry.jws or b""), wanted)
             if passed is None:
-                _apply_to_all_services(folds.values(), recorded_event(entry))
+                _apply_to_all_services(folds.values(), self._mask.event(recorded_event(entry)))
             else:
                 for fold in folds.values():
                     fold.pass_by(passed.subject)
-        self._snapshot = Ledger(files.size, clock, folds)
-        return self._snapshot
+        return Ledger(files.size, clock, folds)
 
     def _skip_to_read_model_position(self, snapshot: Ledger, files: TileFolder) -> Ledger:
         """
@@ -264,7 +282,7 @@ class LiveLedger:
         [last] = files.entries(index.position - 1, index.position)
         if hash_in(read_entry(*last)) != index.hash:
             return snapshot
-        years = EarlierYears(self._judges(), files, index)
+        years = EarlierYears(self._judges(), files, index, self._mask)
         return Ledger(index.position, index.clock, years.folds())
 
 

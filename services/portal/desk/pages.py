@@ -30,6 +30,7 @@ from services.portal.desk.request_context import (
 from services.portal.desk.scripts import script_routes
 from services.portal.desk.setup_pages import setup_pages
 from services.portal.desk.submission_pages import submission_pages
+from services.portal.desk.takedown_page import takedown_pages
 from services.portal.desk.workbook_page import workbook_pages
 from services.portal.desk.year_end_pages import year_end_pages
 
@@ -63,6 +64,7 @@ def add_desk(
         workbook_pages(read_models, renderer, live),
         dossier_queue_pages(read_models, renderer, live),
         dossier_pages(read_models, renderer, live),
+        takedown_pages(read_models, renderer, live),
         remedy_pages(read_models, renderer, live),
         home_pages(read_models, renderer, live),
         form_pages(read_models, renderer, live),

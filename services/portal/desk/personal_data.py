@@ -7,32 +7,22 @@ A match only warns the signer: a street may be named after a person, and an offi
 from __future__ import annotations
 
 import re
-from itertools import product
 from typing import TYPE_CHECKING, Final, NamedTuple
-from unicodedata import normalize
 
 from services.portal.desk.forms import labels
+from services.portal.desk.personal_names import PERSONAL_NAME_PATTERN
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from services.portal.desk.forms import Field
 
-_TONES: Final = ("", "\u0300", "\u0301", "\u0303", "\u0309", "\u0323")
-_VOWELS: Final = (normalize("NFC", vowel + tone) for vowel, tone in product("AĂÂEÊIOÔƠUƯY", _TONES))
-_UPPER: Final = "BCDĐFGHJKLMNPQRSTVWXZ" + "".join(_VOWELS)
-_NAME: Final = f"[{_UPPER}][{_UPPER.lower()}]*"
-_SURNAMES: Final = "Nguyễn|Trần|Lê|Phạm|Hoàng|Huỳnh|Phan|Vũ|Võ|Đặng|Bùi|Đỗ|Hồ|Ngô|Dương|Lý|Lò|Giàng|Vàng|Hà|Đinh|Trịnh|Mai|Đào|Nông"
-PERSONAL_DATA_PATTERN: Final = "|".join(
-    (
-        # An honorific followed by at least two names; "đồng chí Giám đốc" is a job title.
-        rf"(?:^|[\s,.:;(])(?:[Ôô]ng|[Bb]à|[Aa]nh|[Cc]hị|[Đđ]ồng chí|[Đđ]/[Cc])\s+{_NAME}(?:\s+{_NAME})+",
-        rf"(?:{_SURNAMES})\s+(?:Văn|Thị)\s+{_NAME}",
-        r"(?:^|[^\d.,])(?:0|\+84[\s.]?)\d(?:[\s.-]?\d){8,9}(?!\d)",
-        r"(?:^|\D)0\d{11}(?!\d)",
-        r"(?:CCCD|CMND|[Cc]ăn cước|[Đđ]ịnh danh|[Cc]hứng minh)\D{0,25}\d{9}",
-    )
+_NUMBER_PATTERNS: Final = (
+    r"(?:^|[^\d.,])(?:0|\+84[\s.]?)\d(?:[\s.-]?\d){8,9}(?!\d)",
+    r"(?:^|\D)0\d{11}(?!\d)",
+    r"(?:CCCD|CMND|[Cc]ăn cước|[Đđ]ịnh danh|[Cc]hứng minh)\D{0,25}\d{9}",
 )
+PERSONAL_DATA_PATTERN: Final = "|".join((PERSONAL_NAME_PATTERN, *_NUMBER_PATTERNS))
 """The pattern for personal data, shared with JavaScript. It avoids lookbehind, which old browsers lack."""
 _PERSON: Final = re.compile(PERSONAL_DATA_PATTERN)
 _FREE_TEXT_KINDS: Final = frozenset({"line", "text", "lines"})
@@ -50,10 +40,15 @@ def find_personal_data(fields: Iterable[Field]) -> tuple[PersonalDataMatch, ...]
     all_fields = tuple(fields)
     field_labels = dict(labels(all_fields))
     return tuple(
-        PersonalDataMatch(field_labels[field.name], match[0].strip(" ,.:;(\n"))
+        PersonalDataMatch(field_labels[field.name], text)
         for field in _free_text_fields(all_fields)
-        for match in _PERSON.finditer(field.text)
+        for text in personal_data_in(field.text)
     )
+
+
+def personal_data_in(text: str) -> list[str]:
+    """Return the parts of a text that look like personal data."""
+    return [match[1] or match[0].strip(" ,.:;(\n") for match in _PERSON.finditer(text)]
 
 
 def _free_text_fields(fields: Iterable[Field]) -> Iterator[Field]:

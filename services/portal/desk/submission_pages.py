@@ -17,6 +17,7 @@ from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
 from services.reporting.projections.cycles import cycle_of
 from services.reporting.projections.scores import evidence
+from services.reporting.projections.takedowns import files_taken_down, is_cited, takedowns_of
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
@@ -65,6 +66,7 @@ class _SubmissionPages(DeskPages):
                 cycle=subject if cycle_of(read, subject) else None,
                 submission=submission,
                 correctors=desks_that_can_correct(submission.entry),
+                **takedowns_of(read, subject, position, {file.sha256 for file in submission.files}),
             )
 
     def stored_file(self, sha256: FileHash, name: FileName = "") -> Response:
@@ -77,7 +79,13 @@ class _SubmissionPages(DeskPages):
                 self.live.newest(),
                 sha256=sha256,
                 name=name or Formatter(self.language).t("Tệp đính kèm", "Attached file"),
-                uploads=read.rows(evidence, sha256=sha256),
+                uploads=[
+                    row
+                    for row in read.rows(evidence, sha256=sha256)
+                    if is_cited(read, sha256, row["unit"])
+                ],
+                is_stored=read.first(evidence, sha256=sha256) is not None,
+                taken_down=read.rows(files_taken_down, sha256=sha256),
             )
 
     def reports(self, cycle: given.Cycle) -> Response:

@@ -17,6 +17,7 @@ from services.reporting.projections.requirements import (
     required_documents,
 )
 from services.reporting.projections.scores import evidence
+from services.reporting.projections.takedowns import files_taken_down
 from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.unit_queries import names
 
@@ -69,11 +70,13 @@ class Dossier:
 
 
 def uploaded_files(read: ReadSnapshot, cycle: str, unit: str) -> tuple[Attachment, ...]:
-    """Return the files uploaded with a unit's dossier, with later additions last."""
+    """Return the files uploaded with a unit's dossier, with later additions last, except those taken down."""
     dossier = next((item for item in dossiers_of(read, cycle) if item.unit == unit), None)
     documents = [*dossier.documents, *dossier.added] if dossier else []
     attached = []
     for place, item in enumerate(documents, 1):
+        if read.first(files_taken_down, authority=cycle.partition("/")[0], sha256=item["sha256"]):
+            continue
         stored = read.rows(evidence, sha256=item["sha256"])
         # The extension of the stored name is the file type that the evidence store detected.
         extensions = [row["name"].rpartition(".")[2] for row in stored if row["position"]]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Query
@@ -10,7 +11,7 @@ from fastapi.responses import HTMLResponse
 from services.archive.check_results import read_checks, status_indicators
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.api.sealed import sealed_entry
-from services.portal.desk.event_fields import describe_payload
+from services.portal.desk.event_fields import cited_files, describe_event
 from services.portal.desk.submissions import desks_that_can_correct
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
@@ -22,6 +23,7 @@ from services.reporting.projections import ALL
 from services.reporting.projections.corrections import corrections_of
 from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.refused import refused_at
+from services.reporting.projections.takedowns import takedowns_of
 from services.reporting.projections.timeline import (
     entries_by_outcome,
     find_timeline_entry,
@@ -49,13 +51,31 @@ def audit_pages(
         with moments.reading() as read:
             record = require_found(find_timeline_entry(read, position=position), position)
             proven = sealed_entry(archive, position)
-            payload = proven.payload if proven and record.outcome == "recorded" else None
+            signed = json.loads(proven.payload) if proven and proven.payload else None
+            is_recorded = signed is not None and record.outcome == "recorded"
+            event = read.mask.payload(signed, position) if signed and is_recorded else None
+            fields = (
+                describe_event(
+                    record.type,
+                    record.subject,
+                    event["data"],
+                    read,
+                    Formatter(language, read, record.subject),
+                )
+                if event
+                else ()
+            )
             context: dict[str, Any] = {
                 "entry": record,
                 "desks": [] if read.is_earlier else desks_that_can_correct(record),
                 "refusal": refused_at(read, position),
                 "proven": proven,
-                "said": describe_payload(payload, read, Formatter(language, read, record.subject)),
+                "said": fields,
+                # The signed bytes would show what is withheld, or a refused event's text.
+                "shows_bytes": event == signed,
+                **takedowns_of(
+                    read, record.subject, position, {file.sha256 for file in cited_files(fields)}
+                ),
             }
             source = f"/v1/timeline/{position}"
             path = f"/su-kien/{position}"

@@ -11,6 +11,8 @@ from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.columns import DESCRIPTION_KEY
 from services.reporting.projections import ALL
+from services.reporting.projections.search_index import search_entries
+from services.reporting.projections.search_queries import withheld_in_index
 from services.reporting.projections.timeline import last_arrival_time
 
 if TYPE_CHECKING:
@@ -72,6 +74,10 @@ def open_data_files(moments: ReadModelProvider) -> APIRouter:
         with moments.reading() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)
             rows, moment = read.rows(wanted), last_arrival_time(read)
+            if wanted is search_entries and read.mask and rows:
+                # The index also holds each text as separate words, which the mask does not recognise.
+                hidden = set(withheld_in_index(read))
+                rows = [row for row in rows if row["position"] not in hidden]
         if kind == "csv":
             return _attachment(open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv")
         book = open_data.tables_to_workbook([(wanted, rows)], moment)

@@ -39,6 +39,7 @@ from services.reporting.projections.search_index import SEARCH
 from services.reporting.projections.secret_ballots import SECRET_BALLOTS
 from services.reporting.projections.sent_reports import SENT_REPORTS
 from services.reporting.projections.signed_papers import SIGNED_PAPERS
+from services.reporting.projections.takedowns import CITATIONS, TAKEDOWNS
 from services.reporting.projections.ties import TIES
 from services.reporting.projections.timeline import TIMELINE
 from services.reporting.projections.unit_kinds import UNIT_KINDS
@@ -87,6 +88,8 @@ ALL: tuple[Projection, ...] = (
     UNIT_KINDS,
     CORRECTIONS,
     RECORDS,
+    TAKEDOWNS,
+    CITATIONS,
     SEARCH,
     PARKED,
 )

@@ -163,7 +163,8 @@ def _read_item_histories(
         return
     result = read.connection.execute(select(read.table(item_events)).where(condition))
     rows = sorted(
-        map(dict, result.mappings()), key=lambda row: (row["subject"], row["item"], row["position"])
+        (read.mask.row(item_events, dict(row)) for row in result.mappings()),
+        key=lambda row: (row["subject"], row["item"], row["position"]),
     )
     for _, history in groupby(rows, key=lambda row: (row["subject"], row["item"])):
         yield list(history)

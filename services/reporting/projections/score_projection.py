@@ -102,6 +102,11 @@ def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: R
     )
 
 
+@SCORES.on(u.EvidenceDeleted, fills=False)
+def _on_evidence_deleted(entry: ProjectedEntry, data: u.EvidenceDeleted, rows: Rows) -> None:
+    rows.delete(evidence, entry.subject, data.unit, data.sha256)
+
+
 @SCORES.on(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_submitted(
     entry: ProjectedEntry, data: u.ScoreSheetSubmittedV3, rows: Rows

@@ -17,6 +17,7 @@ from services.reporting.projections.scores import (
     reports,
     sheets,
 )
+from services.reporting.projections.takedowns import is_cited
 from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
@@ -119,7 +120,7 @@ def reports_of(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[
 @dataclass(frozen=True, slots=True)
 class EvidenceFile:
     """
-    An evidence file that a unit cited or uploaded in a cycle.
+    An evidence file that a unit cited in a cycle.
 
     ``position`` is the log position at which the evidence store confirmed the file, or ``None`` if it has
     not. ``criteria`` lists the criteria that cite the file. ``also`` lists the other (cycle, unit) pairs that
@@ -137,8 +138,9 @@ class EvidenceFile:
 
 
 def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]:
-    """Return every file that a unit uploaded or cited in its reports, score sheet and protests, sorted by hash."""
-    stored = {row["sha256"]: row for row in read.rows(evidence, cycle=cycle, unit=unit)}
+    """Return the files that a unit has cited in a cycle, sorted by hash. Its other uploads are private."""
+    uploaded = read.rows(evidence, cycle=cycle, unit=unit)
+    stored = {row["sha256"]: row for row in uploaded if is_cited(read, row["sha256"], unit)}
     cited: dict[str, dict[str, Any]] = {}
     criteria: dict[str, set[str]] = {}
     for report in read.rows(reports, cycle=cycle, unit=unit):
@@ -163,7 +165,11 @@ def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]
         own = [item for item in uploads if item["cycle"] == cycle and item["unit"] in uploaders]
         row = stored.get(sha256) or next(iter(own), None)
         metadata: dict[str, Any] = cited.get(sha256) or dict(row or {})
-        uses = [(upload["cycle"], upload["unit"]) for upload in uploads if upload not in own]
+        uses = [
+            (upload["cycle"], upload["unit"])
+            for upload in uploads
+            if upload not in own and is_cited(read, sha256, upload["unit"])
+        ]
         files.append(
             EvidenceFile(
                 sha256,

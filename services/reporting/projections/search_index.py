@@ -7,23 +7,18 @@ so an entry's text can be hidden when it is read, by its position, without rebui
 
 from __future__ import annotations
 
-from functools import cache
 from typing import TYPE_CHECKING, Final, get_args
 
-from pydantic import BaseModel
-
 from services.reporting.columns import code, log_dependent, position, read_model, text
+from services.reporting.free_text import free_texts
 from services.reporting.full_text import FULL_TEXT
 from services.reporting.projection import Projection
 from services.reporting.search_tokens import indexed_words, type_token
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as sb
 from thidua.contracts import units as u
-from thidua.contracts.base import Name, Reason, Text
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.rows import Rows
     from thidua.contracts import EventData
@@ -62,8 +57,6 @@ _NOT_INDEXED: Final = frozenset(
     {b.VoteCast, u.EvidenceStoredV2, u.EvidenceChecked, *get_args(sb.SecretBallotsEvent)}
 )
 """The most frequent event types. Nobody writes text in them."""
-_FREE_TEXT: Final = tuple(get_args(alias)[1] for alias in (Name, Text, Reason))
-"""The constraints that mark a string field as prose rather than a code, hash or key."""
 
 
 @SEARCH.on_all
@@ -77,7 +70,7 @@ def _index_entry(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> N
         names = indexed_words((data.name_vi, data.short_vi, data.name_en or "", data.unit))
         rows.put(search_names, position=entry.position, words=names)
         rows.put(search_units, unit=data.unit, words=indexed_words((data.short_vi,)))
-    texts = list(dict.fromkeys(_free_texts(data)))
+    texts = list(dict.fromkeys(text for _, text in free_texts(data)))
     year = [f"năm {entry.year}"] if "/" in entry.subject else []
     unit = rows.get(search_units, getattr(data, "unit", None) or entry.unit or "")
     # The name of the event type is looked up by the query, so rewording it changes no row.
@@ -89,33 +82,3 @@ def _index_entry(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> N
         text="\n".join(texts),
         words=" ".join(words),
     )
-
-
-def _free_texts(value: object) -> Iterator[str]:
-    if isinstance(value, str):
-        yield value
-    elif isinstance(value, BaseModel):
-        for name in _text_fields(type(value)):
-            if field_value := getattr(value, name):
-                yield from _free_texts(field_value)
-    elif isinstance(value, tuple | dict):
-        for item in value.values() if isinstance(value, dict) else value:
-            yield from _free_texts(item)
-
-
-@cache
-def _text_fields(model: type[BaseModel]) -> tuple[str, ...]:
-    """Return the names of the fields that contain free text, directly or in nested values."""
-    return tuple(
-        name
-        for name, field in model.model_fields.items()
-        if any(map(_has_free_text, (field.annotation, *field.metadata)))
-    )
-
-
-def _has_free_text(annotation: object) -> bool:
-    if arguments := get_args(annotation):
-        return any(map(_has_free_text, arguments))
-    if isinstance(annotation, type) and issubclass(annotation, BaseModel):
-        return bool(_text_fields(annotation))
-    return annotation in _FREE_TEXT

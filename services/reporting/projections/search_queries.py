@@ -10,7 +10,7 @@ from sqlalchemy import case, func, select
 from services.reporting.full_text import matches
 from services.reporting.name_order import name_key
 from services.reporting.projections.search_index import search_entries, search_names
-from services.reporting.projections.timeline import timeline_entries_at
+from services.reporting.projections.timeline import timeline, timeline_entries_at
 from services.reporting.projections.units import clusters, unit_names
 from services.reporting.search_tokens import contains, tokenise, type_token
 from thidua.words.events import EVENTS, event_name
@@ -18,7 +18,7 @@ from thidua.words.events import EVENTS, event_name
 if TYPE_CHECKING:
     from collections.abc import Collection
 
-    from sqlalchemy import Table
+    from sqlalchemy import ColumnElement, Table
 
     from services.reporting.full_text import Phrase
     from services.reporting.projections.timeline import TimelineEntry
@@ -65,7 +65,7 @@ def _find_names(read: ReadSnapshot, query: SearchQuery, named: Table) -> list[Ro
         .where(matches(read.connection, index, [[phrase] for phrase in query.phrases]))
     )
     return sorted(
-        map(dict, read.connection.execute(statement).mappings()),
+        (read.mask.row(named, dict(row)) for row in read.connection.execute(statement).mappings()),
         key=lambda row: (
             not contains(tuple(row["words"].split()), query.whole),
             name_key(row.get("short_vi") or row["name_vi"]),
@@ -90,6 +90,8 @@ def find_entries(
     conditions = [matches(connection, index, [_with_event_types(p) for p in query.phrases])]
     if types:
         conditions.append(index.c.type.in_(types))
+    if read.mask:
+        conditions.append(index.c.position.not_in(withheld_in_index(read, *conditions)))
     total = connection.execute(
         select(func.count()).select_from(index).where(*conditions)
     ).scalar_one()
@@ -103,6 +105,22 @@ def find_entries(
     ).all()
     entries = timeline_entries_at(read, (position for position, _ in rows))
     return FoundEntries(total, [FoundEntry(entries[position], text) for position, text in rows])
+
+
+def withheld_in_index(read: ReadSnapshot, *conditions: ColumnElement[bool]) -> list[int]:
+    """Return the positions of the matching index rows that contain withheld text, including copies of it."""
+    index, entries = read.table(search_entries), read.table(timeline)
+    statement = (
+        select(index.c.position, index.c.text, entries.c.subject, entries.c.unit)
+        .join_from(index, entries, index.c.position == entries.c.position)
+        .where(index.c.text != "", *conditions)
+    )
+    positions = []
+    for position, text, subject, unit in read.connection.execute(statement):
+        texts = [text, *text.split("\n")]
+        if position in read.mask.entries or read.mask.apply(texts, subject, unit) != texts:
+            positions.append(position)
+    return positions
 
 
 def _with_event_types(phrase: Phrase) -> list[Phrase]:

@@ -28,13 +28,13 @@ from services.tools.backup.redis_state import RedisSnapshot, parse_snapshot
 from services.tools.operations.restore_log import Restoration, verify_for_restore
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
-from thidua.contracts.units import EvidenceStoredV2
+from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
 from thidua.log import EntryError
 from thidua.signing import parse_jws
 from thidua.tlog.tiles import read_inside
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterable
     from pathlib import Path
 
     from thidua.tlog.policy import Policy
@@ -123,7 +123,8 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: Restoration) 
     """
     Check a backup's evidence files.
 
-    Each file must be named after its hash, and every file that the log lists as stored must be present.
+    Each file must be named after its hash, and every file that the log lists as stored must be present,
+    unless a tombstone follows.
     """
     files = folder / EVIDENCE / "files"
     present = {path.name for path in files.rglob("*") if path.is_file()}
@@ -141,11 +142,19 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: Restoration) 
             )
 
 
-def _evidence_recorded_as_stored(restoration: Restoration) -> Iterator[tuple[int, str]]:
+def _evidence_recorded_as_stored(restoration: Restoration) -> Iterable[tuple[int, str]]:
+    """Return the position and hash of each upload that the log announces and has no later tombstone for."""
+    stored: dict[tuple[str, str, str], tuple[int, str]] = {}
     for position, raw in restoration.entries(0):
         entry = json.loads(raw)
         if "jws" not in entry or "refused" in entry:
             continue
         payload = parse_jws(entry["jws"].encode()).payload
         if type_of(payload) in _STORED:
-            yield position, json.loads(payload)["data"]["evidence"]["sha256"]
+            event = json.loads(payload)
+            sha256 = event["data"]["evidence"]["sha256"]
+            stored[event["subject"], event["data"]["unit"], sha256] = position, sha256
+        elif type_of(payload) == EvidenceDeleted.TYPE:
+            event = json.loads(payload)
+            stored.pop((event["subject"], event["data"]["unit"], event["data"]["sha256"]), None)
+    return stored.values()

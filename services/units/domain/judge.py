@@ -28,6 +28,7 @@ from services.units.domain import (
     score_sheets,
     shared_units,
     signed_documents,
+    takedowns,
 )
 from services.units.domain.event_context import (
     CycleContext,
@@ -178,6 +179,10 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return keys.judge_delegate_appointed(data, context)
         case u.PersonalDataErased():
             return erasure.judge_personal_data_erased(data, context, view)
+        case u.TextWithheld():
+            return takedowns.judge_text_withheld(data, context)
+        case u.FileTakenDown():
+            return takedowns.judge_file_taken_down(data, context)
         case u.AccessGranted():
             return keys.judge_access_granted(data, context)
         case u.AccessRevoked():
@@ -230,6 +235,8 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             return reports.judge_evidence_stored(data, context)
         case u.EvidenceChecked():
             return reports.judge_evidence_checked(data, context)
+        case u.EvidenceDeleted():
+            return takedowns.judge_evidence_deleted(data, context)
         case u.ScoreSheetSubmittedV3():
             return score_sheets.judge_score_sheet_submitted(data, context)
         case u.CrossCheckPlanned():

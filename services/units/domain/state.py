@@ -306,6 +306,8 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             )
         case u.PeriodReportedV2(unit=unit, period=period):
             return replace(cycle, periods=cycle.periods | {(unit, period)})
+        case u.EvidenceDeleted(unit=unit, sha256=sha256):
+            return replace(cycle, evidence=cycle.evidence - {(unit, sha256)})
         case u.EvidenceStoredV2(unit=unit, evidence=evidence):
             return replace(cycle, evidence=cycle.evidence | {(unit, evidence.sha256)})
         case u.ScoreSheetSubmittedV3(unit=unit, marks=marks):

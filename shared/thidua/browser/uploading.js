@@ -78,6 +78,16 @@ export async function storeFile({ door, origin, unit, subject }, file, signer, p
   }
 }
 
+/** Delete a stored file of the signer's office that no recorded event cites. Throws Refused or Unanswered. */
+export async function deleteFile({ door, origin }, sha256, signer) {
+  const path = `/v1/evidence/${sha256}`;
+  const hash = await hashOf(new Uint8Array());
+  await requestWithRetries(door, "DELETE", path, { ahead: 0 }, undefined, async (exp) => {
+    const { token } = await signDocument(signer, "thidua-request+jws", { aud: origin, request: `DELETE ${path}`, hash, exp });
+    return { "thidua-authorization": `Thidua ${token}` };
+  });
+}
+
 /** Request a stored file's resource and parse it with `read`; throws Refused, or Unanswered if the connection drops. */
 async function fetchEvidence({ door, origin }, sha256, what, signer, read) {
   const headers = async (exp) => {

@@ -1,4 +1,4 @@
-"""``thidua evidence put|status|get``: commands that upload, look up and download evidence files."""
+"""``thidua evidence put|status|get|delete``: commands that upload, look up, download and delete evidence files."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import typer
 from thidua.cli.answers import Exit, KeyFile, Kid, Origin, Url, identity, note
 from thidua.client.evidence import EvidenceFileError
 from thidua.client.uploads import EvidenceClient, NotTakenError
+from thidua.contracts._citations import FILE_HASH
 
 app = typer.Typer(
     help="Gửi và xem tệp kiểm chứng. / Upload evidence files and check their status.",
@@ -88,6 +89,22 @@ def get(
         raise EvidenceFileError(to, "đã có, không ghi đè / exists and is not overwritten")
     _create_client(key_file=key_file, kid=kid, origin=origin, url=url).fetch(sha256, to)
     typer.echo(json.dumps({"hash": sha256, "file": str(to)}, ensure_ascii=False))
+
+
+@app.command("delete")
+def delete(
+    sha256: Hash,
+    key_file: KeyFile = None,
+    kid: Kid = None,
+    origin: Origin = None,
+    url: Url = None,
+) -> None:
+    """Xóa một tệp của đơn vị mình chưa nộp kèm nội dung nào. / Delete an own file that no event cites yet."""
+    if not FILE_HASH.fullmatch(sha256):
+        msg = "cần mã băm gồm 64 chữ số hệ 16 / expected 64 hexadecimal digits"
+        raise typer.BadParameter(msg)
+    _create_client(key_file=key_file, kid=kid, origin=origin, url=url).delete(sha256)
+    typer.echo(json.dumps({"hash": sha256, "deleted": True}))
 
 
 def _create_client(

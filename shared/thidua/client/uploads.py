@@ -12,7 +12,14 @@ import httpx
 
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorUnreachableError
-from thidua.client.evidence import CHUNK, DownloadStatement, EvidenceFileError, say, upload_of
+from thidua.client.evidence import (
+    CHUNK,
+    DownloadStatement,
+    EvidenceFileError,
+    RequestStatement,
+    say,
+    upload_of,
+)
 from thidua.clock import WallClock
 from thidua.errors import RejectError
 from thidua.refusals import Code
@@ -174,6 +181,17 @@ class EvidenceClient:
         except httpx.HTTPError as error:
             raise DoorUnreachableError(self.url, str(error) or type(error).__name__) from error
 
+    def delete(self, sha256: str) -> None:
+        """Delete an own file that no recorded event cites. Raises :class:`NotTakenError` if the server refuses."""
+        path = f"/v1/evidence/{sha256}"
+        statement = RequestStatement(
+            aud=self.origin, request=f"DELETE {path}", hash=hashlib.sha256().hexdigest(), exp=0
+        )
+        with httpx.Client(
+            base_url=self.url, timeout=60.0, verify=self.proof.verify, auth=self.proof.auth
+        ) as http:
+            self._request_with_retries(http, statement, "DELETE", path, {})
+
     def _wait_for_outcome(
         self, http: httpx.Client, statement: UploadStatement, upload_url: str, wait: float
     ) -> dict[str, Any]:
@@ -214,7 +232,7 @@ class EvidenceClient:
     def _request_with_retries(
         self,
         http: httpx.Client,
-        statement: UploadStatement,
+        statement: UploadStatement | RequestStatement,
         method: str,
         upload_url: str,
         headers: dict[str, str],
@@ -241,7 +259,7 @@ class EvidenceClient:
                 is_reported = True
             time.sleep(1.0)
 
-    def _signed_headers(self, statement: UploadStatement) -> dict[str, str]:
+    def _signed_headers(self, statement: UploadStatement | RequestStatement) -> dict[str, str]:
         exp = WallClock().now_ms() // 1000 + STATEMENT_SECONDS
         fresh = statement.model_copy(update={"exp": exp})
         return {**TUS, "authorization": say(fresh, self.key, self.kid)}

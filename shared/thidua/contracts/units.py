@@ -22,6 +22,7 @@ from thidua.contracts.base import (
     Figure,
     Kid,
     LegalBasis,
+    Moment,
     Name,
     OwnEvent,
     Points,
@@ -547,6 +548,35 @@ class PersonalDataErased(RegistryEvent):
     basis: LegalBasis
 
 
+class TextWithheld(RegistryEvent):
+    """
+    The free text of the entry at *position* is no longer shown, exported, searched or delivered.
+
+    It applies only to an entry under the same authority. Scores, votes, dates and the names of units
+    and clusters stay visible, and the signed entry stays in the archive.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.text-withheld.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    position: Annotated[int, Field(ge=1, le=2**53)]
+    reason: Reason
+
+
+class FileTakenDown(RegistryEvent):
+    """
+    The evidence store deletes a file from all of this authority's cycles and does not accept it again.
+
+    The store confirms each deletion with ``evidence-deleted``. Events that cite the file stay in force.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.file-taken-down.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    file: Sha256
+    reason: Reason
+
+
 class AccessGranted(RegistryEvent):
     """
     A unit's system may publish directly to Redis, on the unit's own stream ``in:<unit>``.
@@ -1013,6 +1043,22 @@ class EvidenceChecked(EventData):
     signatures: tuple[SignatureCheck, ...]
 
 
+class EvidenceDeleted(EventData):
+    """
+    The evidence store no longer holds a file for *unit* in this cycle: the tombstone of ``evidence-stored``.
+
+    The owner deleted the file before citing it, or the authority took it down. *uploaded* is the time of the
+    deleted upload, which distinguishes it from a later upload of the same content.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.evidence-deleted.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.SERVICE,)
+    unit: Code
+    sha256: Sha256
+    uploaded: Moment
+
+
 class Mark(Value):
     """
     A unit's self-assessed score on one criterion.
@@ -1362,6 +1408,8 @@ UnitsRegistryEvent = (
     | ReadTokenRevoked
     | DelegateAppointed
     | PersonalDataErased
+    | TextWithheld
+    | FileTakenDown
     | AccessGranted
     | AccessRevoked
     | ClusterFormed
@@ -1388,6 +1436,7 @@ UnitsCycleEvent = (
     | PeriodReportedV2
     | EvidenceStoredV2
     | EvidenceChecked
+    | EvidenceDeleted
     | ScoreSheetSubmittedV3
     | CrossCheckPlanned
     | CrossCheckRecordedV3

@@ -254,6 +254,10 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             )
         case u.PersonalDataErased():
             return replace(registry, erased=registry.erased | {(data.unit, data.commitment)})
+        case u.TextWithheld():
+            return replace(registry, withheld_entries=registry.withheld_entries | {data.position})
+        case u.FileTakenDown():
+            return replace(registry, files_taken_down=registry.files_taken_down | {data.file})
         case u.AccessGranted():
             return replace(registry, direct=registry.direct | {data.unit})
         case u.AccessRevoked():

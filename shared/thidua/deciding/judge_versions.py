@@ -295,6 +295,10 @@ CHANGES: Final[Mapping[int, tuple[Change, ...]]] = {
             "After the deadline for sending the pledge, its signatories can report results even if it was not sent.",
         ),
         Change(
+            "Cơ quan chủ trì gỡ được tệp hoặc ẩn phần chữ của một mục, có nêu lý do. Đơn vị xóa được tệp chưa nộp.",
+            "The authority can take down a file or withhold an entry's free text, with a reason. A unit can delete a file that it has not cited.",
+        ),
+        Change(
             "Đơn vị tạo khóa bằng giấy mời: dùng một lần, trong bảy ngày, thu hồi được.",
             "A unit can register its key by invitation, which is single-use, lasts seven days and can be revoked.",
         ),

@@ -196,6 +196,8 @@ class Registry:
     read_tokens: Mapping[str, ReadToken] = field(default_factory=dict)
     """Read tokens by digest, including revoked ones."""
     imported_awards: frozenset[tuple[str, int, str]] = frozenset()
+    withheld_entries: frozenset[int] = frozenset()
+    files_taken_down: frozenset[str] = frozenset()
     """The unit, year and reference of each award that was imported from earlier records."""
 
     def event_key(self, kid: str) -> Key | None:

@@ -47,6 +47,10 @@ def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C9
             award := (item.unit, item.year, item.reference)
         ) in registry.imported_awards:
             return replace(registry, imported_awards=registry.imported_awards - {award})
+        case u.TextWithheld(position=position) if position in registry.withheld_entries:
+            return replace(registry, withheld_entries=registry.withheld_entries - {position})
+        case u.FileTakenDown(file=sha256) if sha256 in registry.files_taken_down:
+            return replace(registry, files_taken_down=registry.files_taken_down - {sha256})
         case u.LetterheadSet(unit=code) if code in registry.letterheads:
             return replace(registry, letterheads=registry.letterheads - {code})
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():

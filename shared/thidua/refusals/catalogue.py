@@ -87,6 +87,8 @@ class Code(StrEnum):
     EVIDENCE_INFECTED = "EVIDENCE_INFECTED"
     EVIDENCE_UNSCANNED = "EVIDENCE_UNSCANNED"
     EVIDENCE_STORE_FULL = "EVIDENCE_STORE_FULL"
+    EVIDENCE_KEPT = "EVIDENCE_KEPT"
+    EVIDENCE_TAKEN_DOWN = "EVIDENCE_TAKEN_DOWN"
 
     DRAFT_CHANGED = "DRAFT_CHANGED"
     DRAFT_SIGNED = "DRAFT_SIGNED"
@@ -965,13 +967,13 @@ _ROWS: Final = (
         "given",
         vi=(
             "Không được xem tệp này",
-            "“{given}” không phải đơn vị trong cụm của tệp, cũng không phải cơ quan chủ trì cụm.",
-            "Chỉ đơn vị trong cụm và cơ quan chủ trì cụm tải được tệp.",
+            "Tệp chưa được nộp, hoặc “{given}” không phải đơn vị trong cụm của tệp hay cơ quan chủ trì cụm.",
+            "Tệp chưa nộp thì chỉ đơn vị gửi mở được. Tệp đã nộp thì các đơn vị trong cụm và cơ quan chủ trì cụm mở được.",
         ),
         en=(
             "You do not have access to this file",
-            "“{given}” is neither a member of the file's cluster nor its authority.",
-            "Only the cluster's members and the authority may fetch a file.",
+            "The file has not been submitted, or “{given}” is neither a member of its cluster nor its authority.",
+            "Only its owner may fetch a file until an event cites it; then the cluster's members and the authority may too.",
         ),
     ),
     _define_refusal(
@@ -1141,6 +1143,36 @@ _ROWS: Final = (
             "The evidence store is full",
             "The server cannot write the file; the uploaded data is kept.",
             "Resume in a few minutes; if the problem persists, contact the operator.",
+        ),
+    ),
+    _define_refusal(
+        Code.EVIDENCE_KEPT,
+        Stage.FILE,
+        409,
+        vi=(
+            "Không xóa được tệp này",
+            "Tệp đã được nộp kèm một nội dung trong sổ, hoặc sổ chưa áp dụng bộ quy tắc phiên bản 3.",
+            "Đề nghị cơ quan chủ trì gỡ tệp, hoặc áp dụng phiên bản 3.",
+        ),
+        en=(
+            "This file cannot be deleted",
+            "A recorded event cites the file, or the log does not use version 3 of the rules yet.",
+            "Ask the authority to take the file down, or to activate version 3.",
+        ),
+    ),
+    _define_refusal(
+        Code.EVIDENCE_TAKEN_DOWN,
+        Stage.FILE,
+        403,
+        vi=(
+            "Tệp này đã bị gỡ",
+            "Cơ quan chủ trì đã gỡ tệp có nội dung này nên kho không nhận lại.",
+            "Gửi bản đã bỏ phần không được công khai, hoặc đề nghị cơ quan chủ trì cho phép gửi lại.",
+        ),
+        en=(
+            "This file was taken down",
+            "The authority took down a file with this content, so the store does not accept it again.",
+            "Send a version without the confidential part, or ask the authority to allow it again.",
         ),
     ),
     # Drafts awaiting a signature: reported to the sender, not logged.

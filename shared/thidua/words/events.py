@@ -171,6 +171,16 @@ _ROWS: Final = {
         "{who} thu hồi một mã xem",
         "{who} revoked a read token",
     ),
+    "units.text-withheld": (
+        "ẩn nội dung",
+        "{who} ẩn phần chữ của mục {position}: {reason}",
+        "{who} withheld the text of entry {position}: {reason}",
+    ),
+    "units.file-taken-down": (
+        "gỡ tệp",
+        "{who} gỡ một tệp: {reason}",
+        "{who} took down a file: {reason}",
+    ),
     "units.delegate-appointed": (
         "cử người đại diện",
         "{unit} cử người đại diện: {role_vi}",
@@ -275,6 +285,11 @@ _ROWS: Final = {
         "báo cáo theo kỳ",
         "{unit} gửi báo cáo {period}",
         "{unit} sent its report on {period}",
+    ),
+    "units.evidence-deleted": (
+        "xóa tệp",
+        "Kho đã xóa một tệp của {unit}",
+        "The store deleted a file of {unit}",
     ),
     "units.evidence-stored": (
         "lưu tệp kiểm chứng",

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from tests.door.stack import CYCLE
-from thidua.client.evidence import DownloadStatement, UploadStatement, say
+from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, say
 from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
@@ -113,3 +113,34 @@ class Sender:
         return await self.house.http.get(
             f"/v1/evidence/{sha256}", headers={"authorization": authorization}
         )
+
+    async def delete(self, sha256: str) -> httpx.Response:
+        """Ask to delete a file by hash."""
+        path, key = f"/v1/evidence/{sha256}", self.house.publishers[self.unit]
+        statement = RequestStatement(
+            aud=self.house.founding.origin,
+            request=f"DELETE {path}",
+            hash=hashlib.sha256().hexdigest(),
+            exp=int(time.time()) + 600,
+        )
+        headers = {"authorization": say(statement, key.key, key.kid)}
+        responses = []
+
+        async def is_answered() -> bool:
+            responses.append(await self.house.http.delete(path, headers=headers))
+            return responses[-1].status_code != 503
+
+        await until(is_answered, "the store stays busy")
+        return responses[-1]
+
+    async def cite(self, content: bytes) -> None:
+        """Record a report that cites a file."""
+        file = {
+            "sha256": hashlib.sha256(content).hexdigest(),
+            "bytes": len(content),
+            "name": "x.pdf",
+        }
+        data = {"unit": self.unit, "kind": "half-year", "evidence": [file]}
+        jws = self.house.sign(self.unit, "thidua.units.report-submitted.v1", data, subject=CYCLE)
+        receipt = (await self.house.send(self.unit, jws)).json()
+        assert receipt.get("outcome") == "recorded", receipt

@@ -225,7 +225,7 @@ async def test_the_log_says_what_a_signature_is_worth_and_only_those_concerned_l
     assert json.loads(said)["data"]["signatures"] == ["intact"]
     assert SIGNER not in said.decode()
 
-    answer = await Sender(house, "SOB").fetch(f"{sha256}/signatures", hash=sha256)
+    answer = await Sender(house, "SOA").fetch(f"{sha256}/signatures", hash=sha256)
     [told] = answer.json()["signatures"]
     assert (told["state"], told["signer"]) == ("intact", f"{SIGNER}, {OFFICE}")
     assert answer.headers["cache-control"] == "private, no-store"

@@ -185,3 +185,17 @@ def test_a_bucket_that_does_not_answer_is_one_named_error(source: Path) -> None:
     gone = bucket_at(f"http://127.0.0.1:{free_port()}", "nowhere")
     with pytest.raises(StoreUnavailableError):
         gone.put(SHA, source)
+
+
+def test_content_is_deleted_with_its_last_usage_record(store: EvidenceStore, source: Path) -> None:
+    first, second = (
+        FileUsage(1, SHA, "BNV/KHOI-3/2023", unit, 1, "pdf", "x.pdf") for unit in ("SOA", "SOB")
+    )
+    store.put(SHA, source)
+    store.record_usage(first)
+    store.record_usage(second)
+    for stale in (first, first, replace(second, at_ms=0)):
+        store.delete(stale)
+        assert (store.usage_records(), store.size(SHA)) == ([second], len(FILE))
+    store.delete(second)
+    assert (store.usage_records(), store.size(SHA)) == ([], None)

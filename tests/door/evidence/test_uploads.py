@@ -336,6 +336,7 @@ async def test_only_the_cluster_and_its_authority_fetch_a_file_and_everybody_may
     await sender.becomes(place, content, "recorded")
     name = sha256(content)
     house = sender.house
+    await sender.cite(content)
     for unit in ("SOA", "SOB", "BNV"):
         assert (await Sender(house, unit).fetch(name)).content == content
     stranger = await Sender(house, "SOE").fetch(name)

@@ -262,6 +262,13 @@ def test_a_unit_reports_with_two_files_and_scores_itself(
     # The first is still on its way.
     page.locator("#o-evidence").set_input_files(annex)
     expect(page.locator(".files li", has_text="✓")).to_have_count(2)
+    mistake = tmp_path / "Nhầm.pdf"
+    mistake.write_bytes(b"%PDF-1.7\n" + bytes(5000))
+    page.locator("#o-evidence").set_input_files(mistake)
+    with page.expect_response(lambda r: r.request.method == "DELETE" and r.ok):
+        page.get_by_role("button", name="Bỏ Nhầm.pdf").click()
+    [tombstone] = desks.said(u.EvidenceDeleted)
+    assert tombstone.data.sha256 == sha256(mistake.read_bytes()).hexdigest()
     screenshot(page, tmp_path / "6-report.png")
     sign(page, tmp_path / "7-report-review.png")
     [reported] = [

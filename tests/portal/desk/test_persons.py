@@ -15,6 +15,13 @@ PERSONS: Final = [
     ("Đề nghị khen đồng chí Lò Thị Mai, chuyên viên", "đồng chí Lò Thị Mai"),
     ("do ông Nguyễn An phụ trách", "ông Nguyễn An"),
     ("Trần Văn Bình đạt giải nhất", "Trần Văn Bình"),
+    ("Khiển trách Nguyễn Minh Tuấn", "Nguyễn Minh Tuấn"),
+    ("Lê Thu Hà sinh 02/03/1985", "Lê Thu Hà"),
+    ("Nghệ nhân Lường Văn Hặc", "Lường Văn Hặc"),
+    *(
+        (name, name)
+        for name in ("Trần Quốc Bảo", "NGUYỄN VĂN AN", "Giàng A Páo", "Sùng Thị Mai", "Y Bhăm Niê")
+    ),
     ("liên hệ 0912 345 678", "0912 345 678"),
     ("ĐT: 0214.3840.123", "0214.3840.123"),
     ("gọi +84 912345678", "+84 912345678"),
@@ -26,6 +33,8 @@ OTHERS: Final = [
     "Học tập tư tưởng, đạo đức, phong cách Hồ Chí Minh; anh hùng Lao động",
     "Thu 1.250.000.000 đồng, đạt 102,5 %; 09/2020: 12.500 lượt khách; 30/10/2020",
     "Quyết định số 1234/QĐ-BVHTTDL ngày 05/12/2020",
+    "Sở VHTTDL Hà Giang, huyện Mai Sơn, Thành phố Hồ Chí Minh, TƯ TƯỞNG HỒ CHÍ MINH",
+    "đường Nguyễn Văn Cừ, Trường THPT Phạm Văn Đồng, Thị Trấn Sa Pa",
     "Bà Rịa - Vũng Tàu, Điện Biên Phủ, Hoàng Liên Sơn",
 ]
 

@@ -370,6 +370,7 @@ async def test_a_units_page_says_which_files_the_store_holds_and_who_else_uses_t
         EvidenceV2(sha256=one, bytes=10, name="Báo cáo <1>.pdf") for one in (held, missing)
     )
     log.says("/units/LCA", u.ReportSubmitted(unit="LCA", kind="yearly", evidence=files))
+    log.says("/units/HGI", u.ReportSubmitted(unit="HGI", kind="yearly", evidence=files[:1]))
     for code in ("LCA", "HGI"):
         stored = EvidenceV2(sha256=held, bytes=10, name="aaaaaaaa.pdf")
         log.says("/services/door", u.EvidenceStored(unit=code, evidence=stored))

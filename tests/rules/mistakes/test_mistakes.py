@@ -51,6 +51,7 @@ EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (u.InvitationRevoked,): _KEYS,
     (u.ReadTokenIssued,): _KEYS,
     (u.ReadTokenRevoked,): _KEYS,
+    **{(kind,): "No result depends on it; tests/units/test_takedowns.py withdraws it." for kind in (u.TextWithheld, u.FileTakenDown)},
     (u.AccessGranted,): _KEYS,
     (u.AccessRevoked,): _KEYS,
     (s.ElectionDrafted,): _SECRET,

@@ -12,7 +12,7 @@ from pydantic import BaseModel
 from tests.shared.contracts.schemas import GOLDEN, SCHEMAS, contracts_document, shape
 from thidua.contracts import CONTRACTS, Scope, wire_names
 from thidua.contracts.envelope import Envelope, read_envelope
-from thidua.contracts.units import EvidenceChecked, EvidenceStoredV2
+from thidua.contracts.units import EvidenceChecked, EvidenceDeleted, EvidenceStoredV2
 from thidua.text import is_nfc
 
 EXAMPLES = sorted(GOLDEN.glob("thidua.*.json"))
@@ -40,7 +40,7 @@ def test_every_event_type_has_one_golden_example_and_no_example_is_without_its_t
     assert [path.stem for path in EXAMPLES] == sorted(CONTRACTS)
 
 
-OF_THE_DOOR = {*wire_names(EvidenceStoredV2), EvidenceChecked.TYPE}
+OF_THE_DOOR = {*wire_names(EvidenceStoredV2), EvidenceChecked.TYPE, EvidenceDeleted.TYPE}
 """Said by the evidence store with the door's key, and judged like any publisher's event."""
 
 

@@ -2,7 +2,7 @@
 
 import { askKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
-import { storeFile } from "./uploading.js";
+import { deleteFile, storeFile } from "./uploading.js";
 
 const english = document.documentElement.lang === "en";
 
@@ -16,14 +16,34 @@ function sizeOf(bytes) {
   return `${(bytes / unit).toLocaleString(english ? "en" : "vi", { maximumFractionDigits: 1 })} ${name}`;
 }
 
+/** Delete a removed file from the store, and return a note if it stays there. */
+async function deleteRemoved(form, sha256) {
+  // The same file may support another criterion.
+  if ([...form.querySelectorAll(".files input[type=hidden]")].some(({ value }) => value.includes(sha256))) return "";
+  const { root, origin, source } = form.dataset;
+  const kept = english ? "removed from the form, but not deleted from the store." : "đã bỏ khỏi biểu mẫu nhưng chưa xóa khỏi kho.";
+  const signer = await openStoredKey(root);
+  if (signer === null || signer.source !== source) return `${kept} ${english ? "The key is locked." : "Khóa đang đóng."}`;
+  try {
+    await deleteFile({ door: "", origin }, sha256, signer);
+    return "";
+  } catch (error) {
+    const { problem } = error;
+    if (problem === undefined) throw error;
+    return problem.code === "NOT_FOUND" ? "" : `${kept} ${english ? problem.detail_en : problem.detail_vi}`;
+  }
+}
+
 function storedItem(container, name, text, labels) {
-  const { name: fileName, bytes } = JSON.parse(text);
+  const { name: fileName, bytes, sha256 } = JSON.parse(text);
   const item = document.createElement("li");
   const remove = Object.assign(document.createElement("button"), { type: "button", textContent: labels.remove });
   remove.setAttribute("aria-label", `${labels.remove} ${fileName}`);
-  remove.addEventListener("click", () => {
+  remove.addEventListener("click", async () => {
     item.remove();
     container.dispatchEvent(new Event("files", { bubbles: true }));
+    const note = await deleteRemoved(container.closest("form"), sha256);
+    if (note) container.querySelector("ul").append(Object.assign(document.createElement("li"), { className: "help", textContent: `${fileName}: ${note}` }));
   });
   const reference = Object.assign(document.createElement("input"), { type: "hidden", name, value: text });
   item.append(reference, `${fileName}, ${sizeOf(bytes)} ✓ ${labels.kept} `, remove);

@@ -169,6 +169,12 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "The evidence store publishes it. A later check replaces the result.",
         )
     ),
+    u.EvidenceDeleted: NoRemedy(
+        Bilingual(
+            "Do kho tệp công bố. Tệp xóa nhầm thì gửi lại.",
+            "The evidence store publishes it. Upload a wrongly deleted file again.",
+        )
+    ),
     u.EvidenceStoredV2: NoRemedy(
         Bilingual(
             "Sự kiện do kho tài liệu ghi. Nếu gửi nhầm tệp, hãy đính chính sự kiện dẫn đến tệp đó.",

@@ -186,6 +186,21 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
     u.PersonalDataErased: NoRemedy(
         Bilingual("Dữ liệu đã xóa không khôi phục được.", "Erased data cannot be restored.")
     ),
+    u.TextWithheld: Remedy(
+        key=("position",),
+        withdrawn_by=_AUTHORITY,
+        until=_ANY_TIME,
+        effect=Bilingual("Nội dung được hiển thị lại.", "The text is shown again."),
+    ),
+    u.FileTakenDown: Remedy(
+        key=("file",),
+        withdrawn_by=_AUTHORITY,
+        until=_ANY_TIME,
+        effect=Bilingual(
+            "Tệp đã xóa không tự khôi phục, nhưng đơn vị được gửi lại.",
+            "The deleted file does not come back, but its owner may upload it again.",
+        ),
+    ),
     u.AccessGranted: Remedy(superseded_by=(u.AccessRevoked,), until=_ANY_TIME, effect=_NO_EFFECT),
     u.AccessRevoked: Remedy(superseded_by=(u.AccessGranted,), until=_ANY_TIME, effect=_NO_EFFECT),
     u.ClusterFormed: _correctable_by_authority(

@@ -1,0 +1,39 @@
+"""The uploads that recorded events cite. Any other upload is private to its office."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from thidua.contracts._citations import citations
+from thidua.deciding.log_index import recorded_event
+from thidua.signing import payload_of
+
+if TYPE_CHECKING:
+    from services.door.evidence.store import FileUsage
+    from thidua.log import Entry
+
+_MAY_CITE: Final = re.compile(rb"evidence|document|\\u00")
+"""What a payload that cites a file contains, unless it escapes letters. Votes are thus skipped without parsing."""
+
+
+class CitedFiles:
+    """The subjects in which each office's files are cited, by office code and file hash."""
+
+    def __init__(self) -> None:
+        self._subjects: dict[tuple[str, str], set[str]] = {}
+
+    def apply_entry(self, entry: Entry) -> None:
+        """Note the files that a log entry cites."""
+        if entry.is_recorded and _MAY_CITE.search(payload_of(entry.jws or b"")):
+            event = recorded_event(entry)
+            for key in citations(event.data, event.source, event.onbehalfof, event.document):
+                self._subjects.setdefault(key, set()).add(event.subject)
+
+    def is_cited(self, use: FileUsage) -> bool:
+        """Return whether the upload is cited in any year of its cluster or in its authority's registry."""
+        authority, cluster, _ = use.subject.split("/")
+        return any(
+            subject == authority or subject.startswith(f"{authority}/{cluster}/")
+            for subject in self._subjects.get((use.unit, use.sha256), ())
+        )

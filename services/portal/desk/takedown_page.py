@@ -1,0 +1,184 @@
+"""The authority's form that withholds an entry's text or takes down its files, and that undoes either."""
+
+from __future__ import annotations
+
+import unicodedata
+from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+
+from fastapi import APIRouter, Depends, Response
+from pydantic import TypeAdapter, ValidationError
+
+from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_review import render_batch_review
+from services.portal.desk.form_parsing import FormInput
+from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.desk.submissions import submissions_at
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.reporting.projections.timeline import find_timeline_entry
+from thidua.contracts import units as u
+from thidua.contracts.base import Reason
+from thidua.contracts.remedies import item_of
+
+if TYPE_CHECKING:
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.projections.timeline import TimelineEntry
+    from thidua.contracts import EventData
+
+_REASON: Final[TypeAdapter[str]] = TypeAdapter(Reason)
+
+
+class _Choice(NamedTuple):
+    """A checkbox of the form, for a file or else for the text. Its value names the action, so a stale form does nothing."""
+
+    label: str
+    sha256: str | None
+    is_in_force: bool
+
+    @property
+    def value(self) -> str:
+        return f"{'hien' if self.is_in_force else 'go'}-{self.sha256 or 'chu'}"
+
+    def event(self, position: int, reason: str) -> EventData:
+        takedown = (
+            u.FileTakenDown(file=self.sha256, reason=reason)
+            if self.sha256
+            else u.TextWithheld(position=position, reason=reason)
+        )
+        if not self.is_in_force:
+            return takedown
+        return u.RegistryEventWithdrawn(
+            event=takedown.word(), item=item_of(takedown), reason=reason
+        )
+
+
+def takedown_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
+    """Return the routes of the form, in both languages."""
+    routes = APIRouter()
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _TakedownPages(read_models, renderer, live, language)
+        path = f"{prefix}{ROOT}/{{code}}/go-bo/{{position}}"
+        routes.add_api_route(path, pages.form)
+        routes.add_api_route(path, pages.submit, methods=["POST"])
+    return routes
+
+
+class _TakedownPages(DeskPages):
+    """The handlers for one language."""
+
+    def form(self, code: given.Code, position: given.Position) -> Response:
+        """Render the empty form."""
+        with self.moments.reading() as read:
+            request = self.visit(code, read)
+            return self._render(request, _own_entry(request, position), {}, {})
+
+    def submit(
+        self,
+        code: given.Code,
+        position: given.Position,
+        typed: Annotated[FormInput, Depends(read_form)],
+    ) -> Response:
+        """Render the review of the chosen actions, or the form with its errors."""
+        with self.moments.reading() as read:
+            request = self.visit(code, read)
+            entry, t = _own_entry(request, position), request.formatter.t
+            if EDIT_FIELD in typed or not _is_available(request):
+                return self._render(request, entry, typed, {})
+            ticked = typed.get("chon", ())
+            chosen = [choice for choice in self._choices(request, entry) if choice.value in ticked]
+            reason = unicodedata.normalize("NFC", " ".join("".join(typed.get("ly-do", ())).split()))
+            errors = (
+                {}
+                if chosen
+                else {"chon": t("Hãy chọn ít nhất một việc.", "Choose at least one action.")}
+            )
+            try:
+                _REASON.validate_python(reason)
+            except ValidationError:
+                errors["ly-do"] = t(
+                    "Hãy ghi lý do, từ 5 đến 2.000 ký tự.",
+                    "Give a reason of 5 to 2,000 characters.",
+                )
+            plan = BatchPlan(request)
+            for choice in () if errors else chosen:
+                if plan.add(code, choice.event(position, reason)):
+                    errors["chon"] = t(
+                        "Sổ không nhận việc này. Hãy kiểm tra lý do rồi thử lại.",
+                        "The log would refuse this. Check the reason and try again.",
+                    )
+            if errors:
+                return self._render(request, entry, typed, errors)
+            return render_batch_review(
+                self,
+                request,
+                plan,
+                title=t("Ẩn nội dung, gỡ tệp", "Withhold text or take down a file"),
+                back=f"go-bo/{position}",
+                typed=typed,
+                next_page=(
+                    f"{request.formatter.root}/su-kien/{position}",
+                    t("Xem lại mục này", "See the entry"),
+                ),
+                template="takedown_review.html",
+                entry=entry,
+                chosen=chosen,
+                reason=reason,
+            )
+
+    def _choices(self, request: DeskRequest, entry: TimelineEntry) -> list[_Choice]:
+        registry, t = request.ledger.registry(request.code), request.formatter.t
+        is_withheld = entry.position in registry.withheld_entries
+        label = (
+            t("Hiển thị lại phần chữ", "Show the text again")
+            if is_withheld
+            else t("Ẩn phần chữ", "Withhold the text")
+        )
+        choices = [_Choice(label, None, is_withheld)]
+        submissions = submissions_at(self.live, request.read, request.formatter, [entry.position])
+        files = {file.sha256: file.label for submission in submissions for file in submission.files}
+        if entry.record and entry.record.is_file:
+            files.setdefault(entry.record.document, t("Văn bản gốc", "Source document"))
+        for sha256, name in files.items():
+            is_down = sha256 in registry.files_taken_down
+            action = (
+                t("Cho phép gửi lại tệp", "Allow this file again")
+                if is_down
+                else t("Xóa hẳn tệp", "Delete the file for good")
+            )
+            choices.append(_Choice(f"{action}: {name}", sha256, is_down))
+        return choices
+
+    def _render(
+        self, request: DeskRequest, entry: TimelineEntry, typed: FormInput, errors: dict[str, str]
+    ) -> Response:
+        response = self.page(
+            "takedown.html",
+            f"{ROOT}/{request.code}/go-bo/{entry.position}",
+            request.read,
+            request.ledger,
+            code=request.code,
+            entry=entry,
+            choices=self._choices(request, entry),
+            is_available=_is_available(request),
+            typed=typed,
+            errors=errors,
+        )
+        if errors:
+            response.status_code = 422
+        return response
+
+
+def _own_entry(request: DeskRequest, position: int) -> TimelineEntry:
+    """Return the entry at a position; an entry under another authority results in a 404."""
+    entry = find_timeline_entry(request.read, position=position)
+    is_own = entry is not None and entry.subject.partition("/")[0] == request.code
+    return require_found(entry if is_own else None, position)
+
+
+def _is_available(request: DeskRequest) -> bool:
+    return request.ledger.folds["units"].version() >= u.TextWithheld.SINCE

@@ -1,0 +1,103 @@
+"""The read model of withheld entries, files that were taken down, and the uploads that events have cited."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from services.reporting.columns import code, digest, moment, position, read_model, text
+from services.reporting.projection import Projection
+from thidua.contracts import units as u
+from thidua.contracts._citations import citations
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import Rows
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+
+withheld_entries = read_model(
+    "withheld_entries",
+    "Các mục đã ẩn phần chữ",
+    "Entries whose free text is withheld",
+    code("authority", key=True),
+    position("entry", "mục bị ẩn", "log position of the withheld entry", key=True),
+    text("reason"),
+    moment("rx"),
+    position(),
+)
+files_taken_down = read_model(
+    "files_taken_down",
+    "Các tệp đã gỡ",
+    "Files that were taken down",
+    code("authority", key=True),
+    digest("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
+    text("reason"),
+    moment("rx"),
+    position(),
+)
+cited_files = read_model(
+    "cited_files",
+    "Các tệp đã được dẫn trong một sự kiện",
+    "Files that a recorded event cites",
+    digest("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
+    code("unit", key=True),
+    code("subject", key=True),
+)
+
+TAKEDOWNS = Projection(
+    "takedowns", "Ẩn nội dung, gỡ tệp", "Takedowns", 1, withheld_entries, files_taken_down
+)
+CITATIONS = Projection("citations", "Tệp được dẫn", "Cited files", 1, cited_files)
+
+
+@TAKEDOWNS.on(u.TextWithheld)
+def _on_text_withheld(entry: ProjectedEntry, data: u.TextWithheld, rows: Rows) -> None:
+    details = {"reason": data.reason, "rx": entry.rx, "position": entry.position}
+    rows.put(withheld_entries, authority=entry.authority, entry=data.position, **details)
+
+
+@TAKEDOWNS.on_withdrawn(u.TextWithheld)
+def _on_text_shown_again(entry: ProjectedEntry, item: u.TextWithheld, rows: Rows) -> None:
+    rows.delete(withheld_entries, entry.authority, item.position)
+
+
+@TAKEDOWNS.on(u.FileTakenDown)
+def _on_file_taken_down(entry: ProjectedEntry, data: u.FileTakenDown, rows: Rows) -> None:
+    details = {"reason": data.reason, "rx": entry.rx, "position": entry.position}
+    rows.put(files_taken_down, authority=entry.authority, sha256=data.file, **details)
+
+
+@TAKEDOWNS.on_withdrawn(u.FileTakenDown)
+def _on_file_allowed_again(entry: ProjectedEntry, item: u.FileTakenDown, rows: Rows) -> None:
+    rows.delete(files_taken_down, entry.authority, item.file)
+
+
+@CITATIONS.on_all
+def _note_citations(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None:
+    if entry.outcome == "recorded" and data is not None:
+        for unit, sha256 in citations(data, entry.source, entry.onbehalfof, entry.document):
+            rows.put(cited_files, sha256=sha256, unit=unit, subject=entry.subject)
+
+
+def withheld_positions(read: ReadSnapshot) -> list[tuple[str, int]]:
+    """Return each withheld position after the authority that withheld it, as ``load_mask`` takes them."""
+    return read.values(withheld_entries, "authority", "entry")
+
+
+def is_cited(read: ReadSnapshot, sha256: str, unit: str) -> bool:
+    """Return whether a recorded event cites a unit's upload, which is private until then."""
+    return any(row["unit"] == unit for row in read.rows(cited_files, sha256=sha256))
+
+
+def takedowns_of(
+    read: ReadSnapshot, subject: str, entry: int, files: Iterable[str]
+) -> dict[str, Any]:
+    """Return the ``withholding`` of the entry at a position, if any, and its ``files_taken_down``."""
+    authority = subject.partition("/")[0]
+    rows = (read.first(files_taken_down, authority=authority, sha256=sha256) for sha256 in files)
+    return {
+        "withholding": read.first(withheld_entries, authority=authority, entry=entry),
+        "files_taken_down": [row for row in rows if row is not None],
+    }

@@ -1,0 +1,84 @@
+"""A file is private until it is cited; its owner can delete it until then, and the authority at any time."""
+
+import hashlib
+from types import SimpleNamespace
+
+import pytest
+
+from services.door.evidence.store import FolderStore
+from services.tools.backup.checking import _evidence_recorded_as_stored
+from tests.door.evidence.files import pdf
+from tests.door.evidence.sender import Sender
+from thidua.contracts import units as u
+from thidua.testing.waiting import until
+
+pytestmark = pytest.mark.asyncio(loop_scope="module")
+
+
+async def upload(house, content, *units):
+    for unit in units:
+        sender = Sender(house, unit)
+        _, place = await sender.put(content)
+        await sender.becomes(place, content, "recorded")
+    return hashlib.sha256(content).hexdigest()
+
+
+async def statuses(house, sha256):
+    return [(await Sender(house, unit).fetch(sha256)).status_code for unit in ("SOA", "SOB", "BNV")]
+
+
+async def required_in_backups(house):
+    entries = [(entry.position, entry.raw) for entry in await house.entries()]
+    log = SimpleNamespace(entries=lambda _after: entries)
+    return {sha256 for _, sha256 in _evidence_recorded_as_stored(log)}
+
+
+async def publish(house, kind, **data):
+    jws = house.sign("BNV", kind.TYPE, {**data, "reason": "Có thông tin cá nhân"}, subject="BNV")
+    assert (await house.send("BNV", jws)).json()["outcome"] == "recorded"
+
+
+async def test_only_its_owners_citation_discloses_a_file_and_ends_the_right_to_delete(house):
+    content = pdf(5000, "private")
+    sha256 = await upload(house, content, "SOA")
+    await Sender(house, "SOB").cite(content)
+    assert await statuses(house, sha256) == [200, 403, 403]
+    assert (await Sender(house, "SOB").delete(sha256)).status_code == 404
+    await Sender(house, "SOA").cite(content)
+    assert await statuses(house, sha256) == [200, 200, 200]
+    assert (await Sender(house, "SOA").delete(sha256)).json()["code"] == "EVIDENCE_KEPT"
+
+
+async def test_an_owner_deletes_only_its_own_copy_and_may_upload_it_again(house, folder):
+    content, store = pdf(5001, "mistake"), FolderStore(folder / "evidence")
+    sha256 = await upload(house, content, "SOA", "SOB")
+    assert (await Sender(house, "SOA").delete(sha256)).status_code == 204
+    assert await statuses(house, sha256) == [403, 200, 403]
+    assert sha256 in await required_in_backups(house)
+    assert (await Sender(house, "SOB").delete(sha256)).status_code == 204
+    assert store.size(sha256) is None
+    assert sha256 not in await required_in_backups(house)
+    await upload(house, content, "SOA")
+    assert (await Sender(house, "SOA").fetch(sha256)).content == content
+    assert sha256 in await required_in_backups(house)
+
+
+async def test_a_takedown_deletes_every_copy_and_blocks_the_content_until_it_is_withdrawn(
+    house, folder
+):
+    content, store = pdf(5002, "takedown"), FolderStore(folder / "evidence")
+    sha256 = await upload(house, content, "SOA", "SOB")
+    await Sender(house, "SOA").cite(content)
+    await publish(house, u.FileTakenDown, file=sha256)
+    assert await statuses(house, sha256) == [404, 404, 404]
+
+    async def is_gone():
+        return (await house.http.head(f"/v1/evidence/{sha256}")).status_code == 404
+
+    await until(is_gone, "the file stays in the store")
+    assert store.size(sha256) is None
+    assert sha256 not in await required_in_backups(house)
+    assert (await Sender(house, "SOB").begin(content)).json()["code"] == "EVIDENCE_TAKEN_DOWN"
+    await publish(house, u.RegistryEventWithdrawn, event="file-taken-down", item={"file": sha256})
+    await upload(house, content, "SOA")
+    assert await statuses(house, sha256) == [200, 200, 200]
