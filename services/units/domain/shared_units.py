@@ -12,6 +12,7 @@ from dataclasses import asdict
 from typing import TYPE_CHECKING
 
 from thidua.contracts import units as u
+from thidua.contracts.base import MAX_MEMBERS
 from thidua.contracts.remedies import withdrawn
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.deciding.evolve import evolve_registry
@@ -78,7 +79,8 @@ def reference_updates(context: RegistryContext) -> Iterator[Own]:
         (code, other.authority)
         for other in holders
         for code, authority in other.referenced.items()
-        if authority == home and after.units[code] != other.units[code]
+        if authority == home
+        and _reference_to(after.units[code], home) != _reference_to(other.units[code], home)
     }
     for code, second in sorted(changed | (after.shared - before.shared)):
         yield Own(_reference_to(after.units[code], home), second)
@@ -87,16 +89,17 @@ def reference_updates(context: RegistryContext) -> Iterator[Own]:
 
 
 def _reference_to(unit: Unit, authority: str) -> u.UnitReferenced:
+    """Describe a unit with the latest part of its history, because the event must fit in one log entry."""
     return u.UnitReferenced(
         unit=unit.code,
         authority=authority,
         kind=unit.kind,
         province=unit.province,
         valid_from=unit.valid_from,
-        names=tuple(u.DatedName(**asdict(name)) for name in unit.names),
+        names=tuple(u.DatedName(**asdict(name)) for name in unit.names[-12:]),
         ended=unit.ended,
         into=unit.into,
-        predecessors=unit.predecessors,
+        predecessors=unit.predecessors[-MAX_MEMBERS:],
     )
 
 

@@ -680,7 +680,7 @@ class UnitReferenced(RegistryEvent, OwnEvent):
     A second authority's registry receives the current details of a unit of another *authority*.
 
     The service derives it from ``unit-shared``, and again whenever the unit's own authority changes the unit.
-    *ended* is the first day on which the unit no longer exists.
+    *ended* is the first day on which the unit no longer exists. *names* holds the latest twelve names.
     """
 
     TYPE: ClassVar[str] = "thidua.units.unit-referenced.v1"
@@ -690,7 +690,7 @@ class UnitReferenced(RegistryEvent, OwnEvent):
     kind: Slug
     province: Code
     valid_from: date
-    names: Annotated[tuple[DatedName, ...], Field(min_length=1)]
+    names: Annotated[tuple[DatedName, ...], Field(min_length=1, max_length=12)]
     ended: date | None = None
     into: tuple[Code, ...] = ()
     predecessors: tuple[Code, ...] = ()

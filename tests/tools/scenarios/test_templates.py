@@ -250,7 +250,7 @@ def test_a_submission_counts_each_unit_once_and_says_how_they_were_chosen(
 ) -> None:
     data, text = [one.data for one in events], str(papers["to-trinh"])
     units = {one.unit for one in data if isinstance(one, b.ProposalRecorded)}
-    assert f"tặng thưởng {len(units)} đơn vị" in text
+    assert f"khen thưởng {len(units):02} đơn vị" in text
     assert ("thống nhất suy tôn" in text) == any(isinstance(one, b.TitleAgreed) for one in data)
 
 
