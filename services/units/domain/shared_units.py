@@ -11,8 +11,8 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import TYPE_CHECKING
 
+from services.units.domain.clusters import MAX_MEMBERS
 from thidua.contracts import units as u
-from thidua.contracts.base import MAX_MEMBERS
 from thidua.contracts.remedies import withdrawn
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.deciding.evolve import evolve_registry
