@@ -71,10 +71,8 @@ def largest(schema: dict[str, Any], defs: dict[str, Any], number: int = 0) -> An
             return schema.get("maximum", 2**53)
         case "string" if "pattern" in schema:
             return PATTERNS[schema["pattern"]].format(number)
-        case "string" if schema.get("format") == "date":
-            return "2020-12-31"
         case "string":
-            return WIDE * schema["maxLength"]
+            return "2020-12-31" if schema.get("format") == "date" else WIDE * schema["maxLength"]
         case "array":
             length = min(schema.get("maxItems", MAX_MEMBERS), MAX_MEMBERS)
             return [largest(schema["items"], defs, at) for at in range(length)]
