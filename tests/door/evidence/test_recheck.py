@@ -18,6 +18,7 @@ from thidua.contracts.units import EvidenceChecked
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
 
+SIGNED = signed("Giám đốc")
 COMMAND = typer.Typer()
 COMMAND.command()(recheck)
 
@@ -45,7 +46,7 @@ async def test_a_recheck_records_only_the_verdicts_that_changed(tmp_path):
             return [int(word) for word in result.output.split() if word.isdigit()]
 
         sender = Sender(stack, "SOA")
-        for content in (plain(), signed("Giám đốc")):
+        for content in (plain(), SIGNED):
             _, location = await sender.put(content)
             await sender.becomes(location, content, "recorded")
         await until(verdicts, "the first verdict is recorded")
