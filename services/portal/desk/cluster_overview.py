@@ -106,11 +106,11 @@ def cluster_overview(
 
 
 def _default_year(known: Sequence[Cycle], waiting: Mapping[int, int], this_year: int) -> int:
-    """Return the latest year that has begun, preferring one in which work waits, such as last year's dossiers."""
+    """Return the earliest year in which work waits, such as last year's dossiers, or else the latest that has begun."""
     begun = {cycle.year for cycle in known if cycle.opened and cycle.year <= this_year}
     if all(cycle.closed for cycle in known if cycle.year in begun):
         return this_year
-    return max(begun, key=lambda year: (waiting.get(year, 0) > 0, year))
+    return min((year for year in begun if waiting.get(year)), default=max(begun))
 
 
 def _cluster_rows(

@@ -51,4 +51,4 @@ def test_a_dossier_is_returned_completed_and_decided_with_all_others(
         officer.types("decision", "QĐ 34/QĐ-BVHTTDL")
         officer.signs(back="Về bàn làm việc")
         assert len(desk.said(b.AwardDecided)) == 7
-        assert "Thông báo kết quả" in officer.page.locator("#noi-dung").inner_text()
+        assert "7 đơn vị chờ thông báo kết quả" in officer.page.locator("#noi-dung").inner_text()
