@@ -88,6 +88,11 @@ async def test_the_chair_has_a_reminder_for_each_unit_and_one_for_all(tmp_path_f
     await seed_screen(tmp_path_factory, cbg_registers, f"/en{DESK}/LCH/dieu-hanh/{CYCLE}")
 
 
+async def test_the_chair_sees_that_closing_waits_for_cross_checks(tmp_path_factory):
+    home = await seed_screen(tmp_path_factory, before("cross-check-recorded"), f"{DESK}/LCH")
+    assert "Các đơn vị chưa được chấm điểm chéo: Sở VHTTDL Cao Bằng," in home.text
+
+
 async def test_a_protest_waits_for_the_chair_and_holds_up_the_closing(tmp_path_factory):
     home = await seed_screen(tmp_path_factory, chair_answers, f"{DESK}/LCH")
     assert "/protest-resolved." in home.links("Trả lời")[0]
