@@ -157,7 +157,7 @@ function showReceipt(setup, { tracker, member }, receipt, check) {
     made("p", {}, made("code", { id: "tracker" }, tracker)),
     made("img", { class: "qr", src: qr, alt: `Mã QR của mã tra cứu ${tracker}`, width: "192", height: "192" }),
     made("p", {}, ...both(
-      `Vị trí trong nhật ký: ${receipt.position}. Hãy giữ mã này: tìm thấy nó trong hòm là phiếu còn nguyên.`,
+      "Hãy giữ mã tra cứu này. Tìm thấy mã trong hòm phiếu nghĩa là phiếu của đơn vị còn nguyên vẹn.",
       "Keep the tracker: if you can find it in the ballot box, your vote is there unaltered.",
     )),
     made("p", {}, made("a", { href: receiptPage(setup, receipt) }, ...both("Biên nhận", "Receipt"))),

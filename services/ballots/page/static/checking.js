@@ -114,7 +114,6 @@ export function checking(setup, fetchSetup, fetchBox) {
         "Your unit has confirmed that its vote is in the ballot box. The results page and the counting minutes include this confirmation.",
       )),
       made("p", {}, made("code", { id: "tracker" }, found.tracker)),
-      made("p", {}, ...both(`Vị trí trong nhật ký: ${receipt.position}.`, "Its position in the log.")),
       made("p", {}, made("a", { href: receiptPage(setup, receipt) }, ...both("Biên nhận", "Receipt"))),
     );
     show("done");
