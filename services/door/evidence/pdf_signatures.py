@@ -45,8 +45,6 @@ _ANY_KEY_USAGE: Final = KeyUsageConstraints(key_usage=frozenset())
 _SHA1_FORMAT: Final = "/adbe.pkcs7.sha1"
 """The format that signs the SHA-1 digest of the document instead of the document (ISO 32000-1, 12.8.3.3)."""
 _FORMATS: Final = frozenset({"/adbe.pkcs7.detached", "/ETSI.CAdES.detached", _SHA1_FORMAT})
-_CONSTRUCTED_NULL: Final = b"\x25\x00"
-"""The malformed "no parameters" value that VGCACrypto 1.0.11 writes. The signature does not cover it."""
 _TIMESTAMP_FORMAT: Final = "/ETSI.RFC3161"
 _SEALING_POLICY: Final = StandardDiffPolicy(
     global_rules=DEFAULT_DIFF_POLICY.global_rules,
@@ -145,9 +143,9 @@ def _validate(
     context = ValidationContext(
         trust_roots=roots, other_certs=intermediates, moment=moment, allow_fetching=False
     )
-    algorithm = signature.signer_info["signature_algorithm"]
-    if algorithm.contents.endswith(_CONSTRUCTED_NULL):
-        signature.signer_info["signature_algorithm"] = {"algorithm": algorithm["algorithm"].dotted}
+    if signature.signer_info["signature_algorithm"]["algorithm"].native == "rsassa_pkcs1v15":
+        # VGCACrypto 1.0.11 writes parameters that this algorithm does not have. They are not signed.
+        signature.signer_info["signature_algorithm"] = {"algorithm": "rsassa_pkcs1v15"}
     signs_digest = signature.sig_object["/SubFilter"] == _SHA1_FORMAT
     status = asyncio.run(
         async_validate_cms_signature(
