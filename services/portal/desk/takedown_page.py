@@ -177,7 +177,8 @@ def _own_entry(request: DeskRequest, position: int) -> TimelineEntry:
     """Return the entry at a position; an entry under another authority results in a 404."""
     entry = find_timeline_entry(request.read, position=position)
     is_own = entry is not None and entry.subject.partition("/")[0] == request.code
-    return require_found(entry if is_own else None, position)
+    own_entry: TimelineEntry = require_found(entry if is_own else None, position)
+    return own_entry
 
 
 def _is_available(request: DeskRequest) -> bool:

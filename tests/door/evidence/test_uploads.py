@@ -91,7 +91,9 @@ async def test_an_authority_uploads_to_the_cycles_that_it_runs(house: DoorStack)
     sender, content = Sender(house, AUTHORITY), pdf(1000, "decision")
     _, place = await sender.put(content)
     await sender.becomes(place, content, "recorded")
-    assert (await Sender(house, "SOA").fetch(sha256(content))).content == content
+    assert (await sender.fetch(sha256(content))).content == content
+    # No event cites the file yet.
+    assert (await Sender(house, "SOA").fetch(sha256(content))).status_code == 403
 
     elsewhere = await sender.begin(content, subject="BTP/KHOI/2023")
     assert elsewhere.json()["code"] == "SOURCE_WRONG"
@@ -184,7 +186,7 @@ async def test_a_file_whose_bytes_are_not_what_its_name_says_is_refused(
     assert (answer.status_code, answer.json()["code"]) == (415, "EVIDENCE_TYPE")
 
 
-@pytest.mark.parametrize("name", ["setup.exe", "bao-cao.doc", "x.zip"])
+@pytest.mark.parametrize("name", ["setup.exe", "bao-cao.docm", "x.zip"])
 async def test_an_ending_that_is_not_taken_is_refused_at_once(sender: Sender, name: str) -> None:
     answer = await sender.begin(b"any", name=name)
     assert (answer.status_code, answer.json()["code"]) == (415, "EVIDENCE_TYPE")
