@@ -73,7 +73,6 @@ class Overview:
     waiting_by_year: Mapping[int, int]
     work: Mapping[str, int]
     page: ListPage[ClusterProgress]
-    has_open_year: bool
 
 
 def cluster_overview(
@@ -100,9 +99,8 @@ def cluster_overview(
     total: Counter[str] = Counter()
     for row in rows:
         total.update(row.work)
-    has_open_year = any(cycle.opened and not cycle.closed for cycle in known)
     by_year = {number: waiting[number] for number in years}
-    return Overview(year, len(rows), by_year, total, page, has_open_year)
+    return Overview(year, len(rows), by_year, total, page)
 
 
 def _default_year(known: Sequence[Cycle], waiting: Mapping[int, int], this_year: int) -> int:

@@ -145,7 +145,7 @@ class Seated:
 
     def click(self, words: str, at: str = "main", *, leaves: bool = True) -> None:
         """Click the control whose label starts with *words*, first expanding any collapsed section that hides it."""
-        start = re.compile(rf"^\s*{re.escape(words)}")
+        start = re.compile(r"^\s*" + r"\s+".join(map(re.escape, words.split())))
         region = self.page.locator(at)
         controls = region.locator("a, button, label, summary")
         control = controls.filter(has_text=start, visible=True).first
