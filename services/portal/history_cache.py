@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import Query
 
-from services.portal.api.sealed import sealed_bytes
+from services.portal.sealed_entries import sealed_bytes
 from services.reporting.as_of import read_models_as_of as built_as_of
 from services.reporting.fingerprint import FingerprintCache
 from services.reporting.projections.takedowns import withheld_positions

@@ -10,9 +10,9 @@ import pytest_asyncio
 
 from tests.door.direct import add
 from tests.door.stack import AUTHORITY, NAMES, DoorStack
-from tests.door.test_bad_input import ROWS, Row
+from tests.door.test_bad_input import CYCLE, KEY_REGISTERED, REPORT, ROWS, Row, authority
 from thidua.refusals import CATALOGUE, Code, Stage
-from thidua.signing import parse_jws
+from thidua.signing import Algorithm, parse_jws
 from thidua.testing.waiting import until
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
@@ -31,8 +31,12 @@ NOT_OF_AN_EVENT: Final = {
     Code.RECEIPT_UNSIGNED,
     Code.REQUEST_INVALID,
     Code.REQUEST_TOO_SLOW,
+    Code.SIGN_IN_REQUIRED,
+    Code.READ_TOKEN_INVALID,
 }
 """Answers to a request, a sandbox's clock or a moment; another request, or another time, has another one."""
+OF_AN_ENDED_UNIT: Final = {Code.UNIT_ENDED}
+"""This needs a unit of its own, so a separate test below provokes it."""
 OF_A_BALLOT: Final = {Code.VOTE_IN_PLAIN}
 """Said by the judge of ballots about its own events; every judge stands behind the same inbox."""
 
@@ -57,7 +61,9 @@ async def test_every_code_about_an_event_is_provoked_through_each_way_in() -> No
         code for code, one in CATALOGUE.items() if one.stage in {Stage.ANSWERED, Stage.FORM}
     }
 
-    assert {row.code for row in ROWS} >= of_events - NOT_OF_AN_EVENT - OF_A_BALLOT
+    assert {
+        row.code for row in ROWS
+    } >= of_events - NOT_OF_AN_EVENT - OF_A_BALLOT - OF_AN_ENDED_UNIT
     assert not {row.code for row in ROWS} & (NOT_OF_AN_EVENT | OF_A_BALLOT)
 
 
@@ -76,6 +82,23 @@ async def test_a_stream_tells_what_a_request_is_told(year: DoorStack, row: Row) 
     else:
         assert (told["outcome"], told["hash"]) == ("refused", problem["hash"])
         assert int(told["position"]) == problem["position"]
+
+
+async def test_a_dissolved_unit_is_turned_away_through_each_way_in(year: DoorStack) -> None:
+    await year.heads_from_log()
+    await year.send(AUTHORITY, year.new_unit())
+    code = f"M{year.units:04}"
+    publisher = year.publisher(code, Algorithm.ES256)
+    for wire_type, data in (
+        (KEY_REGISTERED, year.registration(publisher)),
+        (GRANTED, {"unit": code, "basis": "QĐ 3"}),
+        ("thidua.units.unit-dissolved.v1", {"unit": code, "on": "2020-01-01", "basis": "QĐ 4"}),
+    ):
+        assert (await authority(year, wire_type, data))["outcome"] == "recorded"
+    event = publisher.sign(REPORT, CYCLE, {"unit": code, "kind": "yearly"}, time=year.now)
+
+    assert (await year.post(event)).json()["code"] == Code.UNIT_ENDED
+    assert (await stream_tells(year, code, event))["code"] == Code.UNIT_ENDED
 
 
 async def stream_tells(house: DoorStack, publisher: str, event: str) -> dict[str, Any]:

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from services.portal.api.sealed import SealedEntry, sealed_entry
+from services.portal.sealed_entries import SealedEntry, sealed_entry
 from services.reporting.projections.timeline import TimelineEntry, find_timeline_entry
 from thidua.client.receipts import parse_receipt
 from thidua.errors import RejectError

@@ -14,10 +14,10 @@ from services.portal.api.cycle_api import cycle_api
 from services.portal.api.documents import document_api
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.api.responses import ERROR_RESPONSES, Answer, Counted, Listed
-from services.portal.api.sealed import sealed_bytes
 from services.portal.history_cache import capture_as_of
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import NotFoundError, require_found
+from services.portal.sealed_entries import sealed_bytes
 from services.reporting.fingerprint import is_built_by_this_release
 from services.reporting.outcome import outcome
 from services.reporting.projections.corrections import Replacement, corrections_of

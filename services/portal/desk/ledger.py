@@ -16,9 +16,9 @@ import structlog
 
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
-from services.portal.api.sealed import sealed_bytes
 from services.portal.desk.earlier_years import EarlierYears
 from services.portal.rendering.errors import LogLoadingError
+from services.portal.sealed_entries import sealed_bytes
 from services.reporting.projections.subject_index import subject_index
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.withholding import TextMask, load_mask

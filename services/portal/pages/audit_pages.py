@@ -10,7 +10,6 @@ from fastapi.responses import HTMLResponse
 
 from services.archive.check_results import read_checks, status_indicators
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
-from services.portal.api.sealed import sealed_entry
 from services.portal.desk.event_fields import cited_files, describe_event
 from services.portal.desk.submissions import desks_that_can_correct
 from services.portal.rendering import parameters as given
@@ -18,6 +17,7 @@ from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.qr_codes import qr_code
+from services.portal.sealed_entries import sealed_entry
 from services.reporting.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from services.reporting.projections import ALL
 from services.reporting.projections.corrections import corrections_of
