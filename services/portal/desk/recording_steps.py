@@ -28,6 +28,7 @@ from thidua.client.validation import faults_in
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts.scoring import BonusApproved
 from thidua.deciding.registry import acting_chair, acting_deputy, regulation_of
 from thidua.words.codes import Word
 from thidua.words.fields import FieldWords, field_words
@@ -43,6 +44,7 @@ if TYPE_CHECKING:
     Values = Mapping[str, Any]
 
 UNITS: Final = "units"
+_BONUS: Final = "thuong-nhap-thay"
 
 
 def _build_column_spec(
@@ -348,12 +350,23 @@ class ClosingStep(Step):
         for unit in self.ticked(values, "checked", "cross-check"):
             self._add_cross_check(plan, unit, values)
         for unit, row in values.get(UNITS, {}).items():
-            for kind, name in (("bonus", "thuong-nhap-thay"), ("minus", "tru-nhap-thay")):
+            for kind, name in (("bonus", _BONUS), ("minus", "tru-nhap-thay")):
                 if Decimal(row.get(kind, 0)):
                     data = {"unit": unit, "adjustment": name, "kind": kind, "points": row[kind], "reason": row.get("reason")}  # fmt: skip
                     recorder.record(plan, chair, u.PointsAdjusted, data, values, field=f"{UNITS}/{unit}/{kind}")  # fmt: skip
+        if chair and not recorder.errors:
+            self._approve_chair_bonus(plan, chair, values)
         if values.get("close") and not recorder.errors:
             recorder.record(plan, chair, u.ScoringClosed, {}, values, field="close")
+
+    def _approve_chair_bonus(self, plan: BatchPlan, chair: str, values: Values) -> None:
+        """Add the approval that the chair's own bonus needs before scoring can close, if the signer is the authority."""
+        frame = self.recorder.frame
+        points = Decimal(values.get(UNITS, {}).get(chair, {}).get("bonus", 0))
+        is_needed = points and frame.rulebook and frame.rulebook.scoring.own_bonus_approval
+        if is_needed and self.recorder.request.code == frame.authority:
+            # A refusal, such as for a bonus that is approved already, needs no message: closing reports what is missing.
+            plan.add(frame.subject, BonusApproved(unit=chair, adjustment=_BONUS, points=points))
 
     def _add_plan(self, plan: BatchPlan, values: Values) -> bool:
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
