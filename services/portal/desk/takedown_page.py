@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+import asyncio
 import unicodedata
-from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
+from typing import TYPE_CHECKING, Final, NamedTuple
 
-from fastapi import APIRouter, Depends, Response
+from fastapi import APIRouter, Request, Response
 from pydantic import TypeAdapter, ValidationError
 
 from services.portal.desk.batch_plan import BatchPlan
 from services.portal.desk.batch_review import render_batch_review
-from services.portal.desk.form_parsing import FormInput
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
 from services.portal.desk.submissions import submissions_at
 from services.portal.rendering import parameters as given
@@ -21,6 +21,7 @@ from thidua.contracts.base import Reason
 from thidua.contracts.remedies import item_of
 
 if TYPE_CHECKING:
+    from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import LiveLedger
     from services.portal.desk.request_context import DeskRequest
     from services.portal.history_cache import ReadModelProvider
@@ -77,13 +78,14 @@ class _TakedownPages(DeskPages):
             request = self.visit(code, read)
             return self._render(request, _own_entry(request, position), {}, {})
 
-    def submit(
-        self,
-        code: given.Code,
-        position: given.Position,
-        typed: Annotated[FormInput, Depends(read_form)],
+    async def submit(
+        self, request: Request, code: given.Code, position: given.Position
     ) -> Response:
         """Render the review of the chosen actions, or the form with its errors."""
+        typed = await read_form(request)
+        return await asyncio.to_thread(self._review, code, position, typed)
+
+    def _review(self, code: str, position: int, typed: FormInput) -> Response:
         with self.moments.reading() as read:
             request = self.visit(code, read)
             entry, t = _own_entry(request, position), request.formatter.t
