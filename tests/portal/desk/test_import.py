@@ -209,10 +209,14 @@ async def test_the_chair_signs_a_new_table_itself_and_the_other_rules_stay(tmp_p
 @pytest.mark.page
 def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk):
     clerk.desk.sit_down(page)
-    page.goto(clerk.desk.url(f"{DESK}/nhap/don-vi"))
-    page.locator("#dan").fill("Khối các trường\n1. Trường Một\n2. Trường Hai")
-    page.get_by_role("button", name="Đọc và xem trước").click()
-    page.locator("#o-basis").press("Enter")
+
+    def review_rows():
+        page.goto(clerk.desk.url(f"{DESK}/nhap/don-vi"))
+        page.locator("#dan").fill("Khối các trường\n1. Trường Một\n2. Trường Hai")
+        page.get_by_role("button", name="Đọc và xem trước").click()
+        page.locator("#o-basis").press("Enter")
+
+    review_rows()
     before = len(clerk.desk.door.raw)
 
     def lose_the_answer(route):
@@ -223,5 +227,5 @@ def test_pasted_rows_are_signed_once_although_an_answer_is_lost(page, clerk):
     page.locator("#sign").click()
     expect(page.locator("#outcome")).to_contain_text("Đã ghi tất cả (5)")
     assert len(clerk.desk.door.raw) == before + 5
-    page.reload()
+    review_rows()
     expect(page.locator("#unchanged")).to_be_visible()

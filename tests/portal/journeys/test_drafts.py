@@ -57,16 +57,16 @@ class Somebody:
         self.page.goto(f"{self.site}{DESK}")
         expect(self.page.locator("#key a").first).to_contain_text("SLA/")
 
-    def control(self, words: str) -> Locator:
+    def control(self, words: str, within: str = "main") -> Locator:
         """Locate the first visible link or button that starts with *words*."""
-        controls = self.page.locator("main a, main button, main summary")
+        controls = self.page.locator(within).locator("a, button, summary")
         return controls.filter(has_text=re.compile(rf"^\s*{re.escape(words)}"), visible=True).first
 
     def clicks(self, words: str) -> None:
         self.control(words).click()
 
-    def goes_to(self, words: str) -> None:
-        follow(self.control(words))
+    def goes_to(self, words: str, within: str = "main") -> None:
+        follow(self.control(words, within))
 
     def writes(self, id_: str, text: str) -> None:
         self.page.locator(f"#{id_}").fill(text)
@@ -80,7 +80,7 @@ class Somebody:
         """Open what the clerk has handed over."""
         self.reads("to-sign", f"{CLERK} soạn")
         screenshot(self.page, picture)
-        self.goes_to("Xem")
+        self.goes_to("Xem", "#to-sign")
         self.reads("came", f"Người soạn: {CLERK}")
 
     def reads(self, id_: str, words: str) -> None:
@@ -134,7 +134,7 @@ def test_a_clerk_prepares_the_head_returns_it_once_and_signs(
     clerk.at_the_desk()
     clerk.reads("to-sign", "Xem lại số chỉ tiêu")
     screenshot(clerk.page, tmp_path / "4-returned.png")
-    clerk.goes_to("Sửa")
+    clerk.goes_to("Sửa", "#to-sign")
     clerk.reads("came", "Xem lại số chỉ tiêu")
     clerk.writes("o-summary", "Hoàn thành 12/12 chỉ tiêu, ĐT 0212 3852 100")
     clerk.hands_over()
