@@ -18,6 +18,7 @@ from services.portal.desk.tasks import by_urgency
 from services.portal.desk.unit_files import unit_files
 from services.reporting.progress import REMINDER_PERIOD
 from services.reporting.projections.board import board, reached_milestones
+from services.reporting.projections.conferences import conferences_of
 from services.reporting.projections.cycles import Cycle, cycle_of
 from services.reporting.projections.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.ranking import ranking
@@ -263,8 +264,11 @@ class CycleView:
 
     @cached_property
     def is_in_conference(self) -> bool:
-        """Whether the cycle has a conference that is convened and unfinished."""
-        return cycle_in_conference(self.request.read, self.cycle) == self.cycle
+        """Whether the cycle has a conference that is not closed or, for an officer, that lacks its minutes."""
+        read = self.request.read
+        if self.leads:
+            return cycle_in_conference(read, self.cycle) == self.cycle
+        return any(item.state != "closed" for item in conferences_of(read, self.cycle))
 
     @property
     def files(self) -> UnitFiles | None:

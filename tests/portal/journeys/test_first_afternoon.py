@@ -6,6 +6,7 @@ Set ``THIDUA_SCREENSHOTS`` to a folder to save a picture of each screen.
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import subprocess
@@ -34,6 +35,8 @@ PASSPHRASE = "bốn từ dễ nhớ"
 BASIS = f"Quyết định số 34/QĐ-BVHTTDL ngày 05/01/{YEAR}"
 SECOND_VERIFIER = Path(__file__).parents[3] / "shared" / "verifiers" / "verify.mjs"
 CODES = re.compile(r"co-bo|bang-khen|truong-hoc|[0-9a-f]{64}|thidua\.\w+\.")
+POLLING = re.compile(r"status of 503|status of 404 .*/tham-gia/\w+\.json")
+"""The failed requests of pages that wait for the site to start, or for a new invitation to appear."""
 CHAIR, CHAIR_BONUS = "Lai Châu", Decimal("1.5")
 VOTES = {
     "Cờ thi đua của Bộ": {"Lào Cai": 7},
@@ -255,6 +258,7 @@ def dispute_own_scores(unit, link):
     unit.page.goto(link)
     unit.make_key()
     unit.look("unit-home", audit=True)
+    expect(unit.main).not_to_contain_text("Vào hội nghị")
     unit.click("Xem, xác nhận nội dung được nhập thay")
     unit.look("unit-records", audit=True)
     row = unit.main.locator("tbody tr", has_text="tự chấm điểm")
@@ -265,7 +269,9 @@ def dispute_own_scores(unit, link):
 
 
 def assert_log_verifies(served):
-    archive, policy = (served.data / "archive" / name for name in ("archive", "own-policy.txt"))
+    archive, policy = served.data / "archive" / "archive", served.folder / "policy.txt"
+    keys = json.loads((served.data / "secrets" / "founding" / "founded.json").read_bytes())
+    policy.write_text(f"#root {keys['root_spki']}\nlog {keys['archive_vkey']}\nquorum none\n")
     position = httpx.get(f"{served.url}/v1/units", timeout=PATIENCE).json()["position"]
     wait_until(
         lambda: int((archive / "checkpoint").read_text().split("\n")[1]) >= position,
@@ -280,7 +286,7 @@ def assert_log_verifies(served):
         assert result.returncode == 0, result.stdout + result.stderr
 
 
-@pytest.mark.usefixtures("allow_errors")  # The set-up page polls the site while it starts.
+@pytest.mark.usefixtures("allow_errors")
 def test_one_secretary_enters_last_year_and_a_unit_joins_and_disputes_an_entry(
     new_page, errors, tmp_path, record_property
 ):
@@ -310,5 +316,5 @@ def test_one_secretary_enters_last_year_and_a_unit_joins_and_disputes_an_entry(
         secretary.wait_for_text("Kết quả đang có kiến nghị")
         expect(secretary.main).to_contain_text("Sơn La")
         secretary.look("ranking-contested")
-        assert [error for error in errors if "status of 503" not in error] == []
+        assert [error for error in errors if not POLLING.search(error)] == []
         assert_log_verifies(served)
