@@ -72,7 +72,7 @@ def set_up(authority: Seated) -> None:
     """The authority takes over last year's regulation, and opens the year."""
     authority.sits_at(f"{ROOT}/{authority.code}")
     authority.click("Quy định", "nav.sections")
-    authority.click("Ban hành: Quy định thi đua", 'tr:has(th:text-is("2024"))')
+    authority.click("Ban hành", 'tr:has(th:text-is("2024")) [data-head="Quy định thi đua"]')
     assert "Giữ như năm 2023" in authority.page.locator("#noi-dung").inner_text()
     for field, figure in {"basis": "Quy chế thử năm 2024", **FIGURES}.items():
         authority.types(field, figure)
