@@ -10,7 +10,7 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.desk.batch_plan import BatchPlan
 from services.portal.desk.batch_review import event_title, render_batch_review
-from services.portal.desk.batches import acceptable_tasks, add_tasks, find_batches
+from services.portal.desk.batches import acceptable_tasks, add_tasks, find_batch
 from services.portal.desk.display_names import task_title
 from services.portal.desk.form_parsing import FieldError, format_input
 from services.portal.desk.form_validation import input_shapes
@@ -154,8 +154,7 @@ class _BatchPages(DeskPages):
 
 
 def _find_batch(context: DeskRequest, name: str) -> Batch:
-    batches = find_batches(context.tasks(context.now))
     group: Batch = require_found(
-        next((batch for batch in batches if batch.name == name), None), name
+        find_batch(context.ledger, context.source, context.now, name), name
     )
     return group

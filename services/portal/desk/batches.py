@@ -7,6 +7,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.desk.dry_run import try_event
 from services.portal.desk.form_validation import validate_form
+from services.portal.desk.tasks import tasks_of_type
+from thidua.clock import local_day
+from thidua.contracts.ballots import AwardDecided, OfficerRecognised
+from thidua.contracts.units import CycleOpened
+from thidua.deciding.duties import subjects_of
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
@@ -16,9 +21,14 @@ if TYPE_CHECKING:
     from services.portal.desk.form_parsing import FieldError, FormInput
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
+    from thidua.contracts import EventData
     from thidua.deciding import Refused
 
-_BATCHABLE_EVENTS: Final = frozenset({"award-decided", "officer-recognised", "cycle-opened"})
+_BATCHABLE_EVENTS: Final[dict[str, type[EventData]]] = {
+    "award-decided": AwardDecided,
+    "officer-recognised": OfficerRecognised,
+    "cycle-opened": CycleOpened,
+}
 """The event types whose input fields all describe a single document that covers the whole batch."""
 
 
@@ -55,8 +65,28 @@ def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
     )
 
 
+def find_batch(ledger: Ledger, source: str, at: datetime, name: str) -> Batch | None:
+    """Return the batch with this name that *source* can submit, or ``None`` if there is none."""
+    word, _, year = name.partition(".")
+    event = _BATCHABLE_EVENTS.get(word)
+    if event is None:
+        return None
+    subjects = subjects_of(next(iter(ledger.folds.values())), source, local_day(at))
+    # A cycle that is not open yet has no events, so its registry lists the task that opens it.
+    scopes = [
+        subject
+        for subject in subjects
+        if ("/" not in subject if event is CycleOpened else subject.endswith(f"/{year}"))
+    ]
+    batches = find_batches(tasks_of_type(ledger, source, at, event, scopes))
+    return next((batch for batch in batches if batch.name == name), None)
+
+
 def acceptable_tasks(ledger: Ledger, group: Batch, at: datetime) -> frozenset[str]:
     """Return the names of the tasks in a batch whose events would be accepted if submitted in the batch's order."""
+    if isinstance(group.tasks[0].offer.data, CycleOpened):
+        # Each task was judged on its own, and opening one cluster's year does not affect another's.
+        return frozenset(task.name for task in group.tasks)
     accepted = set()
     for task in group.tasks:
         tried = try_event(ledger, task.source, task.offer.subject, task.offer.data, at)

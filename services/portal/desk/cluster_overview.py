@@ -56,7 +56,7 @@ class ClusterProgress:
     @property
     def is_overdue(self) -> bool:
         """Whether a unit or the chair has something overdue in a running year."""
-        return self.row.is_open and any(step.overdue for step in self.board.next)
+        return self.row.is_open and _has_overdue_step(self.board)
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,8 +75,37 @@ class Overview:
     page: ListPage[ClusterProgress]
 
 
+class OverdueCache:
+    """
+    A cache of the latest answer to which cycles have something overdue.
+
+    The answer needs the progress board of every cycle, and changes only with the log position and the day.
+    """
+
+    def __init__(self) -> None:
+        self._latest: tuple[object, list[bool]] = (None, [])
+
+    def overdue_rows(self, request: DeskRequest, rows: Sequence[ClusterRow]) -> list[ClusterRow]:
+        """Return the rows in which a unit or the chair has something overdue."""
+        read, subjects = request.read, [row.cycle for row in rows]
+        key = (read.generation, read.position, read.is_earlier, local_day(request.now), subjects)
+        cached_key, flags = self._latest
+        if key != cached_key:
+            flags = [_has_overdue_step(board) for board in boards(read, subjects, request.now)]
+            self._latest = key, flags
+        return [row for row, is_overdue in zip(rows, flags, strict=True) if is_overdue]
+
+
+def _has_overdue_step(board: Board) -> bool:
+    return any(step.overdue for step in board.next)
+
+
 def cluster_overview(
-    request: DeskRequest, year: int | None, state: StateFilter, page_number: int
+    request: DeskRequest,
+    year: int | None,
+    state: StateFilter,
+    page_number: int,
+    cache: OverdueCache,
 ) -> Overview:
     """Return the overview of a year, by default the current one. Clusters that wait for the authority come first."""
     today, read = local_day(request.now), request.read
@@ -88,13 +117,9 @@ def cluster_overview(
     waiting[year] = sum(bool(row.work) for row in rows)
     selected = [row for row in rows if _matches_state_filter(row, state)]
     if state == "qua-han":
-        overdue = [item for item in _add_progress_to_rows(request, selected) if item.is_overdue]
-        page = paginate(overdue, page_number, _PAGE_SIZE)
-    else:
-        part = paginate(selected, page_number, _PAGE_SIZE)
-        page = ListPage(
-            _add_progress_to_rows(request, part.items), part.number, part.pages, part.total
-        )
+        selected = cache.overdue_rows(request, selected)
+    part = paginate(selected, page_number, _PAGE_SIZE)
+    page = ListPage(_add_progress_to_rows(request, part.items), part.number, part.pages, part.total)
     years = sorted({year, today.year, *(cycle.year for cycle in known)}, reverse=True)
     total: Counter[str] = Counter()
     for row in rows:

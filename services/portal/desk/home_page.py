@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from datetime import date
+from functools import cached_property
 from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Query, Response
 
-from services.portal.desk.cluster_overview import StateFilter, cluster_overview
+from services.portal.desk.cluster_overview import OverdueCache, StateFilter, cluster_overview
 from services.portal.desk.cycle_view import CycleView, most_urgent
 from services.portal.desk.display_names import task_title
 from services.portal.desk.judge_upgrade import pending_changes
@@ -55,6 +56,10 @@ def home_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLed
 
 class _HomePages(DeskPages):
     """The handlers for one language."""
+
+    @cached_property
+    def _overdue(self) -> OverdueCache:
+        return OverdueCache()
 
     def entrance(self, search: SearchText = "", page: PageNumber = 1) -> Response:
         """Render the page on which users select their unit or authority."""
@@ -117,7 +122,7 @@ class _HomePages(DeskPages):
             f"{ROOT}/{code}",
             request,
             registry=request.ledger.registry(code),
-            overview=cluster_overview(request, year, state, page),
+            overview=cluster_overview(request, year, state, page, self._overdue),
             state=state,
             registry_tasks=_tasks_with_titles(request, registry_tasks),
             checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now),

@@ -5,11 +5,13 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
-from fastapi import APIRouter, Query, Response
+from fastapi import APIRouter, Query, Request, Response
 from fastapi.responses import JSONResponse
 
 from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering.formatting import Formatter
+from services.portal.rendering.page_route import request_address
+from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.invitations import find_invitations
 from services.units.queries import needs_confirmation
 from thidua.clock import format_instant, local_day
@@ -26,6 +28,7 @@ JOIN_PATH: Final = "/tham-gia"
 SETUP_PATH: Final = "/cai-dat"
 """The path of the set-up link, which becomes the first user's invitation once the log exists."""
 _NO_STORE: Final = {"cache-control": "no-store"}
+_INVITEES_PER_PAGE: Final = 100
 
 
 class Invitee(NamedTuple):
@@ -92,9 +95,11 @@ class _InvitationPages(DeskPages):
 
     def invite(
         self,
+        http_request: Request,
         code: str,
         cluster: Annotated[str, Query(alias="cum")] = "",
         unit: Annotated[str, Query(alias="don-vi")] = "",
+        page: PageNumber = 1,
     ) -> Response:
         """Render the inviter's page: whom it can invite, and what became of earlier invitations."""
         with self.moments.reading() as read:
@@ -105,6 +110,8 @@ class _InvitationPages(DeskPages):
             clusters = ledger.registry(authority).clusters if is_authority else {}
             invitees = _invitees(request, cluster if cluster in clusters else "")
             chosen = [invitee for invitee in invitees if invitee.source == f"/units/{unit}"]
+            *others, inviter = invitees
+            shown = paginate(chosen or others, page, _INVITEES_PER_PAGE)
             return self.page(
                 "invite.html",
                 f"{ROOT}/{code}/moi",
@@ -115,7 +122,11 @@ class _InvitationPages(DeskPages):
                 authority=authority,
                 clusters=clusters,
                 chosen_cluster=cluster,
-                invitees=chosen or invitees,
+                invitees=chosen or [*shown.items, inviter],
+                # A key that awaits confirmation is shown on every page, so that it is not overlooked.
+                invited=[pair for pair in enumerate(chosen or invitees, 1) if pair[1].invitations],
+                page=shown,
+                page_address=request_address(http_request),
                 is_available=ledger.folds["units"].version() >= InvitationIssued.SINCE,
                 time=_sandbox_time(ledger),
             )
@@ -154,9 +165,10 @@ def _invitees(request: DeskRequest, cluster: str) -> list[Invitee]:
         source: Invitee(source, formatter.full_name(source.rpartition("/")[2]), [], [])
         for source in (*sources, request.source)
     }
+    root_spki = ledger.root_spki
     for authority in ledger.authorities():
         for key in ledger.registry(authority).keys.values():
-            if key.owner in invitees and key.status == "active" and key.spki != ledger.root_spki:
+            if key.owner in invitees and key.status == "active" and key.spki != root_spki:
                 invitees[key.owner].keys.append((key.kid, authority))
     filters = {} if sources else {"owner": request.source}
     for invitation in find_invitations(request.read, request.now, **filters):

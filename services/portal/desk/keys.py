@@ -71,6 +71,7 @@ class _Pages:
         def show() -> Response:
             ledger = self.live.newest()
             with self.moments.reading() as read:
+                formatter = Formatter(self.language, read)
                 response = self.renderer.page(
                     template,
                     self.language,
@@ -79,7 +80,8 @@ class _Pages:
                     desk=self.root,
                     log={"origin": ledger.origin, "root": ledger.root_spki},
                     time=format_instant(ledger.clock) if ledger.is_sandbox else None,
-                    owners=self._owners(ledger, Formatter(self.language, read)),
+                    # Only the page that creates a key lists the owners; the others fetch them.
+                    owners=self._owners(ledger, formatter) if path == "/moi" else (),
                 )
             response.headers["content-security-policy"] = self.policy
             response.headers["cache-control"] = "no-store"

@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.desk.replanning import with_replanning_offers
 from services.portal.desk.secret_drafts import split_by_question
 from services.units import queries as units
+from thidua.contracts import service_of
 from thidua.contracts.units import ClusterOrganised
 from thidua.deciding import duties
 from thidua.deciding.offers import offers
@@ -129,9 +130,28 @@ def tasks(ledger: Ledger, source: str, at: datetime, scope: str | None = None) -
             for fold in ledger.folds.values()
             for offer in offers(_scoped_judge(fold.judge), fold.view(), scope, source, at)
         ]
+    return _as_tasks(ledger, source, with_replanning_offers(ledger, source, actions, at))
+
+
+def tasks_of_type(
+    ledger: Ledger, source: str, at: datetime, event: type[EventData], scopes: Iterable[str]
+) -> tuple[Task, ...]:
+    """Return the tasks of one event type in several cycles or registries, without judging any other action."""
+    fold, word = ledger.folds[service_of(event.TYPE) or ""], event.word()
+
+    def candidates(view: View[Any], scope: str, source: str, at: datetime) -> Iterator[Offer]:
+        every = fold.judge.offers(view, scope, source, at)
+        return (offer for offer in every if offer.data.word() == word)
+
+    judge = replace(fold.judge, offers=candidates)
+    actions = (offer for scope in scopes for offer in offers(judge, fold.view(), scope, source, at))
+    return _as_tasks(ledger, source, actions)
+
+
+def _as_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:
     found = by_urgency(
         Task(_task_name(variant), source, variant, duties.over_at(variant.due))
-        for offer in with_replanning_offers(ledger, source, actions, at)
+        for offer in actions
         if offer.data.word() not in NON_TASK_EVENTS
         for variant in split_by_question(ledger, offer)
     )

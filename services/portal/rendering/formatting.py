@@ -61,8 +61,12 @@ class Formatter:
         self.terms = CLUSTER
         if read is not None:
             self.terms = terms_of(read, scope) if scope else shared_terms(read)
-        self._titles, self._ballots = self._cycle_names(cycle)
         self._by_subject: dict[str, Formatter] = {}
+
+    @cached_property
+    def _own_cycle_names(self) -> tuple[dict[str, str], dict[str, str]]:
+        """The names for this formatter's cycle. They are loaded on first use, because a page may list hundreds of cycles."""
+        return self._cycle_names(self._record_subject)
 
     def _cycle_names(self, cycle: str | None) -> tuple[dict[str, str], dict[str, str]]:
         """Return the names of a cycle's titles and of its ballots, by code."""
@@ -127,12 +131,14 @@ class Formatter:
 
     def title(self, code: str) -> str:
         """Return the name of a title or office."""
-        return self._titles.get(code) or self.label("office", code)
+        titles, _ = self._own_cycle_names
+        return titles.get(code) or self.label("office", code)
 
     def display_name(self, code: str) -> str | None:
         """Return the display name for the identifier of a ballot, title, office or unit; ``None`` if it is none of these."""
         office = WORDS["office"].get(code)
-        known = self._ballots.get(code) or self._titles.get(code)
+        titles, ballots = self._own_cycle_names
+        known = ballots.get(code) or titles.get(code)
         return (
             known
             or (office and self.t(office.vi, office.en))
@@ -198,7 +204,7 @@ class Formatter:
 
     def reason(self, problem: Mapping[str, Any], subject: str | None = None) -> dict[str, str]:
         """Return the translated title, explanation and suggested fix for the reason that an event was refused."""
-        titles, ballots = self._cycle_names(subject) if subject else (self._titles, self._ballots)
+        titles, ballots = self._cycle_names(subject) if subject else self._own_cycle_names
         terms = self.terms
         if self._read is not None and subject is not None and "/" in subject:
             terms = terms_of(self._read, subject)
@@ -272,7 +278,8 @@ class Formatter:
 
     def ballot(self, cycle: str, ballot: str) -> Markup:
         """Return a link to a ballot, labelled with its title or office."""
-        label = self._ballots.get(ballot, ballot)
+        _, ballots = self._own_cycle_names
+        label = ballots.get(ballot, ballot)
         return self.link(f"/nam/{cycle}/bo-phieu/{quote(ballot)}", label)
 
     def ballot_name(self, cycle: str, ballot: str) -> str:
