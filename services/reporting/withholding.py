@@ -38,8 +38,8 @@ _CODE_LIKE: Final = re.compile(r"[A-Za-zĐđ0-9_.:/+-]+")
 _NAMING_EVENTS: Final = (
     u.LogOpened,
     u.AuthorityEstablished,
-    u.UnitRegistered,
-    u.UnitRenamed,
+    u.UnitRegisteredV2,
+    u.UnitRenamedV2,
     u.UnitReferenced,
     u.ClusterFormed,
     u.ClusterOrganised,

@@ -73,8 +73,11 @@ def _signed(pages: int, signatures: int) -> bytes:
 def _many_rules() -> bytes:
     rule = b'<conditionalFormatting sqref="A1"><cfRule type="expression" priority="1"/></conditionalFormatting>'
     end = b"</sheetData>"
-    insert = lambda xml: xml.replace(end, end + rule * 300_000)  # noqa: E731
-    return with_part(forms.wrong_score(), "xl/worksheets/sheet1.xml", insert)
+    return with_part(
+        forms.wrong_score(),
+        "xl/worksheets/sheet1.xml",
+        lambda xml: xml.replace(end, end + rule * 300_000),
+    )
 
 
 def _uploads() -> Iterator[tuple[str, Callable[[], str]]]:

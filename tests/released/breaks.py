@@ -35,11 +35,16 @@ def _input_breaks(released: Mapping[str, str], today: Mapping[str, str], at: str
         need_now, _, kind_now = today[name].partition(" ")
         if (need, need_now) == ("optional", "required"):
             yield f"{at}: {name} is required"
-        elif kind and kind != kind_now:
+        elif kind and kind != kind_now and not _accepts_more_file_types(name, kind, kind_now):
             yield f"{at}: {name} was {kind}, is {kind_now}"
     for name in today.keys() - released.keys():
         if today[name].startswith("required"):
             yield f"{at}: {name} is new and required"
+
+
+def _accepts_more_file_types(name: str, before: str, now: str) -> bool:
+    """Return whether a default only adds evidence file types, so that every earlier upload is still accepted."""
+    return name == "THIDUA_EVIDENCE_TYPES" and now.startswith(f"{before},")
 
 
 def _signature_breaks(before: str, now: str, at: str) -> Iterator[str]:

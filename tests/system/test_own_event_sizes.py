@@ -41,6 +41,7 @@ OWN: Final = {
     for name in CONTRACTS
     if (data := event_of(name)) is not None and Role.SERVICE in data.ROLES
 }
+FORMATS: Final = {"date": "2020-12-31", "date-time": "2020-12-31T23:59:59.999999+07:00"}
 PATTERNS: Final = {
     "^[A-Z0-9][A-Z0-9-]{1,15}$": "U{:015}",
     "^[a-z0-9][a-z0-9.-]{0,47}$": "s{:047}",
@@ -72,7 +73,7 @@ def largest(schema: dict[str, Any], defs: dict[str, Any], number: int = 0) -> An
         case "string" if "pattern" in schema:
             return PATTERNS[schema["pattern"]].format(number)
         case "string":
-            return "2020-12-31" if schema.get("format") == "date" else WIDE * schema["maxLength"]
+            return FORMATS.get(schema.get("format")) or WIDE * schema["maxLength"]
         case "array":
             length = min(schema.get("maxItems", MAX_MEMBERS), MAX_MEMBERS)
             return [largest(schema["items"], defs, at) for at in range(length)]

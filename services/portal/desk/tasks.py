@@ -34,7 +34,7 @@ NON_TASK_EVENTS: Final = frozenset(
         "credential-registered", "secret-vote-cast", "tracker-checked", "trustee-committed", "trustee-published",
         "trustee-shares-sealed", "trustee-key-confirmed", "trustee-drill-passed", "partially-decrypted",
         "key-share-destroyed", "judge-activated", "log-restored", "clock-corrected",
-        "invitation-issued", "invitation-accepted", "invitation-revoked",
+        "invitation-issued", "invitation-accepted", "invitation-revoked", "read-token-issued", "read-token-revoked",
     }
 )  # fmt: skip
 """Event types that are not listed as tasks: keys and secret votes have their own pages, the rest are operator commands."""

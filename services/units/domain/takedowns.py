@@ -30,6 +30,6 @@ def judge_evidence_deleted(data: u.EvidenceDeleted, context: CycleContext) -> Ju
         return Refused(Code.ROLE_REQUIRED, facts)
     if (data.unit, data.sha256) not in context.cycle.evidence:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": u.EvidenceStored.word(), "given": data.sha256}
+            Code.REFERENCE_UNKNOWN, {"what": u.EvidenceStoredV2.word(), "given": data.sha256}
         )
     return Recorded()

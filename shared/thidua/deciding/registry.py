@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
-from functools import cached_property, lru_cache
+from functools import lru_cache
 from typing import Final, Literal
 
 from thidua.clock import local_day
@@ -196,9 +196,13 @@ class Registry:
     read_tokens: Mapping[str, ReadToken] = field(default_factory=dict)
     """Read tokens by digest, including revoked ones."""
     imported_awards: frozenset[tuple[str, int, str]] = frozenset()
+    """The unit, year and reference of each award that was imported from earlier records."""
     withheld_entries: frozenset[int] = frozenset()
     files_taken_down: frozenset[str] = frozenset()
-    """The unit, year and reference of each award that was imported from earlier records."""
+    # Not a cached property: replace() would copy its value into a registry with other organisations.
+    _organised_years: dict[str, list[int]] = field(
+        default_factory=dict, init=False, repr=False, compare=False
+    )
 
     def event_key(self, kid: str) -> Key | None:
         """Return the registered or one-time key *kid*, for checking an event's signature."""
@@ -233,15 +237,13 @@ class Registry:
             )
         return members
 
-    @cached_property
-    def _organised_years(self) -> dict[str, list[int]]:
-        years: dict[str, list[int]] = {}
-        for cluster, since in self.organisations:
-            years.setdefault(cluster, []).append(since)
-        return years
-
     def organised(self, cluster: str, year: int) -> Organisation:
         """Return the organisational settings of *cluster* in *year*: the latest ones set for that year or an earlier one."""
+        if not self._organised_years:
+            index: dict[str, list[int]] = {}
+            for code, since in self.organisations:
+                index.setdefault(code, []).append(since)
+            self._organised_years.update(index)
         start_years = [since for since in self._organised_years.get(cluster, ()) if since <= year]
         return self.organisations[cluster, max(start_years)] if start_years else UNSAID
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import shutil
 import subprocess
 from typing import TYPE_CHECKING
 
@@ -91,7 +90,7 @@ def test_validity_and_later_changes_are_reported_separately(tmp_path: Path, name
     assert [f"{check.validity} {check.changes}" for check in checks] == expected
 
 
-@pytest.mark.skipif(shutil.which("pdfsig") is None, reason="needs poppler-utils")
+@pytest.mark.foreign
 @pytest.mark.parametrize("name", [name for name in RESULTS if "valid" in "".join(RESULTS[name][1])])
 def test_pdfsig_finds_the_same_signatures_valid(tmp_path: Path, name: str) -> None:
     content, expected = RESULTS[name]

@@ -19,4 +19,4 @@ async def test_a_report_that_stands_is_submitted_again(
     [path] = re.findall(r'href="([^"]+)">Nộp lại báo cáo: Báo cáo năm<', desk)
     assert "Tự chấm điểm<" in desk
     form = await shown(path, tmp_path_factory, sla_scores)
-    assert re.search(r'thay cho bản đã nộp: <a href="/su-kien/\d+">', form)
+    assert re.search(r'thay cho <a href="/ban-lam-viec/ban-nop/\d+">bản đã nộp<', form)

@@ -73,7 +73,9 @@ def test_a_formula_that_gives_zero_has_a_result_in_an_xls_from_libreoffice():
     number = next(result for result in results if isinstance(result, float))
     zeroed = raw.replace(struct.pack("<d", number), bytes(8))
     assert zeroed != raw
-    assert [sheet.facts.broken for sheet in open_book(zeroed).sheets if sheet.facts.broken] == []
+    # The file's text formulas have no stored result either way.
+    broken = [sheet.facts.broken for sheet in open_book(raw).sheets]
+    assert [sheet.facts.broken for sheet in open_book(zeroed).sheets] == broken
 
 
 @pytest.mark.parametrize(

@@ -295,7 +295,7 @@ async def test_its_pages_and_papers_have_no_word_of_another_kind(
     assert found == {}
     organisation = Organisation.model_validate_json(json.dumps(templates()[kind].organisation))
     assert f"năm {organisation.terms.year(2024)}" in texts[year]
-    assert f"Năm {organisation.terms.year(2024)}," in texts["/"]
+    assert f", năm {organisation.terms.year(2024)}" in texts["/"]
     agreed = {one.data.title for one in events if isinstance(one.data, b.TitleAgreed)}
     first_line = texts["/"].partition("Tìm đơn vị")[0]
     for title in templates()[kind].regulation["titles"]:
