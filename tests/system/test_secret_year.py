@@ -166,7 +166,7 @@ def test_anonymous_visitors_see_the_decided_awards_and_no_link_to_anything_else(
     page = httpx.get(
         secret_year.box.system.url("reporting"), follow_redirects=True, timeout=60
     ).text
-    assert "QĐ-BVHTTDL" in page
+    assert "QĐ của Bộ trưởng ngày 05/02/2021" in page
     assert not [
         text for text in ("/nam/", "/su-kien", "bang=", "as_of", "og:", "tự chấm") if text in page
     ]

@@ -101,8 +101,12 @@ def test_any_screen_brings_at_most_100_kb_in_a_cluster_of_64_units(tmp_path: Pat
                 assert 'id="review"' in visitor.opens(form, dict(typed))
         visitor.decides_all()
 
-    with_scripts = (size for path, size in visitor.brought.items() if "/sua-sai" not in path)
-    assert min(with_scripts) > 10_000, visitor.brought
+    without_scripts = {
+        path: size
+        for path, size in visitor.brought.items()
+        if size <= 10_000 and "/sua-sai" not in path
+    }
+    assert without_scripts == {}
     heavy = {path: size for path, size in visitor.brought.items() if size > MOST_BYTES}
     assert heavy == {}
 
