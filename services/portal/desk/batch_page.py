@@ -135,7 +135,10 @@ class _BatchPages(DeskPages):
             tasks=[
                 (
                     task,
-                    task_title(task, context.names(task)).partition(": ")[2],
+                    # The title of a year's opening names only the year, which all the tasks share.
+                    context.formatter.cycle(task.offer.subject)
+                    if task.event == "cycle-opened"
+                    else task_title(task, context.names(task)).partition(": ")[2],
                     task.name in picked,
                 )
                 for task in group.tasks

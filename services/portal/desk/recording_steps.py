@@ -122,7 +122,8 @@ class Recorder:
             event = kind.model_validate_json(json.dumps(given))
         except ValidationError as error:
             [fault, *_] = faults_in(error)
-            words = field_words(kind.word(), (fault.path.rpartition("/")[2],))
+            names = tuple(part for part in fault.path.split("/") if part and not part.isdigit())
+            words = field_words(kind.word(), names or ("",))
             vi, en = f"{words.vi}: {fault.vi}", f"{words.en}: {fault.en}"
             self.errors.append(FieldError(field, f"{name}. {vi}.", f"{name}. {en}."))
             return False
@@ -250,7 +251,7 @@ class PledgeStep(Step):
         signers, version = self.ticked(values, "signed", "pledge"), self._pledge_version or 1
         if signers and not self._pledge_version:
             draft = {"version": version, **values.get("pledge", {})}
-            if not recorder.record(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/theme"):  # fmt: skip
+            if not recorder.record(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/targets" if draft.get("theme") and draft.get("text") else "pledge/theme"):  # fmt: skip
                 return
         for unit, row in signers.items():
             signed = {"unit": unit, "version": version, "signer_role": values.get("signer_role")}

@@ -125,6 +125,7 @@ async def test_one_person_enters_last_year_in_four_confirmations_and_a_unit_disp
     assert "Cần ghi ngày nhận" in await clerk.errors(path, {**pledge, "stated": ""})
     assert "Sơn La" in await clerk.errors(path, {**pledge, "units/SLA/stated": "26/3/2020"})
     assert "Chủ đề" in await clerk.errors(path, {**pledge, "pledge/theme": ""})
+    assert "Mức: " in await clerk.errors(path, {**pledge, "pledge/targets/0/sense": ""})
     await clerk.sign(path, pledge)
     assert sorted(desk.said(p.PledgeConcluded)[0].signed) == UNITS
     assert "Mọi đơn vị đã có nội dung này" in await clerk.get(path)

@@ -101,12 +101,13 @@ def test_any_screen_brings_at_most_100_kb_in_a_cluster_of_64_units(tmp_path: Pat
                 assert 'id="review"' in visitor.opens(form, dict(typed))
         visitor.decides_all()
 
-    without_scripts = {
-        path: size
+    # Exports, the list of remedies and the overview of records load no script.
+    with_scripts = [
+        size
         for path, size in visitor.brought.items()
-        if size <= 10_000 and "/sua-sai" not in path
-    }
-    assert without_scripts == {}
+        if not re.search(r"\?bang=|/sua-sai|/nhap-thay/", path)
+    ]
+    assert min(with_scripts) > 10_000, "scripts were counted"
     heavy = {path: size for path, size in visitor.brought.items() if size > MOST_BYTES}
     assert heavy == {}
 
