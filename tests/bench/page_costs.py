@@ -56,6 +56,8 @@ _UNLINKED_PAGES: Final = (
         for step in ("giao-uoc", "bao-cao-nam", "tu-cham", "chot-diem", "xac-nhan")
     ),
     "/cai-dat",
+    "/dang-nhap",
+    "/ket-qua",
     "/tham-gia",
     f"{ROOT}/mo-tep/{'0' * 64}",
 )
@@ -91,7 +93,7 @@ def _get_routes(routes: Iterable[Any], prefix: str = "") -> Iterator[str]:
 
 def _is_page(route: str) -> bool:
     """Return whether a route serves Vietnamese HTML; the English pages have the same handlers."""
-    is_other = re.match(rf"/(en|v1|static)(/|$)|{ROOT}/tep/", route)
+    is_other = re.match(rf"/(en|v1|static)(/|$)|{ROOT}/tep/|/dang-nhap/", route)
     return not is_other and "." not in route.rpartition("/")[2]
 
 

@@ -19,6 +19,7 @@ from tests.audit.played import PureDoor
 from tests.conftest import SEED
 from tests.reporting.archives import archive_in
 from thidua.contracts.envelope import read_envelope
+from thidua.contracts.recording import RecordingGranted
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
@@ -85,6 +86,14 @@ def province_scenario(clusters: int, last_day: str = _LAST_DAY) -> Scenario:
             lines += (
                 copy for cluster in range(clusters) for copy in _lines_of_cluster(line, cluster)
             )
+    # The recording pages exist only under a grant.
+    grant = {
+        "publisher": AUTHORITY,
+        "type": RecordingGranted.TYPE,
+        "subject": f"{AUTHORITY}/C000/2024",
+        "data": {"recorder": AUTHORITY, "units": [unit_code(0, n) for n in range(1, UNITS + 1)]},
+    }
+    lines.append(lines[-1].model_copy(update=grant))
     publishers = {
         unit_code(cluster, number): "EdDSA"
         for cluster in range(clusters)
