@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import secrets
 from contextlib import closing
+from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any
 
 import httpx
@@ -14,7 +15,7 @@ from thidua.identity import read_key
 from thidua.outbox import Outbox, State
 from thidua.publishing import DoorClient, Publisher
 from thidua.sending import PublisherClient
-from thidua.uploading import EvidenceClient
+from thidua.uploading import EvidenceClient, NotTakenError
 from typer.testing import CliRunner
 
 from services.tools.operations.log_commands import app
@@ -26,6 +27,7 @@ from thidua.contracts import SERVICES
 from thidua.custody.trustee import TrusteeDesk
 from thidua.custody.voter import VoterDesk
 from thidua.deciding.judge_versions import CHANGES, NEWEST
+from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.testing.servers import own_redis, redis_binary
 from thidua.tlog.policy import read_policy
 from thidua.voting.election import read_election
@@ -104,15 +106,35 @@ def test_its_outbox_goes_on_where_it_was(release: str, system: System, tmp_path:
 
 
 @pytest.mark.redis
-def test_its_evidence_is_given_out(release: str, system: System, tmp_path: Path) -> None:
+def test_its_uncited_evidence_is_given_to_its_own_office_alone(
+    release: str, system: System, tmp_path: Path
+) -> None:
     [stored] = [
         path for path in (system.folder / "evidence" / "files").rglob("*") if path.is_file()
     ]
     key = read_key(system.folder / "keys" / "root.pem")
     kid = Outbox(unpacked("outbox", tmp_path, release)).items[0].signed.kid
-    client = EvidenceClient(system.url("door"), system.environment["THIDUA_ORIGIN"], kid, key)
+    url, origin = system.url("door"), system.environment["THIDUA_ORIGIN"]
+    # The recording has no private key of the uploading unit.
+    own_key = SigningKey.generate(Algorithm.ES256)
+    registration = {
+        "kid": "LCA/moi",
+        "owner": "/units/LCA",
+        "alg": "ES256",
+        "spki": own_key.verifying_key.spki,
+        "proof": possession_proof(own_key, origin, "LCA/moi"),
+    }
+    with closing(DoorClient(url)) as door:
+        authority = Publisher(origin, AUTHORITY, kid, key)
+        authority.heads["units"] = door.head(kid, "units")
+        signed = authority.sign(
+            "thidua.units.key-registered.v1", "BVHTTDL", registration, time=datetime.now(UTC)
+        )
+        assert door.send(signed, wait=60).outcome == "recorded"
 
-    client.fetch(stored.name, tmp_path / "report.pdf")
+    with pytest.raises(NotTakenError, match="EVIDENCE_FORBIDDEN"):
+        EvidenceClient(url, origin, kid, key).fetch(stored.name, tmp_path / "report.pdf")
+    EvidenceClient(url, origin, "LCA/moi", own_key).fetch(stored.name, tmp_path / "report.pdf")
 
     assert (tmp_path / "report.pdf").read_bytes() == stored.read_bytes()
 
