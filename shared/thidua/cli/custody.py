@@ -74,17 +74,17 @@ KeyStore = Annotated[
 class PassphraseFileError(RejectError):
     """The file with the passphrase cannot be read."""
 
-    def __init__(self, path: Path, reason: str) -> None:
+    def __init__(self, path: Path, fault: str) -> None:
         super().__init__(
-            f"{path}: không đọc được câu mật khẩu / cannot read the passphrase: {reason}"
+            f"{path}: không đọc được câu mật khẩu / cannot read the passphrase: {fault}"
         )
 
 
 class SecretFileError(RejectError):
     """A file of choices or a challenge file cannot be read. The message never quotes its content."""
 
-    def __init__(self, path: Path, reason: str) -> None:
-        super().__init__(f"{path}: không đọc được / cannot be read: {reason}")
+    def __init__(self, path: Path, fault: str) -> None:
+        super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
 
 
 _COMPARISON_SIGNS: Final = {"at-least": "≥", "more-than": ">"}
@@ -136,7 +136,7 @@ class Read:
     judged: bool
     """Whether every decision was replayed with the rules of the installed application."""
 
-    def print_warning(self) -> None:
+    def warn(self) -> None:
         """Print a warning if the log's signatures were verified but its decisions to accept or refuse events were not."""
         if not self.judged:
             note(

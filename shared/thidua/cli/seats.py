@@ -45,25 +45,25 @@ class Seat:
     """The state of a running ``thidua trustee`` command: settings, verified log, the key holder's position and its secrets."""
 
     settings: Identity
-    log: Read
-    ballot: Told
+    read: Read
+    told: Told
     keys: Told
     place: Place
     desk: TrusteeDesk
 
-    def check_log_continues(self) -> None:
+    def look(self) -> None:
         """Check that the log extends the one that this trustee saw last."""
-        archive = self.log.held
+        archive = self.read.held
         self.desk.continues(archive.size, lambda size: root_at(archive, size))
 
-    def remember_log(self) -> None:
+    def note(self) -> None:
         """Record the current log as the last one seen. Call this only after its content has been verified."""
-        archive = self.log.held
+        archive = self.read.held
         self.desk.see(archive.size, root_at(archive, archive.size))
 
-    def event_name(self, action: str) -> str:
+    def event_name(self, what: str) -> str:
         """Return the prefix for the id of an event that this trustee publishes."""
-        return f"{action}:{self.ballot.draft.uuid}:{self.place.owner}"
+        return f"{what}:{self.told.draft.uuid}:{self.place.owner}"
 
 
 def _find_trustee_position(keys: Told, source: str, office: str | None) -> Place:
@@ -96,6 +96,6 @@ def seated(where: Where, cycle: str, ballot: str, office: str | None) -> Iterato
     desk = TrusteeDesk(folder, secrets.token_bytes, custody.COST)
     with desk.alone():
         seat = Seat(settings, log, secret_ballot, keys, place, desk)
-        seat.check_log_continues()
-        log.print_warning()
+        seat.look()
+        seat.read.warn()
         yield seat

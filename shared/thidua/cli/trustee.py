@@ -112,7 +112,7 @@ def init(
                     seat.settings, seat.desk.folder, passphrase_file, new=is_new
                 )
             step = next_step(seat.keys, seat.place, seat.desk, passphrase, secrets.randbelow)
-            seat.remember_log()
+            seat.note()
             if step.says is None and not step.waits:
                 message = "Đã xong phần khóa. Tiếp theo: thidua trustee confirm / The key share is ready; next: confirm."
                 show({"owner": seat.place.owner, "done": True}, [message], as_json=as_json)
@@ -120,7 +120,7 @@ def init(
             if step.says is not None:
                 name = seat.event_name(step.says.TYPE.split(".")[2])
                 client = seat.settings.client(wait=wait)
-                item = publish(client, seat.ballot.subject, step.says, name)
+                item = publish(client, seat.told.subject, step.says, name)
                 if item.state is not State.RECORDED or time.monotonic() + PAUSE > deadline:
                     finish(item, as_json=as_json, owner=seat.place.owner, done=False)
             elif time.monotonic() + PAUSE > deadline:
@@ -162,10 +162,10 @@ def confirm(
     """
     options = Where(source=source, origin=origin, archive=archive, policy=policy, custody=custody)
     with seated(options, cycle, ballot, office) as seat:
-        election, _ = check_fixed(seat.ballot, seat.keys)
-        seat.remember_log()
+        election, _ = check_fixed(seat.told, seat.keys)
+        seat.note()
         if not as_json:
-            for line in election_words(seat.ballot, election):
+            for line in election_words(seat.told, election):
                 typer.echo(line)
         heard = fingerprint or typer.prompt(
             "Mã băm nghe được từ người giữ khóa khác / the fingerprint another trustee reads out",
@@ -210,13 +210,13 @@ def drill(
     """
     options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
     with seated(options, cycle, ballot, office) as seat:
-        election, trustees = check_fixed(seat.ballot, seat.keys)
+        election, trustees = check_fixed(seat.told, seat.keys)
         seat.desk.confirmed(election)
-        seat.remember_log()
+        seat.note()
         passphrase = ask_passphrase(seat.settings, seat.desk.folder, passphrase_file, new=False)
-        event = drilled(seat.ballot, trustees, seat.place, seat.desk, passphrase, secrets.randbelow)
+        event = drilled(seat.told, trustees, seat.place, seat.desk, passphrase, secrets.randbelow)
         client = seat.settings.client(wait=wait)
-        item = publish(client, seat.ballot.subject, event, seat.event_name("drill"))
+        item = publish(client, seat.told.subject, event, seat.event_name("drill"))
         finish(item, as_json=as_json, owner=seat.place.owner)
 
 
@@ -248,21 +248,21 @@ def decrypt(
     """
     options = Where(key_file, kid, source, origin, url, outbox, archive, policy, custody, key_store)
     with seated(options, cycle, ballot, office) as seat:
-        if seat.ballot.result is not None:
+        if seat.told.result is not None:
             message = "Kết quả đã mở, không cần thêm phần nào. / The result is decrypted; no share is needed."
             show({"owner": seat.place.owner, "needed": False}, [message], as_json=as_json)
             return
-        counted = recount(seat.ballot, seat.keys)
-        seat.remember_log()
+        counted = recount(seat.told, seat.keys)
+        seat.note()
         passphrase = ask_passphrase(seat.settings, seat.desk.folder, passphrase_file, new=False)
         text = seat.desk.decrypt(counted.election, counted.tally, passphrase, secrets.randbelow)
-        owner, published = seat.place.owner, seat.ballot.decryptions
+        owner, published = seat.place.owner, seat.told.decryptions
         read_partial_decryption(counted.election, counted.trustees, counted.tally, owner, text)
         if published.get(owner, text) != text:
             raise OtherKeysError(owner, s.PartiallyDecrypted.TYPE)
         event = s.PartiallyDecrypted(ballot=ballot, owner=owner, decryption=text)
         client = seat.settings.client(wait=wait)
-        item = publish(client, seat.ballot.subject, event, seat.event_name("decrypt"))
+        item = publish(client, seat.told.subject, event, seat.event_name("decrypt"))
         digest = hex_hash(counted.tally.sized_text)
         lines = [
             f"Đã đếm lại {counted.tally.counted} phiếu / ballots counted again",
@@ -305,12 +305,12 @@ def destroy(
         note(f"Xác nhận bằng / confirm with: --confirm {ballot}")
         raise typer.Exit(Exit.USAGE)
     with seated(options, cycle, ballot, office) as seat:
-        needed = seat.log.ballots.open_with(seat.keys)
+        needed = seat.read.ballots.open_with(seat.keys)
         if needed:
             raise StillNeededError(needed)
         event = s.KeyShareDestroyed(ballot=ballot, owner=seat.place.owner, statement=statement)
         client = seat.settings.client(wait=wait)
-        item = publish(client, seat.ballot.subject, event, seat.event_name("destroy"))
+        item = publish(client, seat.told.subject, event, seat.event_name("destroy"))
         if item.state is State.RECORDED:
             seat.desk.destroy()
             if seat.settings.uses_key_store:
