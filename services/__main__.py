@@ -57,7 +57,7 @@ app = typer.Typer(add_completion=False, no_args_is_help=True, help=__doc__)
 
 
 @app.callback()
-def _services() -> None:
+def _describe_command_group() -> None:
     """Thi đua: the system's processes."""
 
 
@@ -74,7 +74,7 @@ def run(
 ) -> None:
     """Run one process until it receives a stop signal."""
     if name == "all":
-        raise typer.Exit(_run_all())
+        raise typer.Exit(_run_all_processes())
     factories = {**PROCESSES, **APART}
     if name not in factories:
         known = ", ".join((*factories, "all"))
@@ -136,7 +136,7 @@ def provision(
     ] = False,
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
-    from services.tools.operations.provision import Provision, check_log_name  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.provision import SecretsFolder, check_log_name  # noqa: PLC0415 - not needed to run a service
     from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
 
     try:
@@ -146,14 +146,14 @@ def provision(
     except RejectError as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(1) from None
-    secrets = Provision(folder, owned, *stores)
+    secrets = SecretsFolder(folder, owned, *stores)
     for name in secrets.create_missing_secrets():
         typer.echo(name)
     if mounts:
-        secrets.fill_mounts(origin, os.environ.get("THIDUA_ACCESS"))
+        secrets.populate_container_folders(origin, os.environ.get("THIDUA_ACCESS"))
 
 
-def _run_all() -> int:
+def _run_all_processes() -> int:
     """Run all processes until one exits or a signal arrives, then stop the others."""
     door, page = (f"http://127.0.0.1:{PORTS[name]}" for name in ("door", "ballots"))
     urls = {"THIDUA_DOOR_URL": door, "THIDUA_PAGE_ORIGINS": page, "THIDUA_VOTING_PAGE": page}
@@ -163,18 +163,18 @@ def _run_all() -> int:
         for name in PROCESSES
     ]
 
-    def stop(*_: object) -> None:
-        _terminate(children)
+    def stop_children(*_: object) -> None:
+        _terminate_children(children)
 
-    signal.signal(signal.SIGTERM, stop)
-    signal.signal(signal.SIGINT, stop)
+    signal.signal(signal.SIGTERM, stop_children)
+    signal.signal(signal.SIGINT, stop_children)
     while all(child.poll() is None for child in children):
         time.sleep(0.2)
-    _terminate(children)
+    _terminate_children(children)
     return max(abs(child.wait()) for child in children) and 1
 
 
-def _terminate(children: Sequence[subprocess.Popen[bytes]]) -> None:
+def _terminate_children(children: Sequence[subprocess.Popen[bytes]]) -> None:
     for child in children:
         if child.poll() is None:
             child.terminate()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from fastapi import FastAPI
 
-from services.access.guard import Access
+from services.access.guard import AccessConfiguration
 from services.archive.app import ArchiveComponent
 from services.archive.metrics import ArchiveMetrics
 from services.archive.settings import ReportingSettings
@@ -27,11 +27,11 @@ def create_app(settings: ReportingSettings | None = None) -> FastAPI:
         engine_from_settings(settings),
     )
     metrics = ReportingMetrics()
-    metrics.watch_disk(settings.disks)
+    metrics.watch_disk(settings.monitored_directories)
     projecting = ProjectorComponent(side, engine, settings.archive_dir, metrics)
     sealed = ArchiveComponent(side, engine, settings, metrics, lambda: projecting.position)
     process = LogConsumerProcess("reporting", side, engine, (projecting, sealed), metrics)
-    app = process.app()
+    app = process.create_app()
     page = settings.voting_page
     add_site(
         app,
@@ -40,6 +40,6 @@ def create_app(settings: ReportingSettings | None = None) -> FastAPI:
         sandbox=settings.is_sandbox,
         voting_page=page,
         branding=Branding.from_settings(settings),
-        access=Access.from_settings(settings),
+        access=AccessConfiguration.from_settings(settings),
     )
     return app

@@ -90,7 +90,7 @@ class ParserRunner:
         try:
             if self._idle_timer is not None:
                 self._idle_timer.cancel()
-            result = self._call(parser, args, file)
+            result = self._call_in_subprocess(parser, args, file)
         except BaseException:
             self.close()
             raise
@@ -115,7 +115,7 @@ class ParserRunner:
         with self._lock:
             self.close()
 
-    def _call(
+    def _call_in_subprocess(
         self, parser: Callable[..., Any], args: tuple[Any, ...], file: IO[bytes] | None
     ) -> Any:
         process, connection = self._running_worker()
@@ -167,7 +167,7 @@ PARSERS: Final = ParserRunner(memory_bytes=256 * MEBIBYTE, cpu_seconds=20, wait_
 """The runner for workbooks, Word tables and PDFs. One subprocess fits beside a server in 512 MB; two do not."""
 
 
-def _serve(connection: Connection) -> None:
+def _handle_one_call(connection: Connection) -> None:
     """Handle one call. Running out of memory ends the process, which is how the server learns of it."""
     parser, args, has_file, cpu_seconds = connection.recv()
     _, hard_limit = resource.getrlimit(resource.RLIMIT_CPU)
@@ -208,7 +208,7 @@ def _main() -> None:
     resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
     connection = Connection(sys.stdin.fileno())
     while True:
-        _serve(connection)
+        _handle_one_call(connection)
 
 
 if __name__ == "__main__":

@@ -13,8 +13,8 @@ from starlette.responses import JSONResponse, Response
 from starlette.types import Scope
 
 from services.access.credentials import CURRENT, Credentials, read_credentials
-from services.access.policy import Level, required_level
-from services.access.readers import Denied, Directory, Reader, identify
+from services.access.policy import AccessLevel, required_level
+from services.access.readers import AccessDenial, KeyDirectory, Reader, identify_reader
 from thidua.client._access import CHALLENGE
 from thidua.clock import WallClock
 from thidua.refusals import Code, problem
@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from services.access.publisher_tokens import TokenDigests
     from services.access.settings import AccessSettings
 
-DirectorySource: TypeAlias = Callable[[], Awaitable[Directory | None]]
+DirectorySource: TypeAlias = Callable[[], Awaitable[KeyDirectory | None]]
 """A function that returns a process's current view of the registries, or ``None`` if it has none yet."""
 DenialRenderer: TypeAlias = Callable[[Scope, dict[str, Any]], Awaitable[Response]]
 
@@ -35,7 +35,7 @@ _RETRY_SECONDS: Final = 5
 
 
 @dataclass(frozen=True, slots=True)
-class Access:
+class AccessConfiguration:
     """An installation's access mode, the log's name to which sessions are bound, and the publishers' tokens."""
 
     members_only: bool = False
@@ -43,12 +43,12 @@ class Access:
     tokens: TokenDigests = field(default_factory=dict)
 
     @classmethod
-    def from_settings(cls, settings: AccessSettings) -> Access:
+    def from_settings(cls, settings: AccessSettings) -> AccessConfiguration:
         """Return the configured access rules."""
         return cls(settings.access == "members", settings.origin, settings.token_digests)
 
 
-PUBLIC: Final = Access()
+PUBLIC: Final = AccessConfiguration()
 
 
 class _StreamRevokedError(Exception):
@@ -70,7 +70,7 @@ class Guard:
     def __init__(
         self,
         app: ASGIApp,
-        access: Access,
+        access: AccessConfiguration,
         directory: DirectorySource,
         render_denial: DenialRenderer = problem_response,
     ) -> None:
@@ -90,39 +90,41 @@ class Guard:
         query = scope["query_string"].decode("latin-1")
         level = required_level(scope["method"], scope["path"], query)
         send = _with_privacy_headers(send, level)
-        if level in (Level.SIGNED, Level.OPERATOR):
+        if level in (AccessLevel.SIGNED, AccessLevel.OPERATOR):
             return await self._app(scope, receive, send)
-        reader = await self._identify(credentials, level)
+        reader = await self._identify_reader(credentials, level)
         if isinstance(reader, Reader):
             READER.set(reader)
-        if level is Level.OPEN:
+        if level is AccessLevel.OPEN:
             return await self._app(scope, receive, send)
-        if isinstance(reader, Denied):
-            return await (await self._deny(scope, reader))(scope, receive, send)
+        if isinstance(reader, AccessDenial):
+            return await (await self._build_denial_response(scope, reader))(scope, receive, send)
         try:
             await self._app(scope, receive, self._with_stream_check(send, credentials, level))
         except* _StreamRevokedError:
             await send({"type": "http.response.body"})
         return None
 
-    async def _identify(self, credentials: Credentials, level: Level) -> Reader | Denied:
+    async def _identify_reader(
+        self, credentials: Credentials, level: AccessLevel
+    ) -> Reader | AccessDenial:
         if credentials.access is None:
-            return Denied(Code.SIGN_IN_REQUIRED, {})
+            return AccessDenial(Code.SIGN_IN_REQUIRED, {})
         directory, access = await self._directory(), self._access
         if directory is None:
-            return Denied(Code.BUSY, {"seconds": _RETRY_SECONDS})
-        reader = identify(
+            return AccessDenial(Code.BUSY, {"seconds": _RETRY_SECONDS})
+        reader = identify_reader(
             credentials,
             directory,
             origin=access.origin,
             tokens=access.tokens,
             real_now=self._clock.now(),
         )
-        if isinstance(reader, Reader) and not reader.is_member and level is not Level.SENDER:
-            return Denied(Code.SIGN_IN_REQUIRED, {})
+        if isinstance(reader, Reader) and not reader.is_member and level is not AccessLevel.SENDER:
+            return AccessDenial(Code.SIGN_IN_REQUIRED, {})
         return reader
 
-    async def _deny(self, scope: Scope, denied: Denied) -> Response:
+    async def _build_denial_response(self, scope: Scope, denied: AccessDenial) -> Response:
         response = await self._render_denial(scope, problem(denied.code, denied.facts))
         if response.status_code == HTTPStatus.UNAUTHORIZED:
             response.headers["www-authenticate"] = f'{CHALLENGE} realm="thidua"'
@@ -130,31 +132,35 @@ class Guard:
             response.headers["retry-after"] = str(_RETRY_SECONDS)
         return response
 
-    def _with_stream_check(self, send: Send, credentials: Credentials, level: Level) -> Send:
+    def _with_stream_check(self, send: Send, credentials: Credentials, level: AccessLevel) -> Send:
         """Check the credentials again before each part of an event stream, which may outlive them."""
         is_stream = False
 
-        async def checked_send(message: Message) -> None:
+        async def send_if_still_authorized(message: Message) -> None:
             nonlocal is_stream
             if message["type"] == "http.response.start":
                 media_type = Headers(raw=message["headers"]).get("content-type", "")
                 is_stream = media_type.startswith("text/event-stream")
-            elif is_stream and isinstance(await self._identify(credentials, level), Denied):
+            elif is_stream and isinstance(
+                await self._identify_reader(credentials, level), AccessDenial
+            ):
                 raise _StreamRevokedError
             await send(message)
 
-        return checked_send
+        return send_if_still_authorized
 
 
-def _with_privacy_headers(send: Send, level: Level) -> Send:
+def _with_privacy_headers(send: Send, level: AccessLevel) -> Send:
     """Keep responses out of shared caches and search engines."""
 
-    async def private_send(message: Message) -> None:
+    async def send_with_privacy_headers(message: Message) -> None:
         if message["type"] == "http.response.start":
             headers = MutableHeaders(scope=message)
-            may_store = level is Level.OPEN and "no-store" not in headers.get("cache-control", "")
+            may_store = level is AccessLevel.OPEN and "no-store" not in headers.get(
+                "cache-control", ""
+            )
             headers["cache-control"] = "private, no-cache" if may_store else "private, no-store"
             headers["x-robots-tag"] = "noindex, nofollow"
         await send(message)
 
-    return private_send
+    return send_with_privacy_headers

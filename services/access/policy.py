@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 from urllib.parse import parse_qsl
 
 
-class Level(Enum):
+class AccessLevel(Enum):
     """What a request must present."""
 
     OPEN = "nothing"
@@ -21,7 +21,7 @@ class Level(Enum):
     OPERATOR = "access to the operator's network; the public proxy does not forward the path"
 
 
-class Rule(NamedTuple):
+class AccessRule(NamedTuple):
     """
     A level for some paths, and for the given methods or else for all.
 
@@ -29,41 +29,58 @@ class Rule(NamedTuple):
     A rule also covers the English page under ``/en``.
     """
 
-    level: Level
+    level: AccessLevel
     paths: str
     methods: str = ""
 
 
 _READ: Final = "GET HEAD"
 POLICY: Final = (
-    Rule(Level.OPERATOR, "/health/** /metrics /asyncapi/** /asyncapi.json"),
+    AccessRule(AccessLevel.OPERATOR, "/health/** /metrics /asyncapi/** /asyncapi.json"),
     # Decided results and checkpoints.
-    Rule(Level.OPEN, "/ket-qua /archive/checkpoint /archive/checkpoints/*", _READ),
-    Rule(Level.OPEN, "/v1/archive /v1/status", _READ),
+    AccessRule(AccessLevel.OPEN, "/ket-qua /archive/checkpoint /archive/checkpoints/*", _READ),
+    AccessRule(AccessLevel.OPEN, "/v1/archive /v1/status", _READ),
     # Signing in, invitations and help.
-    Rule(Level.OPEN, "/dang-nhap /dang-nhap/khoa/* /tham-gia /tham-gia/* /cai-dat", _READ),
-    Rule(Level.OPEN, "/tro-giup", _READ),
+    AccessRule(
+        AccessLevel.OPEN, "/dang-nhap /dang-nhap/khoa/* /tham-gia /tham-gia/* /cai-dat", _READ
+    ),
+    AccessRule(AccessLevel.OPEN, "/tro-giup", _READ),
     # Files and catalogues that are the same in every installation.
-    Rule(Level.OPEN, "/static/** /ban-lam-viec/tep/*.js /ban-lam-viec/tep/*/*.js", _READ),
-    Rule(Level.OPEN, "/bo-phieu /bo-phieu/*.html /bo-phieu/*.js /bo-phieu/*.css", _READ),
-    Rule(Level.OPEN, "/bo-phieu/*.svg /v1/event-types/** /v1/refusals/**", _READ),
-    Rule(Level.OPEN, "/v1/openapi.json /v1/door/openapi.json", _READ),
+    AccessRule(
+        AccessLevel.OPEN, "/static/** /ban-lam-viec/tep/*.js /ban-lam-viec/tep/*/*.js", _READ
+    ),
+    AccessRule(
+        AccessLevel.OPEN, "/bo-phieu /bo-phieu/*.html /bo-phieu/*.js /bo-phieu/*.css", _READ
+    ),
+    AccessRule(AccessLevel.OPEN, "/bo-phieu/*.svg /v1/event-types/** /v1/refusals/**", _READ),
+    AccessRule(AccessLevel.OPEN, "/v1/openapi.json /v1/door/openapi.json", _READ),
     # The door.
-    Rule(Level.SIGNED, "/v1/events", "POST"),
-    Rule(Level.SIGNED, "/v1/drafts/** /v1/evidence/uploads/**"),
-    Rule(Level.SIGNED, "/v1/evidence/*/**", "GET POST DELETE"),
-    Rule(Level.SENDER, "/v1/keys/**/head /v1/receipts/*"),
-    Rule(Level.MEMBER, "/v1/evidence/** /v1/publishers/**"),
+    AccessRule(AccessLevel.SIGNED, "/v1/events", "POST"),
+    AccessRule(AccessLevel.SIGNED, "/v1/drafts/** /v1/evidence/uploads/**"),
+    AccessRule(AccessLevel.SIGNED, "/v1/evidence/*/**", "GET POST DELETE"),
+    AccessRule(AccessLevel.SENDER, "/v1/keys/**/head /v1/receipts/*"),
+    AccessRule(AccessLevel.MEMBER, "/v1/evidence/** /v1/publishers/**"),
     # The voting page's data.
-    Rule(Level.MEMBER, "/bo-phieu/*.json"),
+    AccessRule(AccessLevel.MEMBER, "/bo-phieu/*.json"),
     # The portal: pages, the desk, exports and documents.
-    Rule(Level.MEMBER, "/ /nam/** /don-vi/** /cum/** /tim /du-lieu-mo/** /nop-excel/**"),
-    Rule(Level.MEMBER, "/su-kien/** /dinh-chinh/** /tu-choi /de-rieng /kiem-tra /bien-nhan"),
-    Rule(Level.MEMBER, "/ban-lam-viec/** /dang-nhap/phien"),
+    AccessRule(
+        AccessLevel.MEMBER, "/ /nam/** /don-vi/** /cum/** /tim /du-lieu-mo/** /nop-excel/**"
+    ),
+    AccessRule(
+        AccessLevel.MEMBER, "/su-kien/** /dinh-chinh/** /tu-choi /de-rieng /kiem-tra /bien-nhan"
+    ),
+    AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien"),
     # The portal: the API and the archive.
-    Rule(Level.MEMBER, "/v1/cycles/** /v1/units/** /v1/clusters/** /v1/keys /v1/outcome"),
-    Rule(Level.MEMBER, "/v1/timeline/** /v1/corrections /v1/entries/** /v1/refused/** /v1/parked"),
-    Rule(Level.MEMBER, "/v1/fingerprints /v1/receipt /v1/proofs/* /v1/checks /archive/**"),
+    AccessRule(
+        AccessLevel.MEMBER, "/v1/cycles/** /v1/units/** /v1/clusters/** /v1/keys /v1/outcome"
+    ),
+    AccessRule(
+        AccessLevel.MEMBER,
+        "/v1/timeline/** /v1/corrections /v1/entries/** /v1/refused/** /v1/parked",
+    ),
+    AccessRule(
+        AccessLevel.MEMBER, "/v1/fingerprints /v1/receipt /v1/proofs/* /v1/checks /archive/**"
+    ),
 )
 """The first matching rule applies. A test fails for a route that has none."""
 
@@ -71,26 +88,32 @@ _MEMBER_PARAMETERS: Final = frozenset({"as_of", "bang"})
 """The query parameters that request an earlier state or a table export, which only members get."""
 
 
-def find_rule(method: str, path: str) -> Rule | None:
+def find_rule(method: str, path: str) -> AccessRule | None:
     """Return the first rule that covers a request, or ``None``."""
     for rule in POLICY:
-        if (not rule.methods or method in rule.methods.split()) and _pattern(rule).fullmatch(path):
+        if (not rule.methods or method in rule.methods.split()) and _compile_path_pattern(
+            rule
+        ).fullmatch(path):
             return rule
     return None
 
 
-def required_level(method: str, path: str, query: str = "") -> Level:
+def required_level(method: str, path: str, query: str = "") -> AccessLevel:
     """Return what a request must present; *path* is percent-decoded, as the router sees it."""
     rule = find_rule(method, path)
     # A file server resolves dot segments, so they could lead from an open folder to a closed one.
     if rule is None or ".." in path.split("/"):
-        return Level.MEMBER
+        return AccessLevel.MEMBER
     names = {name for name, _ in parse_qsl(query, keep_blank_values=True)}
-    return Level.MEMBER if rule.level is Level.OPEN and names & _MEMBER_PARAMETERS else rule.level
+    return (
+        AccessLevel.MEMBER
+        if rule.level is AccessLevel.OPEN and names & _MEMBER_PARAMETERS
+        else rule.level
+    )
 
 
 @cache
-def _pattern(rule: Rule) -> re.Pattern[str]:
+def _compile_path_pattern(rule: AccessRule) -> re.Pattern[str]:
     paths = "|".join(
         re.escape(path).replace(r"/\*\*", "(/.*)?").replace(r"\*", "[^/]+")
         for path in rule.paths.split()

@@ -30,15 +30,15 @@ def read_tokens(text: str) -> dict[str, tuple[bytes, ...]]:
                 "THIDUA_PUBLISHER_TOKENS",
                 f"line {number}: expected a publisher's code and a token of at least 16 characters",
             )
-        tokens[parts[0]] = (*tokens.get(parts[0], ()), _digest(parts[1]))
+        tokens[parts[0]] = (*tokens.get(parts[0], ()), _hash_token(parts[1]))
     return tokens
 
 
 def lacks_token(tokens: TokenDigests, publisher: str, presented: str | None) -> bool:
     """Return whether *publisher* needs a token and *presented* is none of its tokens."""
-    digests, digest = tokens.get(publisher), _digest(presented or "")
+    digests, digest = tokens.get(publisher), _hash_token(presented or "")
     return digests is not None and not any([compare_digest(digest, known) for known in digests])  # noqa: C419 - compare all, so that timing leaks nothing
 
 
-def _digest(token: str) -> bytes:
+def _hash_token(token: str) -> bytes:
     return hashlib.sha256(token.encode()).digest()

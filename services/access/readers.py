@@ -34,13 +34,13 @@ _SKEW_SECONDS: Final = 300
 
 
 @dataclass(frozen=True, slots=True)
-class Directory:
+class KeyDirectory:
     """The registries of all authorities, and the log's time, which is simulated in a sandbox."""
 
     registries: Sequence[Registry]
     now: datetime
 
-    def key(self, kid: str) -> Key | None:
+    def find_key(self, kid: str) -> Key | None:
         """Return a registered key or an invitation's one-time key."""
         keys = (registry.event_key(kid) for registry in self.registries)
         return next((key for key in keys if key is not None), None)
@@ -53,31 +53,31 @@ class Reader(NamedTuple):
     is_member: bool = True
 
 
-class Denied(NamedTuple):
+class AccessDenial(NamedTuple):
     """The reason why credentials are not accepted."""
 
     code: Code
     facts: dict[str, object]
 
 
-def identify(
+def identify_reader(
     credentials: Credentials,
-    directory: Directory,
+    directory: KeyDirectory,
     *,
     origin: str,
     tokens: TokenDigests,
     real_now: datetime,
-) -> Reader | Denied:
+) -> Reader | AccessDenial:
     """Return the reader who presents *credentials*, or the reason for denying access."""
     if credentials.access is None:
-        return Denied(Code.SIGN_IN_REQUIRED, {})
+        return AccessDenial(Code.SIGN_IN_REQUIRED, {})
     if credentials.access.startswith(READ_TOKEN_PREFIX):
-        return _token_holder(credentials.access, directory, local_day(real_now))
-    key = _session_key(credentials.access, directory, origin, int(real_now.timestamp()))
-    if isinstance(key, Denied):
+        return _identify_token_holder(credentials.access, directory, local_day(real_now))
+    key = _verify_session_key(credentials.access, directory, origin, int(real_now.timestamp()))
+    if isinstance(key, AccessDenial):
         return key
     if key.status == "revoked" or key.has_expired(directory.now):
-        return Denied(Code.KEY_EXPIRED, {"kid": key.kid, "status": key.status})
+        return AccessDenial(Code.KEY_EXPIRED, {"kid": key.kid, "status": key.status})
     return (
         check_unit_active(key.owner, directory.registries, local_day(directory.now))
         or check_client_token(key.owner, tokens, credentials.client_token)
@@ -85,17 +85,19 @@ def identify(
     )
 
 
-def check_unit_active(owner: str, registries: Iterable[Registry], day: date) -> Denied | None:
+def check_unit_active(owner: str, registries: Iterable[Registry], day: date) -> AccessDenial | None:
     """Deny the keys of a unit that was dissolved, merged or split on or before *day*."""
     _, kind, code = owner.split("/")
     for registry in registries if kind == "units" else ():
         unit = None if code in registry.referenced else registry.units.get(code)
         if unit is not None and unit.ended is not None and unit.ended <= day:
-            return Denied(Code.UNIT_ENDED, {"given": code, "date": str(unit.ended)})
+            return AccessDenial(Code.UNIT_ENDED, {"given": code, "date": str(unit.ended)})
     return None
 
 
-def check_client_token(owner: str, tokens: TokenDigests, presented: str | None) -> Denied | None:
+def check_client_token(
+    owner: str, tokens: TokenDigests, presented: str | None
+) -> AccessDenial | None:
     """Deny a publisher who has a bearer token and does not present it."""
     code = owner.rpartition("/")[2]
     if not lacks_token(tokens, code, presented):
@@ -105,10 +107,12 @@ def check_client_token(owner: str, tokens: TokenDigests, presented: str | None) 
         "path": "Authorization",
         "expected": Shape.BEARER,
     }
-    return Denied(Code.CLIENT_UNPROVEN, facts)
+    return AccessDenial(Code.CLIENT_UNPROVEN, facts)
 
 
-def _token_holder(token: str, directory: Directory, today: date) -> Reader | Denied:
+def _identify_token_holder(
+    token: str, directory: KeyDirectory, today: date
+) -> Reader | AccessDenial:
     digest = read_token_digest(token)
     # Digests are public, so another authority could repeat one: a single revocation must suffice.
     issued = [
@@ -118,23 +122,25 @@ def _token_holder(token: str, directory: Directory, today: date) -> Reader | Den
     ]
     if issued and all(read_token.is_valid(today) for read_token in issued):
         return Reader(issued[0].name)
-    return Denied(Code.READ_TOKEN_INVALID, {})
+    return AccessDenial(Code.READ_TOKEN_INVALID, {})
 
 
-def _session_key(token: str, directory: Directory, origin: str, now: int) -> Key | Denied:
+def _verify_session_key(
+    token: str, directory: KeyDirectory, origin: str, now: int
+) -> Key | AccessDenial:
     """Return the key that signed a current session for this log."""
     try:
         jws = parse_jws(token, SESSION_TYPE)
         session = Session.model_validate_json(jws.payload)
     except (MalformedError, ValidationError):
-        return Denied(Code.SIGN_IN_REQUIRED, {})
-    key = directory.key(jws.kid)
+        return AccessDenial(Code.SIGN_IN_REQUIRED, {})
+    key = directory.find_key(jws.kid)
     if key is None:
-        return Denied(Code.KEY_UNKNOWN, {"kid": jws.kid})
+        return AccessDenial(Code.KEY_UNKNOWN, {"kid": jws.kid})
     is_current = now - _SKEW_SECONDS <= session.exp <= now + MAX_SESSION_SECONDS + _SKEW_SECONDS
     if session.aud == origin and is_current and _is_signed_by(token, key.spki, key.alg):
         return key
-    return Denied(Code.SIGN_IN_REQUIRED, {})
+    return AccessDenial(Code.SIGN_IN_REQUIRED, {})
 
 
 @lru_cache(maxsize=1024)

@@ -47,9 +47,9 @@ def create_archive(settings: ReportingSettings | None = None) -> FastAPI:
         engine_from_settings(settings),
         ArchiveMetrics(),
     )
-    metrics.watch_disk(settings.disks)
+    metrics.watch_disk(settings.monitored_directories)
     sealed = ArchiveComponent(side, engine, settings, metrics)
-    return LogConsumerProcess("archive", side, engine, (sealed,), metrics).app()
+    return LogConsumerProcess("archive", side, engine, (sealed,), metrics).create_app()
 
 
 class ReadModelPositionPoller:
@@ -112,9 +112,11 @@ class ArchiveComponent:
         metrics: ArchiveMetrics,
         projected: Callable[[], int] | None = None,
     ) -> None:
-        policy = settings.policy()
+        policy = settings.load_witness_policy()
         self.archive = Archive(
-            settings.archive_dir, settings.signer(), lambda: Authenticity(settings.origin)
+            settings.archive_dir,
+            settings.load_checkpoint_signer(),
+            lambda: Authenticity(settings.origin),
         )
         self._metrics, self._engine = metrics, engine
         self._own_policy = settings.self_verification_policy(policy)
@@ -129,7 +131,8 @@ class ArchiveComponent:
             {
                 "the projector": projected or self._projected_position,
                 "a witness": lambda: max(
-                    (cosigner.largest_size_ahead for cosigner in self._cosigners), default=0
+                    (cosigner.largest_log_size_seen_by_witnesses for cosigner in self._cosigners),
+                    default=0,
                 ),
             },
             lambda: check_read_model_history(engine, side.log, self.archive),
@@ -147,12 +150,12 @@ class ArchiveComponent:
         return self.sealing.position
 
     @property
-    def faults(self) -> list[str]:
+    def readiness_problems(self) -> list[str]:
         """The reasons why entries cannot be archived or writes to the log are blocked."""
-        return self.sealing.faults
+        return self.sealing.readiness_problems
 
     @property
-    def halted(self) -> bool:
+    def is_halted(self) -> bool:
         """Whether the archive has stopped after a fatal error."""
         return bool(self.follower.halted or self.sealing.fault)
 

@@ -104,7 +104,7 @@ class AutoTrimmer:
         backup's entries differ from the archive's.
         """
         final = latest_final_checkpoint(self._archive.public, self._policy)
-        files, copy = self._archive.files(), read_checkpoint(note)
+        files, copy = self._archive.tile_folder(), read_checkpoint(note)
         self._policy.check(copy)
         if copy.size > files.size or files.root(copy.size) != copy.root:
             raise NotTrimmedError("bản sao của lịch sử khác", "the copy is of another history")

@@ -76,7 +76,9 @@ def store_check(folder: Path, check: Check) -> None:
     write_whole(folder / FILE, json.dumps(kept, ensure_ascii=False).encode())
 
 
-def check_from_report(document: dict[str, Any], at: str, witnesses: tuple[str, ...]) -> Check:
+def check_result_from_report(
+    document: dict[str, Any], at: str, witnesses: tuple[str, ...]
+) -> Check:
     """Build a :class:`Check` from the JSON report of ``thidua verify``."""
     if document["fails"]:
         verdict = Verdict.FAILS
@@ -108,7 +110,7 @@ def status_indicators(check: Check | None) -> list[StatusIndicator]:
 
 
 def _build_indicator(name: str, results: list[dict[str, Any]]) -> StatusIndicator:
-    labelled = tuple({**result, **_check_labels(result["check"])} for result in results)
+    labelled = tuple({**result, **_labels_for_checks(result["check"])} for result in results)
     failing = [result for result in results if result["verdict"] == Verdict.FAILS]
     if failing:
         positions = [result["position"] for result in failing if result["position"] is not None]
@@ -118,7 +120,7 @@ def _build_indicator(name: str, results: list[dict[str, Any]]) -> StatusIndicato
     return StatusIndicator(name, "holds" if all_passed else "not-checked", labelled)
 
 
-def _check_labels(check: str) -> dict[str, str]:
+def _labels_for_checks(check: str) -> dict[str, str]:
     labels = CHECKS[check]
     return {
         "title_vi": labels.title_vi,

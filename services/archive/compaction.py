@@ -91,10 +91,10 @@ class ArchiveCompactor:
         notes, removed = KeptNotes(self._archive.public, folder), 0
         unprocessed = range(self._packed_until[folder], self._archive.position + 1)
         unpacked = [position for position in notes.alone() if position in unprocessed]
-        for positions in _group_by_pack(
-            _skip_last_of_each_day(self._archive.files(), unpacked, until)
+        for positions in _group_by_pack_file(
+            _exclude_last_checkpoint_of_each_day(self._archive.tile_folder(), unpacked, until)
         ):
-            self._archive.pack(notes, positions)
+            self._archive.pack_checkpoints(notes, positions)
             removed += len(positions)
         self._packed_until[folder] = max(
             (note_position for note_position in unpacked if note_position <= until), default=0
@@ -102,7 +102,9 @@ class ArchiveCompactor:
         return removed
 
 
-def _skip_last_of_each_day(files: TileFolder, positions: list[int], until: int) -> Iterator[int]:
+def _exclude_last_checkpoint_of_each_day(
+    files: TileFolder, positions: list[int], until: int
+) -> Iterator[int]:
     """
     Yield the given log positions up to a limit (*until*), skipping the last position of each day.
 
@@ -111,16 +113,16 @@ def _skip_last_of_each_day(files: TileFolder, positions: list[int], until: int) 
     bundle = lru_cache(maxsize=2)(files.bundle)
 
     @lru_cache(maxsize=2)
-    def day(position: int) -> date:
+    def arrival_day(position: int) -> date:
         index, offset = divmod(position - 1, WIDTH)
         return local_day(from_ms(arrival_of(bundle(index)[offset])))
 
     for position, following in pairwise(positions):
-        if position <= until and day(position) == day(following):
+        if position <= until and arrival_day(position) == arrival_day(following):
             yield position
 
 
-def _group_by_pack(positions: Iterator[int]) -> Iterator[list[int]]:
+def _group_by_pack_file(positions: Iterator[int]) -> Iterator[list[int]]:
     """Group log positions by the merged file (pack) in which their signed files are stored."""
     for _, group in groupby(positions, lambda position: position // PACKED):
         yield list(group)

@@ -51,7 +51,7 @@ class WitnessPoller:
         self._seen: dict[str, int] = {}
 
     @property
-    def largest_size_ahead(self) -> int:
+    def largest_log_size_seen_by_witnesses(self) -> int:
         """The largest log size that an independent server (witness) has seen beyond the archive's end, or 0 if none has."""
         return max(self.ahead.values(), default=0)
 
@@ -81,7 +81,7 @@ class WitnessPoller:
         return [item for item in self.policy.urls.items() if item[0] in self.policy.witnesses]
 
     async def _submit_checkpoint(self, name: str, url: str, checkpoint: Checkpoint) -> str | None:
-        files = self.archive.files(checkpoint.size)
+        files = self.archive.tile_folder(checkpoint.size)
         for _ in range(MAX_ATTEMPTS):
             old = self._seen.get(name, 0)
             try:
@@ -150,7 +150,7 @@ class CosignatureCollector(WitnessPoller):
             except ArchiveFaultError as error:
                 log.warning("witness_signed_wrongly", witness=name, reason=str(error))
         if cosigned != checkpoint:
-            await asyncio.to_thread(self._writer_archive.store_cosigned, cosigned)
+            await asyncio.to_thread(self._writer_archive.store_cosigned_checkpoint, cosigned)
         quorum = self.policy.check(cosigned)
         level = log.info if quorum.reached else log.warning
         level(

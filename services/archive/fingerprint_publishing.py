@@ -13,7 +13,7 @@ from services.reporting.fingerprint import (
     IDLE_TIME_RATIO,
     fingerprints_of_snapshot,
     is_built_by_this_release,
-    versions,
+    projection_versions,
 )
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.tlog.prints import FOLDER, PublishedPrints
@@ -86,7 +86,7 @@ def publish_fingerprints(
 
     The log must already be archived up to that position.
     """
-    published = PublishedPrints(archive.signer.name, position, prints, versions())
+    published = PublishedPrints(archive.signer.name, position, prints, projection_versions())
     path = archive.public / published.path
     if not path.exists():
         write_whole(path, published.signed(archive.signer).encode())

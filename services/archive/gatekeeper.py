@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 import structlog
 from redis.exceptions import RedisError
 
-from services.archive.store import sealed_pages
+from services.archive.store import archived_page_reader
 from thidua.errors import RetryError
 from thidua.log import EntryError
 
@@ -47,7 +47,7 @@ async def compare_log_with_archive(archive: SealedLog, event_log: EventLog) -> s
     first_position = first[0].position if first else archive.position + 1
     if first_position > archive.position + 1:
         return f"the log begins at position {first_position}, but only {archive.position} entries are sealed"
-    pages = sealed_pages(archive, PAGE, first_position - 1)
+    pages = archived_page_reader(archive, PAGE, first_position - 1)
     while (page := await asyncio.to_thread(next, pages, None)) is not None:
         after, sealed = page
         try:
@@ -69,12 +69,12 @@ def _first_differing_position(
     return None
 
 
-class Gatekeeper:
+class WriteGateController:
     """
     The controller that allows writes to the log only while the log in Redis matches its archive.
 
     ``check`` is called frequently, and costs two Redis requests while nothing has changed.
-    ``compare_next_slice`` compares some of the archived entries on each call, to detect changes while the
+    ``compare_next_log_range`` compares some of the archived entries on each call, to detect changes while the
     server runs.
 
     The argument *followers* provides the positions that other processes have reached. If the log ends before
@@ -98,24 +98,24 @@ class Gatekeeper:
         self._trimming = trimming
         self._patrol_position = 0
 
-    async def check(self) -> bool:
+    async def open_gate_if_safe(self) -> bool:
         """Allow writes to the log if that is safe, and return whether they are allowed."""
         gate = await self.log.gate()
-        stored_gate = self.archive.gate()
+        stored_gate = self.archive.read_gate_state()
         is_verified = gate.is_open and stored_gate.is_open and stored_gate.run_id == gate.run_id
         # A log can be emptied and reinitialised without a restart of the server.
         if is_verified and await self._truncation_reason() is None:
             return True
-        return await self.compare_and_open(gate.run_id)
+        return await self.compare_log_and_open_gate(gate.run_id)
 
-    async def compare_and_open(self, run_id: str) -> bool:
+    async def compare_log_and_open_gate(self, run_id: str) -> bool:
         """
         Compare the whole log with the archive, and allow writes until Redis next restarts if they match.
 
         Otherwise block writes and record the reason.
         """
         reason = (
-            self.archive.alarm()
+            self.archive.read_alarm()
             or await self._truncation_reason()
             # Check this before the slow comparison, because it is retried for as long as the database is
             # down.
@@ -131,7 +131,7 @@ class Gatekeeper:
             log.info("gate_opened", run_id=run_id, sealed=self.archive.position)
             return True
         await self.log.open_gate(CLOSED)
-        stored_gate = self.archive.gate()
+        stored_gate = self.archive.read_gate_state()
         if (stored_gate.run_id, stored_gate.is_open, stored_gate.reason) != (run_id, False, reason):
             await asyncio.to_thread(
                 self.archive.store_gate_state, run_id, is_open=False, reason=reason
@@ -150,7 +150,7 @@ class Gatekeeper:
                 return f"the log ends at position {tail}, but {name} has followed to {end}"
         return None
 
-    async def compare_next_slice(self) -> bool:
+    async def compare_next_log_range(self) -> bool:
         """Compare the next range of archived entries with the log, and block writes if one was changed or removed."""
         sealed, after = self.archive.position, self._patrol_position
         outline = await self.log.outline()
@@ -161,7 +161,7 @@ class Gatekeeper:
         mismatch = outline.fault() or outline.first > sealed + 1
         if not mismatch and after < until:
             archived = await asyncio.to_thread(
-                lambda: list(self.archive.files().entries(after, until))
+                lambda: list(self.archive.tile_folder().entries(after, until))
             )
             try:
                 in_redis = await self.log.read(after, until - after)
@@ -169,7 +169,7 @@ class Gatekeeper:
             except EntryError:
                 mismatch = True
         # The full comparison then reports the position.
-        return not mismatch or await self.compare_and_open((await self.log.gate()).run_id)
+        return not mismatch or await self.compare_log_and_open_gate((await self.log.gate()).run_id)
 
     async def run(self, *, every: float = 0.5) -> None:
         """
@@ -181,8 +181,8 @@ class Gatekeeper:
             try:
                 # Run these in sequence: entries trimmed during a comparison would appear to be lost.
                 if (
-                    await self.check()
-                    and await self.compare_next_slice()
+                    await self.open_gate_if_safe()
+                    and await self.compare_next_log_range()
                     and self._trimming is not None
                 ):
                     await self._trimming.trim_or_back_off(asyncio.get_running_loop().time())

@@ -40,7 +40,7 @@ async def check_read_model_history(
     entries = await event_log.read(position - 1, 1)
     if not entries or entries[0].position != position:
         # The entry was trimmed from Redis, so it must be in the archive.
-        files = archive.files()
+        files = archive.tile_folder()
         entries = [
             read_entry(entry_position, raw)
             for entry_position, raw in files.entries(position - 1, position)
@@ -63,7 +63,7 @@ def _last_projected_entry(engine: Engine) -> tuple[int, str] | None:
         return None
     try:
         with read_snapshot(engine) as read:
-            rows = read.newest(timeline, "position", most=1)
+            rows = read.newest_rows(timeline, "position", most=1)
     except NoReadModelsError:
         return None
     return (rows[0]["position"], rows[0]["hash"]) if rows else None

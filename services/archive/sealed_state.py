@@ -32,7 +32,7 @@ CREATE TABLE IF NOT EXISTS state (format INTEGER PRIMARY KEY, tree BLOB NOT NULL
 """
 
 
-class SealedState:
+class VerifierStateCache:
     """
     The SQLite file that caches the state needed to verify new log entries.
 
@@ -63,7 +63,7 @@ class SealedState:
         """Mark an event id as used."""
         self._unsaved_ids.add(used)
 
-    def resume(self, authentic: Authenticity, files: TileFolder) -> None:
+    def load_into_verifier(self, authentic: Authenticity, files: TileFolder) -> None:
         """
         Load the cached state into the verifier of log entries, if the cache matches the archive's files.
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Final
 import structlog
 from redis.exceptions import RedisError
 
-from services.archive.gatekeeper import CLOSED, PAGE, Gatekeeper
+from services.archive.gatekeeper import CLOSED, PAGE, WriteGateController
 from services.archive.metrics import ArchiveMetrics
 from services.archive.store import ArchiveLockedError
 from thidua.errors import StopError, ThiduaError
@@ -66,12 +66,12 @@ class Sealer:
             broker, stream, self._seal_batch, lambda: f"{self.position}-0", most=PAGE, who="archive"
         )
         self._log = event_log
-        self._gatekeeper = Gatekeeper(archive, event_log, others, history, trimming)
+        self._gatekeeper = WriteGateController(archive, event_log, others, history, trimming)
 
     @property
-    def faults(self) -> list[str]:
+    def readiness_problems(self) -> list[str]:
         """The reasons why this process cannot archive entries or writes to the log are blocked."""
-        gate = self.archive.gate()
+        gate = self.archive.read_gate_state()
         gate_reason = None if gate.is_open else f"gate: {gate.reason}"
         reasons = (self.fault, gate_reason, self.follower.halted, self.follower.failing)
         return [fault for fault in reasons if fault]
@@ -98,7 +98,7 @@ class Sealer:
             await self._log.open_gate(CLOSED)
             return
         log.info("sealing_started", position=self.archive.position)
-        await self._gatekeeper.check()
+        await self._gatekeeper.open_gate_if_safe()
 
     async def run(self) -> None:
         """

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
-from services.archive.check_results import check_from_report, read_checks, store_check
+from services.archive.check_results import check_result_from_report, read_checks, store_check
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.reporting.fingerprint import IDLE_TIME_RATIO
 from thidua.clock import format_instant, parse_instant
@@ -94,7 +94,7 @@ async def verify_archive(archive: SealedLog, policy: Policy, now: Callable[[], d
         document: dict[str, Any] = json.loads(stdout)
     except ValueError:
         raise SelfCheckError(stderr.decode(errors="replace")[-400:]) from None
-    check = check_from_report(
+    check = check_result_from_report(
         document, format_instant(now()), _cosigning_witnesses(archive, policy)
     )
     store_check(archive.folder, check)

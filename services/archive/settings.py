@@ -39,7 +39,7 @@ class ReportingSettings(ArchiveReaderSettings):
     """The Redis data directory, if this machine can see it. It is used only to monitor free disk space."""
 
     @property
-    def disks(self) -> dict[str, Path]:
+    def monitored_directories(self) -> dict[str, Path]:
         """The directories whose free disk space is monitored, by short name."""
         archive_disk = {"archive": self.archive_dir}
         return (
@@ -48,12 +48,12 @@ class ReportingSettings(ArchiveReaderSettings):
             else archive_disk | {"redis": self.redis_folder}
         )
 
-    def signer(self) -> NoteSigner:
+    def load_checkpoint_signer(self) -> NoteSigner:
         """Return the signer of the log's checkpoints."""
         key = SigningKey.from_pem(self.signing_key.get_secret_value().encode())
         return NoteSigner(self.origin, key)
 
-    def policy(self) -> Policy | None:
+    def load_witness_policy(self) -> Policy | None:
         """
         Return the witness policy, or ``None`` if the file is unset or empty.
 
@@ -68,12 +68,12 @@ class ReportingSettings(ArchiveReaderSettings):
             parsed = read_policy(text)
         except (OSError, ValueError, ArchiveFaultError) as error:
             raise SettingsError("THIDUA_WITNESSES", str(error)) from None
-        log_key = self.signer().public
+        log_key = self.load_checkpoint_signer().public
         if parsed.log != log_key:
             raise SettingsError("THIDUA_WITNESSES", f"expected: log {log_key.vkey}")
         return parsed
 
     def self_verification_policy(self, policy: Policy | None) -> Policy:
         """Return the trust policy that the archive verifies itself against: *policy*, or else one with only the log's key."""
-        effective = policy or Policy(self.signer().public)
+        effective = policy or Policy(self.load_checkpoint_signer().public)
         return replace(effective, root_spki=effective.root_spki or self.root_spki)

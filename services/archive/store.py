@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Final
 
 import structlog
 
-from services.archive.sealed_state import SealedState
+from services.archive.sealed_state import VerifierStateCache
 from thidua.audit.authentic import NotAuthenticError
 from thidua.errors import LogCorruptError, RetryError, StopError
 from thidua.journal import Journal
@@ -104,12 +104,12 @@ class SealedLog:
         newest = self.checkpoint()
         return newest.size if newest else 0
 
-    def files(self, size: int | None = None) -> TileFolder:
+    def tile_folder(self, size: int | None = None) -> TileFolder:
         """Return the Merkle tree files (tiles) for the latest checkpoint, or for the first *size* entries if given."""
         newest = self.checkpoint()
         return TileFolder(self.public, (newest.size if newest else 0) if size is None else size)
 
-    def gate(self) -> GateState:
+    def read_gate_state(self) -> GateState:
         """Return the last stored record of whether writes to the log are allowed."""
         try:
             return GateState(**json.loads((self.folder / _GATE_FILE).read_bytes()))
@@ -137,7 +137,7 @@ class SealedLog:
         with journal.locked():
             journal.read()
             journal.append([dict(lifted)])
-        _write_gate_state(self.folder, replace(self.gate(), alarm=None))
+        _write_gate_state(self.folder, replace(self.read_gate_state(), alarm=None))
 
 
 class Archive(SealedLog):
@@ -155,8 +155,8 @@ class Archive(SealedLog):
         self.signer = signer
         self._authenticity = authenticity
         self._authentic = authenticity()
-        self._state = SealedState(folder)
-        self._status = SealedHead(0, EMPTY_ROOT)
+        self._state = VerifierStateCache(folder)
+        self._status = ArchiveHead(0, EMPTY_ROOT)
         self._gate = GateState()
         self._writer: TileWriter | None = None
         self._lock_descriptor: int | None = None
@@ -180,7 +180,7 @@ class Archive(SealedLog):
         try:
             with self._thread_lock:
                 self._load_from_disk()
-                self._gate = self.gate()
+                self._gate = self.read_gate_state()
         except Exception:
             self.stop()
             raise
@@ -237,11 +237,11 @@ class Archive(SealedLog):
         with self._thread_lock:
             self._set_gate_state(GateState(run_id, is_open, reason, self._gate.alarm))
 
-    def alarm(self) -> str | None:
+    def read_alarm(self) -> str | None:
         """Return the error that blocks writes to the log until an operator has investigated it, or ``None``."""
         return self._gate.alarm
 
-    def store_cosigned(self, checkpoint: Checkpoint) -> None:
+    def store_cosigned_checkpoint(self, checkpoint: Checkpoint) -> None:
         """Store one of this archive's checkpoints again, with the signatures that witness servers have added to it."""
         with self._thread_lock:
             raw = checkpoint.note.encode()
@@ -249,7 +249,7 @@ class Archive(SealedLog):
             if checkpoint.size == self.position:
                 write_whole(self.public / CHECKPOINT, raw)
 
-    def pack(self, notes: KeptNotes, positions: Sequence[int]) -> None:
+    def pack_checkpoints(self, notes: KeptNotes, positions: Sequence[int]) -> None:
         """Merge stored checkpoints into one file, holding the lock so that no signatures are added to them meanwhile."""
         with self._thread_lock:
             if self._writer is None:
@@ -282,7 +282,7 @@ class Archive(SealedLog):
         raw = checkpoint.signed(self.signer.line(checkpoint.text)).note.encode()
         write_whole(self.public / kept_path(writer.size), raw)
         write_whole(self.public / CHECKPOINT, raw)
-        self._status = SealedHead(writer.size, root)
+        self._status = ArchiveHead(writer.size, root)
 
     def _load_from_disk(self) -> None:
         checkpoint = self.checkpoint()
@@ -296,14 +296,14 @@ class Archive(SealedLog):
         if checkpoint is not None and writer.root() != checkpoint.root:
             raise ArchiveFaultError(CHECKPOINT, "the root of the tiles", "another")
         authentic, files = self._authenticity(), TileFolder(self.public, size)
-        self._state.resume(authentic, files)
+        self._state.load_into_verifier(authentic, files)
         for position, raw in files.entries(authentic.position):
             authentic.take(read_entry(position, raw), signatures=False)
             if position % _STARTUP_SAVE_INTERVAL == 0:
                 self._state.save(authentic, files.root(position))
         self._authentic = authentic
         self._writer = writer
-        self._status = SealedHead(size, writer.root())
+        self._status = ArchiveHead(size, writer.root())
         self._state.save(authentic, self._status.root)
 
     def _set_gate_state(self, gate: GateState) -> None:
@@ -326,14 +326,14 @@ def _acquire_writer_lock(folder: Path) -> int:
 
 
 @dataclass(frozen=True, slots=True)
-class SealedHead:
+class ArchiveHead:
     """The position of the last archived log entry, and the Merkle root hash at that position."""
 
     position: int
     root: bytes
 
 
-def sealed_pages(
+def archived_page_reader(
     archive: SealedLog, page: int, begins: int = 0
 ) -> Iterator[tuple[int, list[bytes]]]:
     """
@@ -341,6 +341,6 @@ def sealed_pages(
 
     Reading starts after the position given by the argument *begins*.
     """
-    files = archive.files()
+    files = archive.tile_folder()
     for after in range(begins, files.size, page):
         yield after, [raw for _, raw in files.entries(after, after + page)]

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 from pydantic import Field
 
-from services.access.guard import PUBLIC, Access, Guard
-from services.access.readers import Directory
+from services.access.guard import PUBLIC, AccessConfiguration, Guard
+from services.access.readers import KeyDirectory
 from services.access.settings import AccessSettings
 from services.ballots.domain import JUDGE
 from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
@@ -35,44 +35,46 @@ class BallotsSettings(ServiceSettings, AccessSettings):
     """The URL at which browsers reach the door; empty if one proxy serves the door and the voting page at the same origin."""
 
 
-def voting_page(
+def build_voting_page_routes(
     get_knowledge: Callable[[], Knowledge[Cycle]],
     respond: ResponseRunner = respond_immediately,
     *,
     origin: str,
     sandbox: bool,
     door_url: str = "",
-    access: Access = PUBLIC,
+    access: AccessConfiguration = PUBLIC,
 ) -> list[tuple[str, ASGIApp]]:
     """Return the routes of the voting page, which read the service's current state."""
 
-    def setup_document(subject: str, ballot: str) -> dict[str, Any] | None:
+    def ballot_setup_json(subject: str, ballot: str) -> dict[str, Any] | None:
         knowledge = get_knowledge()
         setup = find_setup(knowledge.fold, moment(knowledge.clock_ms), subject, ballot)
         if setup is None:
             return None
-        return setup.document(origin=origin, sandbox=sandbox, door_url=door_url)
+        return setup.to_json_dict(origin=origin, sandbox=sandbox, door_url=door_url)
 
-    def vote_document(subject: str, ballot: str, tracker: str) -> dict[str, Any] | None:
+    def vote_lookup_json(subject: str, ballot: str, tracker: str) -> dict[str, Any] | None:
         knowledge = get_knowledge()
         lookup = find_vote(knowledge.fold, knowledge.position, subject, ballot, tracker)
-        return None if lookup is None else lookup.document()
+        return None if lookup is None else lookup.to_json_dict()
 
-    def running_documents() -> list[dict[str, Any]]:
+    def running_ballots_json() -> list[dict[str, Any]]:
         return [
-            running_ballot.document()
+            running_ballot.to_json_dict()
             for running_ballot in find_running_ballots(get_knowledge().fold)
         ]
 
-    async def directory() -> Directory:
+    async def build_key_directory() -> KeyDirectory:
         knowledge = get_knowledge()
         fold = knowledge.fold
         authorities = dict.fromkeys((fold.founder, *fold.registry(fold.founder).authorities))
         now = moment(knowledge.clock_ms) if sandbox else WallClock().now()
-        return Directory([fold.registry(code) for code in authorities], now)
+        return KeyDirectory([fold.registry(code) for code in authorities], now)
 
-    routes = page_routes(setup_document, vote_document, running_documents, door_url, respond)
-    return [(path, Guard(route, access, directory)) for path, route in routes]
+    routes = page_routes(
+        ballot_setup_json, vote_lookup_json, running_ballots_json, door_url, respond
+    )
+    return [(path, Guard(route, access, build_key_directory)) for path, route in routes]
 
 
 def create_app(settings: BallotsSettings | None = None) -> AsgiFastStream:
@@ -80,14 +82,14 @@ def create_app(settings: BallotsSettings | None = None) -> AsgiFastStream:
     settings = settings or BallotsSettings.from_environment()
     door_url, origin, sandbox = settings.door_url, settings.origin, settings.is_sandbox
 
-    def pages(judging: Judging[Cycle]) -> list[tuple[str, ASGIApp]]:
-        return voting_page(
+    def build_page_routes(judging: Judging[Cycle]) -> list[tuple[str, ASGIApp]]:
+        return build_voting_page_routes(
             lambda: judging.knowledge,
             judging.answered,
             origin=origin,
             sandbox=sandbox,
             door_url=door_url,
-            access=Access.from_settings(settings),
+            access=AccessConfiguration.from_settings(settings),
         )
 
-    return deciding_app(JUDGE, settings, pages)
+    return deciding_app(JUDGE, settings, build_page_routes)

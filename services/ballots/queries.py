@@ -39,7 +39,7 @@ __all__ = [
     "Candidate",
     "Conference",
     "NextVote",
-    "YearEnd",
+    "YearEndState",
     "commendation_titles",
 ]
 
@@ -52,7 +52,7 @@ def commendation_titles(
     return available_titles(context, commendation)
 
 
-class YearEnd:
+class YearEndState:
     """A cycle's year-end conference and award proposals, as the rules see them at one moment."""
 
     def __init__(self, state: Folded[Cycle], subject: str, at: datetime) -> None:
@@ -79,7 +79,7 @@ class YearEnd:
     def officers(self) -> tuple[str, ...]:
         """The acting chair, followed by the deputies."""
         context = self._context
-        registry, frame, day = context.registry, context.frame, context.day
+        registry, frame, day = context.registry, context.shared_cycle_state, context.day
         deputy = acting_deputy(registry, frame, context.before, day, context.version)
         units = (self.chair, deputy, *more_deputies(registry, frame, day, context.version))
         return tuple(dict.fromkeys(unit for unit in units if unit is not None))
@@ -100,17 +100,17 @@ class YearEnd:
         return None if facts.reopened else facts.ranking
 
     @property
-    def approved_ranking(self) -> int | None:
+    def approved_ranking_version(self) -> int | None:
         """The version of the ranking that was approved."""
         return self._cycle.approved
 
     @property
-    def reported_ranking(self) -> int | None:
+    def reported_ranking_version(self) -> int | None:
         """The version of the ranking on which the cluster has reported to the authority."""
         return self._cycle.decisions.reported
 
     @property
-    def consent_titles(self) -> tuple[str, ...]:
+    def consensus_titles(self) -> tuple[str, ...]:
         """The titles that are proposed by consensus."""
         return self._context.organisation.by_consent
 
@@ -128,7 +128,7 @@ class YearEnd:
         return self._cycle.decisions.dossiers.keys()
 
     @property
-    def divergences(self) -> tuple[Divergence, ...]:
+    def proposals_against_ranking(self) -> tuple[Divergence, ...]:
         """The proposals against the ranking, which the minutes must list."""
         return tuple(
             Divergence(title=title, proposed=unit, passed_over=other)
@@ -147,7 +147,7 @@ class YearEnd:
         """Return the documents that the authority requires in a dossier for *titles*."""
         return self._context.required_documents(titles)
 
-    def free_name(self, stem: str) -> str:
+    def unused_name(self, stem: str) -> str:
         """Return an unused name for a conference or a ballot."""
         cycle = self._cycle
         return free_name(

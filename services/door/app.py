@@ -13,10 +13,10 @@ from fastapi.responses import JSONResponse
 from redis.exceptions import RedisError
 from starlette.middleware.cors import CORSMiddleware
 
-from services.access.guard import Access, Guard
+from services.access.guard import AccessConfiguration, Guard
 from services.door.door import Door
 from services.door.draft_routes import draft_routes
-from services.door.drafts import Drafts
+from services.door.drafts import DraftStore
 from services.door.evidence.routes import evidence_routes
 from services.door.limits import RateLimiter
 from services.door.log_reader import PAGE
@@ -68,7 +68,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         rates=RateLimiter(settings.rate_events, settings.rate_bytes),
         proofs=settings.client_authentication,
         most_waiting=settings.max_waiting,
-        key=settings.key,
+        key=settings.parsed_signing_key,
         tracing=tracing,
     )
     entries = Follower(
@@ -81,7 +81,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     answers = Follower(
         broker,
         names.answers,
-        door.reading.on_answers,
+        door.reading.on_service_responses,
         lambda: door.reading.answered_to,
         most=PAGE,
     )
@@ -126,7 +126,9 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     )
     app.state.broker = broker
     app.state.leave = door.receipts.wake_waiters_for_shutdown
-    app.add_middleware(Guard, Access.from_settings(settings), door.current_directory)
+    app.add_middleware(
+        Guard, AccessConfiguration.from_settings(settings), door.current_key_directory
+    )
     if settings.page_origins:
         # Cookies are not allowed, so another origin cannot use a visitor's session.
         app.add_middleware(
@@ -141,7 +143,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
 
     install_error_handlers(app, door.metrics)
     app.include_router(publisher_routes(door, settings))
-    app.include_router(draft_routes(door, Drafts(client, names), settings))
+    app.include_router(draft_routes(door, DraftStore(client, names), settings))
 
     # FastAPI's documented way to customise the OpenAPI document.
     app.openapi = partial(build_openapi, app)  # type: ignore[method-assign]
@@ -154,9 +156,9 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     async def readiness_errors() -> list[str]:
         return await why_not_ready(broker, event_log, door.receipts.position, (entries, answers))
 
-    async def ready() -> tuple[str, list[str]]:
+    async def report_readiness() -> tuple[str, list[str]]:
         # An unreadable publisher stream is reported, but the door stays ready for all other publishers.
-        status = " ".join((f"door position={door.receipts.position}", *draining.faults()))
+        status = " ".join((f"door position={door.receipts.position}", *draining.stream_errors()))
         return status, await readiness_errors()
 
     async def render_metrics() -> bytes:
@@ -168,10 +170,10 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
                 door.metrics.update_from_status(
                     await door.reading.status(), last_ms=door.receipts.clock_ms
                 )
-        door.metrics.update_streams(len(draining.followers), len(draining.faults()))
+        door.metrics.update_streams(len(draining.followers), len(draining.stream_errors()))
         positions = {"door": door.receipts.position}
         await door.metrics.look(event_log, positions, errors, halted, answers=is_up)
         return door.metrics.page()
 
-    tell_health(app, ready, render_metrics)
+    tell_health(app, report_readiness, render_metrics)
     return app

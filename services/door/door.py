@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, Final, Literal, TypeVar
 import structlog
 from redis.exceptions import RedisError
 
-from services.access.readers import Directory, check_unit_active
+from services.access.readers import KeyDirectory, check_unit_active
 from services.door.admission import (
     AuthenticatedEvent,
     NotAdmittedError,
@@ -22,7 +22,7 @@ from services.door.admission import (
     parse_token,
     sandbox_arrival_ms,
 )
-from services.door.limits import Client, ClientAuthentication, RateLimiter
+from services.door.limits import ClientAuthentication, ClientCredentials, RateLimiter
 from services.door.log_reader import LogReader
 from services.door.metrics import DoorMetrics
 from services.door.responses import (
@@ -50,7 +50,7 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 T = TypeVar("T")
-ANONYMOUS: Final = Client()
+ANONYMOUS: Final = ClientCredentials()
 
 
 class Door:
@@ -85,16 +85,16 @@ class Door:
         self.metrics = metrics or DoorMetrics()
         self.tracing = tracing
 
-    def directory(self) -> Directory:
+    def cached_key_directory(self) -> KeyDirectory:
         """Return the registries as far as this replica has read the log."""
         now = from_ms(self.receipts.clock_ms) if self.sandbox else WallClock().now()
-        return Directory(self.receipts.registries(), now)
+        return KeyDirectory(self.receipts.registries(), now)
 
-    async def current_directory(self) -> Directory:
+    async def current_key_directory(self) -> KeyDirectory:
         """Return the registries after reading to the end of the log, so that a new key works at once."""
         with suppress(RedisError, OSError):
             await self.reading.catch_up()
-        return self.directory()
+        return self.cached_key_directory()
 
     async def authenticate_tokens(
         self, tokens: Sequence[bytes]
@@ -108,18 +108,18 @@ class Door:
             except NotAdmittedError as error:
                 results[index] = error
         kids = {jws.kid for jws in parsed_tokens.values()}
-        if any(self.receipts.event_key(kid) is None for kid in kids):
+        if any(self.receipts.find_event_signing_key(kid) is None for kid in kids):
             await self.reading.catch_up()
-        keys = {kid: self.receipts.event_key(kid) for kid in kids}
-        directory = self.directory()
+        keys = {kid: self.receipts.find_event_signing_key(kid) for kid in kids}
+        directory = self.cached_key_directory()
         for index, event in authenticate_events(parsed_tokens, tokens, keys, self.origin).items():
             results[index] = event
             if isinstance(event, AuthenticatedEvent) and (key := keys[event.kid]):
-                results[index] = self.ended_unit_error(event, key.owner, directory) or event
+                results[index] = self.dissolved_unit_error(event, key.owner, directory) or event
         return _values_by_index(results)
 
-    def ended_unit_error(
-        self, event: AuthenticatedEvent, owner: str, directory: Directory
+    def dissolved_unit_error(
+        self, event: AuthenticatedEvent, owner: str, directory: KeyDirectory
     ) -> NotAdmittedError | None:
         """Keep the events of a unit that no longer exists out of the log, which would store even refused ones."""
         # In a sandbox, the event's own time advances the clock.
@@ -128,7 +128,7 @@ class Door:
         return None if denied is None else NotAdmittedError(*denied, event=event.hash)
 
     async def authenticate_with_client(
-        self, tokens: Sequence[bytes], client: Client, arrival: str | None
+        self, tokens: Sequence[bytes], client: ClientCredentials, arrival: str | None
     ) -> list[tuple[AuthenticatedEvent, int] | NotAdmittedError]:
         """
         Authenticate each token and apply the client's credential checks and rate limits.
@@ -149,7 +149,9 @@ class Door:
             client.visit.record_verification(results)
         return results
 
-    def _check_client(self, event: AuthenticatedEvent, client: Client, arrival: str | None) -> int:
+    def _check_client(
+        self, event: AuthenticatedEvent, client: ClientCredentials, arrival: str | None
+    ) -> int:
         """Check the client's credentials and rate limit for an event, and return the event's arrival time."""
         self.proofs.check(event.publisher, client, event.hash)
         self.rates.consume_allowance(event.publisher, len(event.jws), event.hash)
@@ -171,7 +173,7 @@ class Door:
         stream. Raise :class:`NotAdmittedError` (``GATE_CLOSED`` or ``BUSY``) if nothing could be stored.
         """
         for event, _ in events:
-            self.receipts.forget_answer(event.hash)
+            self.receipts.discard_response(event.hash)
         places = await self._add_to_inboxes(events, "jws", drain)
         if places is None:
             return None
@@ -225,7 +227,7 @@ class Door:
         *,
         wait: float,
         arrival: str | None = None,
-        client: Client = ANONYMOUS,
+        client: ClientCredentials = ANONYMOUS,
     ) -> list[Answer]:
         """Submit signed events and return an HTTP status and body for each: a receipt, an error, or a URL to poll."""
         results: dict[int, Answer] = {}
@@ -255,10 +257,10 @@ class Door:
                     del sent[index]
         if wait > 0:
             awaited = [event.hash for event, _ in sent.values() if event.hash not in logged]
-            await self.receipts.wait(awaited, wait)
+            await self.receipts.wait_for_outcomes(awaited, wait)
             logged |= await self.reading.entries_by_hash(awaited)
         for index, (event, _) in sent.items():
-            response = self.reading.response_for(event.hash, logged.get(event.hash))
+            response = self.reading.build_outcome_response(event.hash, logged.get(event.hash))
             results[index] = with_validation_errors(
                 response or pending_response(event.hash), event.jws
             )
@@ -274,7 +276,7 @@ class Door:
         *,
         wait: float,
         arrival: str | None = None,
-        client: Client = ANONYMOUS,
+        client: ClientCredentials = ANONYMOUS,
     ) -> list[Answer]:
         """
         Return the response that each signed event would get if it were submitted now (a dry run).
@@ -299,7 +301,7 @@ class Door:
                 new_events.append((index, event, rx_ms))
             else:
                 results[index] = logged_event_response(
-                    event.hash, entry, self.receipts.terms_for_entry(entry)
+                    event.hash, entry, self.receipts.terminology_for_entry(entry)
                 )
         runs: dict[int, tuple[str, AuthenticatedEvent]] = {}
         if new_events:
@@ -311,14 +313,14 @@ class Door:
                     results[index] = error_response(_clock_backward_error(place, event, rx_ms))
                 else:
                     runs[index] = dry_run(event.service, place), event
-        await self.receipts.wait([run for run, _ in runs.values()], wait)
+        await self.receipts.wait_for_outcomes([run for run, _ in runs.values()], wait)
         for index, (run, event) in runs.items():
             results[index] = await self._dry_run_response(run, event)
         return [(status, {**body, "dry_run": True}) for status, body in _values_by_index(results)]
 
     async def _dry_run_response(self, run: str, event: AuthenticatedEvent) -> Answer:
-        result = self.receipts.unlogged_answer(run)
-        self.receipts.forget_answer(run)
+        result = self.receipts.find_unlogged_response(run)
+        self.receipts.discard_response(run)
         # A restored log reuses inbox ids, so check that the result is for this event.
         if result is None or result.trial is None or result.trial["hash"] != event.hash:
             return error_response(busy_error(event.hash))
@@ -331,7 +333,7 @@ class Door:
                     NotAdmittedError(Code(result.code), result.facts, event=event.hash)
                 )
             case _:
-                terms = self.receipts.terms(event.subject)
+                terms = self.receipts.terminology_for_subject(event.subject)
                 return with_validation_errors(
                     dry_run_response(event.hash, result, terms), event.jws
                 )

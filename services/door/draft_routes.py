@@ -9,10 +9,10 @@ from fastapi import APIRouter, Header, Path, Request, Response
 from pydantic import BaseModel, ConfigDict, ValidationError
 
 from services.door.admission import NotAdmittedError
-from services.door.drafts import DRAFT_ID_PATTERN, Draft, Drafts, HandedOver
+from services.door.drafts import DRAFT_ID_PATTERN, Draft, DraftStore, HandedOver
 from services.door.openapi import problem_responses, schema_ref
 from services.door.requests import read_body
-from services.door.statements import verify_statement
+from services.door.statements import verify_signed_request
 from thidua.client.evidence import RequestStatement
 from thidua.clock import WallClock, format_instant
 from thidua.refusals import Code
@@ -61,14 +61,14 @@ class Waiting(BaseModel):
     drafts: list[Draft]
 
 
-def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRouter:
+def draft_routes(door: Door, drafts: DraftStore, settings: DoorSettings) -> APIRouter:
     """Build the router for ``/v1/drafts``. Every request must be signed."""
     routes = APIRouter(prefix=PATH)
     clock = WallClock()
 
     async def authenticate(request: Request, header: str | None, body: bytes = b"") -> Key:
         """Return the key that signed this exact request, or raise :class:`NotAdmittedError`."""
-        statement, key = await verify_statement(door, clock, header, RequestStatement)
+        statement, key = await verify_signed_request(door, clock, header, RequestStatement)
         signed = (statement.request, statement.hash)
         actual = (f"{request.method} {request.url.path}", hashlib.sha256(body).hexdigest())
         for path, given, expected in zip(("request", "hash"), signed, actual, strict=True):
@@ -83,7 +83,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
 
     def with_key_status(draft: Draft) -> Draft:
         """Return a copy of the draft with the current status of its author's key."""
-        key = door.receipts.key(draft.by)
+        key = door.receipts.find_key(draft.by)
         return draft.model_copy(update={"key": "unknown" if key is None else key.status})
 
     @routes.get(
@@ -99,7 +99,7 @@ def draft_routes(door: Door, drafts: Drafts, settings: DoorSettings) -> APIRoute
         """List a unit's drafts that await signature. Drafts are kept for 90 days and are not backed up."""
         key = await authenticate(request, authorization)
         response.headers["cache-control"] = "no-store"
-        stored = await drafts.pending(key.owner)
+        stored = await drafts.list_pending(key.owner)
         without_values = {"fields": None, "before": None}
         return Waiting(
             drafts=[with_key_status(item).model_copy(update=without_values) for item in stored]

@@ -90,14 +90,14 @@ class Draft(_DraftModel):
     before: tuple[FormField, ...] | None = None
 
 
-class Drafts:
+class DraftStore:
     """The Redis store for the drafts of all units and authorities of one log, shared by all gateway replicas."""
 
     def __init__(self, client: Redis, names: Names) -> None:
         self._client: Any = client
         self._names = names
 
-    async def pending(self, owner: str) -> list[Draft]:
+    async def list_pending(self, owner: str) -> list[Draft]:
         """Return the pending drafts of *owner*, newest first, and delete those that have been signed."""
         async with self._client.pipeline(transaction=False) as pipe:
             for slot in self._redis_keys_for_owner(owner):
@@ -115,7 +115,7 @@ class Drafts:
 
     async def find(self, owner: str, name: str) -> Draft:
         """Return a draft by id, or raise :class:`NotAdmittedError` if it has been signed or does not exist."""
-        draft = next((item for item in await self.pending(owner) if item.id == name), None)
+        draft = next((item for item in await self.list_pending(owner) if item.id == name), None)
         if draft is None:
             await self._require_unsigned(owner, name)
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name})
@@ -124,7 +124,7 @@ class Drafts:
     async def put(self, owner: str, name: str, submitted: HandedOver, by: str, at: str) -> Draft:
         """Save a new version of a draft, or raise :class:`NotAdmittedError`. *by* is the submitter's signing key."""
         await self._require_unsigned(owner, name)
-        last = next((item for item in await self.pending(owner) if item.id == name), None)
+        last = next((item for item in await self.list_pending(owner) if item.id == name), None)
         if last is not None and last.version != submitted.after:
             raise _conflict_error(last.by)
         before = None

@@ -21,7 +21,7 @@ BURST_SECONDS: Final = 10
 """The burst size of the rate limiter, in seconds' worth of the average rate."""
 
 
-class Client(NamedTuple):
+class ClientCredentials(NamedTuple):
     """
     The client credentials of a request: a bearer token and the certificate subject passed on by the TLS proxy.
 
@@ -100,7 +100,7 @@ class ClientAuthentication:
     tokens: Mapping[str, tuple[bytes, ...]] = field(default_factory=dict)
     subjects: bool = False
 
-    def check(self, publisher: str, client: Client, event: str) -> None:
+    def check(self, publisher: str, client: ClientCredentials, event: str) -> None:
         """Raise :class:`NotAdmittedError` unless *client* has the credentials required of *publisher*."""
         if lacks_token(self.tokens, publisher, client.token):
             raise _unauthenticated_error(publisher, "Authorization", Shape.BEARER, event)

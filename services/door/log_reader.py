@@ -89,7 +89,7 @@ class LogReader:
                 self.receipts.apply_registry_entry(entry)
             clock_ms = clock_ms if self.sandbox else latest[-1].rx_ms
             self.receipts.initialise_from_entries(latest, clock_ms, chains)
-            await self._index(position, [])
+            await self._index_entries(position, [])
 
     async def catch_up(self) -> None:
         """Read and apply all new entries up to the end of the log."""
@@ -110,11 +110,11 @@ class LogReader:
 
     async def _apply_entries(self, entries: Sequence[Entry]) -> None:
         """Apply the next entries and add their positions to the index."""
-        await self._index(
+        await self._index_entries(
             entries[0].position - 1, [self.receipts.apply_entry(entry) for entry in entries]
         )
 
-    async def _index(self, after: int, events: Sequence[IndexedEvent]) -> None:
+    async def _index_entries(self, after: int, events: Sequence[IndexedEvent]) -> None:
         """Index the entries after position *after*, and any earlier entries that are missing from the index."""
         while (indexed := await self.places.add(after, events)) < self.receipts.position:
             missing = await self.log.read(indexed, min(PAGE, self.receipts.position - indexed))
@@ -122,12 +122,12 @@ class LogReader:
                 return
             after, events = indexed, [self.receipts.hash_and_publisher(entry) for entry in missing]
 
-    async def on_answers(self, entries: list[RawEntry]) -> None:
+    async def on_service_responses(self, entries: list[RawEntry]) -> None:
         """Remember the services' responses to events that have no log entry: dry runs and events rejected without logging."""
         for _, fields in entries:
             answer = json.loads(fields[b"answer"])
             unlogged = UnloggedAnswer(answer["code"], answer["facts"], answer.get("trial"))
-            self.receipts.store_answer(fields[b"hash"].decode(), unlogged)
+            self.receipts.store_response(fields[b"hash"].decode(), unlogged)
         self.answered_to = entries[-1][0]
 
     async def find_logged(self, events: Iterable[AuthenticatedEvent]) -> dict[str, Entry]:
@@ -142,13 +142,13 @@ class LogReader:
 
     async def entries_by_hash(self, hashes: Iterable[str]) -> dict[str, Entry]:
         """Return the log entries of the given event hashes, omitting events that are not in the log."""
-        positions = await self.find(hashes)
+        positions = await self.find_positions(hashes)
         entries = await self.log.read_at(sorted(positions.values()))
         return {
             event_hash: entry for entry in entries if (event_hash := hash_in(entry)) in positions
         }
 
-    async def find(self, hashes: Iterable[str]) -> dict[str, int]:
+    async def find_positions(self, hashes: Iterable[str]) -> dict[str, int]:
         """Return the log positions of the given event hashes, omitting events that are not in the log."""
         recent = {event_hash: self.receipts.recent_position(event_hash) for event_hash in hashes}
         missing = [event_hash for event_hash, position in recent.items() if position is None]
@@ -159,19 +159,21 @@ class LogReader:
 
     async def event_outcome(self, event_hash: str) -> Answer | None:
         """Look up an event and return its outcome as an HTTP response, or ``None`` if the event is unknown."""
-        return self.response_for(
+        return self.build_outcome_response(
             event_hash, (await self.entries_by_hash([event_hash])).get(event_hash)
         )
 
-    def response_for(self, event_hash: str, entry: Entry | None) -> Answer | None:
+    def build_outcome_response(self, event_hash: str, entry: Entry | None) -> Answer | None:
         """
         Return the HTTP response that reports an event's outcome, or ``None`` if the event is unknown.
 
         The caller passes the event's log entry, if it has one.
         """
         if entry is not None:
-            return logged_event_response(event_hash, entry, self.receipts.terms_for_entry(entry))
-        answer = self.receipts.unlogged_answer(event_hash)
+            return logged_event_response(
+                event_hash, entry, self.receipts.terminology_for_entry(entry)
+            )
+        answer = self.receipts.find_unlogged_response(event_hash)
         if answer is None:
             return pending_response(event_hash) if self.receipts.is_pending(event_hash) else None
         return error_response(NotAdmittedError(Code(answer.code), answer.facts, event=event_hash))
@@ -194,13 +196,13 @@ class LogReader:
                 )
         raise NotAdmittedError(Code.RECEIPT_UNSIGNED, {"given": event_hash}, event=event_hash)
 
-    async def receipts_of(
+    async def list_publisher_receipts(
         self, publisher: str, after: int, most: int
     ) -> tuple[list[dict[str, Any]], int | None]:
         """Return a page of a publisher's receipts after position *after*, and the cursor for the next page."""
         positions = await self.places.positions_by_publisher(publisher, after, most + 1)
         entries = await self.log.read_at(positions[:most])
-        terms = self.receipts.terms_for_entry
+        terms = self.receipts.terminology_for_entry
         return [build_receipt(hash_in(entry), entry, terms(entry)) for entry in entries], (
             positions[most - 1] if len(positions) > most else None
         )
@@ -221,7 +223,7 @@ class LogReader:
         ):
             for entry in await self.log.read_at(positions):
                 if entry.is_recorded and _event_content(entry) == content:
-                    terms = self.receipts.terms_for_entry(entry)
+                    terms = self.receipts.terminology_for_entry(entry)
                     return build_receipt(hash_in(entry), entry, terms)
             after = positions[-1]
         return None

@@ -104,7 +104,7 @@ class RecentEvents:
         event_hash, kid, _ = _read_event(entry)
         return IndexedEvent(event_hash, self._publisher_of_key(kid))
 
-    def store_answer(self, event_hash: str, response: UnloggedAnswer) -> None:
+    def store_response(self, event_hash: str, response: UnloggedAnswer) -> None:
         """Store a service's response to an event that was not written to the log."""
         if len(self._answers) >= MAX_ANSWERS:
             del self._answers[next(iter(self._answers))]
@@ -123,15 +123,15 @@ class RecentEvents:
         """Return whether an event that this replica stored is still awaiting a decision."""
         return event_hash in self._stored
 
-    def forget_answer(self, event_hash: str) -> None:
+    def discard_response(self, event_hash: str) -> None:
         """Discard the previous response to an event, because the event is being submitted again."""
         self._answers.pop(event_hash, None)
 
-    def key(self, kid: str) -> Key | None:
+    def find_key(self, kid: str) -> Key | None:
         """Return the key registered under *kid*, if any."""
         return self._registries.key(kid)
 
-    def event_key(self, kid: str) -> Key | None:
+    def find_event_signing_key(self, kid: str) -> Key | None:
         """Return the registered or one-time key *kid*. Only events may be signed with a one-time key."""
         return self._registries.event_key(kid)
 
@@ -143,7 +143,7 @@ class RecentEvents:
         """Return the registries of all authorities."""
         return list(self._registries.values())
 
-    def terms(self, subject: str) -> Terms:
+    def terminology_for_subject(self, subject: str) -> Terms:
         """
         Return the terminology, such as role names, of the cluster named in an event subject.
 
@@ -153,7 +153,7 @@ class RecentEvents:
         registry = self.registry(authority)
         return CLUSTER if registry is None or not cycle else registry.terms(cycle[0], int(cycle[1]))
 
-    def terms_for_entry(self, entry: Entry) -> Terms:
+    def terminology_for_entry(self, entry: Entry) -> Terms:
         """
         Return the cluster's terminology, such as role names, to use in the error message for a refused event.
 
@@ -162,7 +162,7 @@ class RecentEvents:
         if entry.is_recorded:
             return CLUSTER
         envelope = entry.said or json.loads(_read_event(entry)[2])
-        return self.terms(envelope["subject"])
+        return self.terminology_for_subject(envelope["subject"])
 
     def judge_version(self, service: str) -> int:
         """
@@ -174,7 +174,7 @@ class RecentEvents:
             (registry.judges.get(service, 1) for registry in self._registries.values()), default=1
         )
 
-    def keys_of(self, owner: str) -> list[Key]:
+    def list_owner_keys(self, owner: str) -> list[Key]:
         """Return every key that was ever registered for *owner*."""
         registries = self._registries.values()
         return [
@@ -188,7 +188,7 @@ class RecentEvents:
         }
         return {_publisher_code(owner) for owner in owners if not owner.startswith("/services/")}
 
-    def direct_publishers(self) -> frozenset[str]:
+    def publishers_with_redis_access(self) -> frozenset[str]:
         """Return the units that may publish directly to Redis."""
         return frozenset().union(*(registry.direct for registry in self._registries.values()))
 
@@ -212,18 +212,18 @@ class RecentEvents:
         """
         return seq <= self._chain_lengths.get((service, kid), 0)
 
-    def unlogged_answer(self, event_hash: str) -> UnloggedAnswer | None:
+    def find_unlogged_response(self, event_hash: str) -> UnloggedAnswer | None:
         """Return the stored response to an event that was not written to the log, if any."""
         return self._answers.get(event_hash)
 
-    async def wait(self, hashes: Iterable[str], seconds: float) -> None:
+    async def wait_for_outcomes(self, hashes: Iterable[str], seconds: float) -> None:
         """Wait until every event is logged or has a response, the timeout expires, or the process shuts down."""
         loop = asyncio.get_running_loop()
         futures: dict[asyncio.Future[None], str] = {}
         for event_hash in () if self._shutting_down else hashes:
             if (
                 self.recent_position(event_hash) is None
-                and self.unlogged_answer(event_hash) is None
+                and self.find_unlogged_response(event_hash) is None
             ):
                 future: asyncio.Future[None] = loop.create_future()
                 self._waiting.setdefault(event_hash, []).append(future)
@@ -251,7 +251,7 @@ class RecentEvents:
             self.clock_ms = to_ms(event.time)
 
     def _publisher_of_key(self, kid: str) -> str:
-        key = self.event_key(kid)
+        key = self.find_event_signing_key(kid)
         return (
             "" if key is None or key.owner.startswith("/services/") else _publisher_code(key.owner)
         )

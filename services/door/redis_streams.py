@@ -85,7 +85,7 @@ class PublisherStreams:
 
     async def refresh(self, *, start: bool) -> None:
         """Start readers for units that were granted access, stop those of revoked units, and enforce stream size limits."""
-        granted = self._door.receipts.direct_publishers()
+        granted = self._door.receipts.publishers_with_redis_access()
         for publisher in sorted(self.followers.keys() - granted):
             follower = self.followers[publisher]
             if follower.subscriber.running:
@@ -95,7 +95,7 @@ class PublisherStreams:
             await self._follow_stream(publisher, start=start)
             await self._enforce_size_limit(publisher)
 
-    def faults(self) -> list[str]:
+    def stream_errors(self) -> list[str]:
         """Return the publisher code and the reason for each stream that is not being read."""
         errors = {
             code: follower.halted or follower.failing
@@ -121,20 +121,20 @@ class PublisherStreams:
             log.info("publisher_followed", publisher=publisher)
 
     def _create_follower(self, publisher: str) -> Follower:
-        async def handle(entries: list[RawEntry]) -> None:
+        async def handle_entries(entries: list[RawEntry]) -> None:
             await self._ingest_entries(publisher, entries)
 
-        def position() -> str:
+        def current_offset() -> str:
             return self._offsets[publisher]
 
         stream = self._names.incoming(publisher)
-        return Follower(self._broker, stream, handle, position, most=MAX_BATCH)
+        return Follower(self._broker, stream, handle_entries, current_offset, most=MAX_BATCH)
 
     async def _ingest_entries(self, publisher: str, entries: list[RawEntry]) -> None:
         after = self._offsets[publisher]
         fresh = [entry for entry in entries if order(entry[0]) > order(after)]
         # Access may have been revoked since these entries were read.
-        if not fresh or publisher not in self._door.receipts.direct_publishers():
+        if not fresh or publisher not in self._door.receipts.publishers_with_redis_access():
             return
         batch = await self._classify_entries(publisher, [fields for _, fields in fresh])
         for service in {event.service for event, _ in batch.events}:
@@ -150,9 +150,9 @@ class PublisherStreams:
         self._offsets[publisher] = offset
         if order(offset) < order(after):
             self.followers[publisher].rewind()
-        await self._publish_answers(
+        await self._publish_responses(
             [
-                _rejection_answer(publisher, rejection)
+                _rejection_response(publisher, rejection)
                 for rejection in errors or ()
                 if rejection is not None
             ]
@@ -178,20 +178,22 @@ class PublisherStreams:
             await asyncio.sleep(0)
             try:
                 jws = parse_token(token)
-                if may_catch_up and self._door.receipts.event_key(jws.kid) is None:
+                if may_catch_up and self._door.receipts.find_event_signing_key(jws.kid) is None:
                     # Catch up once per batch at most, so that a stream full of unknown keys cannot cause a
                     # lookup for each.
                     may_catch_up = False
                     await self._door.reading.catch_up()
-                key = self._door.receipts.event_key(jws.kid)
+                key = self._door.receipts.find_event_signing_key(jws.kid)
                 event = authenticate_event(jws, token, key, self._door.origin)
                 _check_stream_owner(publisher, event, "" if key is None else key.owner)
                 owner = Fact.UNIT_SOURCE(publisher)
-                if ended := self._door.ended_unit_error(event, owner, self._door.directory()):
+                if ended := self._door.dissolved_unit_error(
+                    event, owner, self._door.cached_key_directory()
+                ):
                     raise ended
             except NotAdmittedError as error:
                 self._door.metrics.count_rejected(error.code)
-                batch.answers.append(_rejection_answer(publisher, error))
+                batch.answers.append(_rejection_response(publisher, error))
                 continue
             entry = (await self._door.reading.find_logged([event])).get(event.hash)
             if entry is None:
@@ -212,11 +214,11 @@ class PublisherStreams:
             dropped = await self._client.xtrim(stream, maxlen=0, approximate=False)
             log.warning("publisher_cut", publisher=publisher, entries=dropped, held=used_bytes)
             facts: dict[str, object] = {"seconds": RETRY_SECONDS}
-            await self._publish_answers(
-                [_rejection_answer(publisher, NotAdmittedError(Code.BUSY, facts))]
+            await self._publish_responses(
+                [_rejection_response(publisher, NotAdmittedError(Code.BUSY, facts))]
             )
 
-    async def _publish_answers(self, answers: Sequence[UnloggedAnswer]) -> None:
+    async def _publish_responses(self, answers: Sequence[UnloggedAnswer]) -> None:
         for answer in answers:
             fields: dict[Any, Any] = {"hash": answer.hash, "answer": answer.answer}
             stream = self._names.receipts(answer.publisher)
@@ -231,6 +233,6 @@ def _check_stream_owner(publisher: str, event: AuthenticatedEvent, owner: str) -
         raise NotAdmittedError(Code.SOURCE_WRONG, facts, event=event.hash)
 
 
-def _rejection_answer(publisher: str, error: NotAdmittedError) -> UnloggedAnswer:
+def _rejection_response(publisher: str, error: NotAdmittedError) -> UnloggedAnswer:
     document = problem_details(error)
     return UnloggedAnswer(publisher, error.event or "", json.dumps(document, ensure_ascii=False))

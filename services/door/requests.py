@@ -11,7 +11,7 @@ from starlette.requests import ClientDisconnect
 
 from services.access.credentials import read_credentials
 from services.door.admission import NotAdmittedError, parse_token
-from services.door.limits import Client
+from services.door.limits import ClientCredentials
 from thidua.errors import MalformedError
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
@@ -104,10 +104,10 @@ def read_preferred_wait(prefer: str | None) -> float:
     return 0.0
 
 
-def read_client(request: Request, subject_header: str) -> Client:
+def read_client(request: Request, subject_header: str) -> ClientCredentials:
     """Return the client credentials in a request's headers."""
     subject = request.headers.get(subject_header) if subject_header else None
-    return Client(read_credentials(request.headers).client_token, subject)
+    return ClientCredentials(read_credentials(request.headers).client_token, subject)
 
 
 def check_idempotency_key(key: str, token: bytes) -> None:

@@ -182,7 +182,7 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
         await door.reading.catch_up()
         if code not in door.receipts.publishers():
             return json_response(404, problem(Code.NOT_FOUND, {"given": code}))
-        receipts, last = await door.reading.receipts_of(code, after, limit)
+        receipts, last = await door.reading.list_publisher_receipts(code, after, limit)
         path = f"/v1/publishers/{code}/receipts"
         next_url = None if last is None else f"{path}?after={last}&limit={limit}"
         links = [f'<{path}?after=0&limit={limit}>; rel="first"']
@@ -269,18 +269,18 @@ def install_error_handlers(app: FastAPI, metrics: DoorMetrics) -> None:
     """Install exception handlers that return problem details and count the errors caused by publishers."""
 
     @app.exception_handler(NotAdmittedError)
-    async def not_admitted(_request: Request, error: NotAdmittedError) -> Response:
+    async def handle_rejected_request(_request: Request, error: NotAdmittedError) -> Response:
         metrics.count_rejected(error.code)
         return json_response(*error_response(error))
 
     @app.exception_handler(LogTrimmedError)
     @app.exception_handler(RedisError)
-    async def redis_away(_request: Request, error: Exception) -> Response:
+    async def handle_redis_unavailable(_request: Request, error: Exception) -> Response:
         log.warning("redis_away", error=type(error).__name__)
         return json_response(503, problem(Code.BUSY, {"seconds": RETRY_SECONDS}))
 
     @app.exception_handler(RequestValidationError)
-    async def invalid(_request: Request, error: RequestValidationError) -> Response:
+    async def handle_invalid_request(_request: Request, error: RequestValidationError) -> Response:
         first = error.errors()[0]
         facts: dict[str, object] = {
             "path": str(first["loc"][-1]),
@@ -290,7 +290,7 @@ def install_error_handlers(app: FastAPI, metrics: DoorMetrics) -> None:
         return json_response(400, problem(Code.REQUEST_INVALID, facts))
 
     @app.exception_handler(HTTPException)
-    async def http_error(request: Request, error: HTTPException) -> Response:
+    async def handle_http_error(request: Request, error: HTTPException) -> Response:
         headers = dict(error.headers or {})
         if error.status_code == 405:  # noqa: PLR2004 - Method Not Allowed
             facts = {"given": request.method, "expected": headers.get("Allow", "")}

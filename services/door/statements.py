@@ -29,7 +29,7 @@ _SKEW_SECONDS: Final = 300
 """The allowed clock skew in seconds. Publishers' clocks can be wrong, and the log sets its own time."""
 
 
-async def verify_statement(
+async def verify_signed_request(
     door: Door, clock: WallClock, header: str | None, kind: type[S]
 ) -> tuple[S, Key]:
     """
@@ -47,9 +47,9 @@ async def verify_statement(
             "expected": error.expected,
         }
         raise NotAdmittedError(error.code, facts) from None
-    if door.receipts.key(jws.kid) is None:
+    if door.receipts.find_key(jws.kid) is None:
         await door.reading.catch_up()
-    key = door.receipts.key(jws.kid)
+    key = door.receipts.find_key(jws.kid)
     if key is None:
         raise NotAdmittedError(Code.KEY_UNKNOWN, {"kid": jws.kid})
     if key.status != "active":
@@ -66,7 +66,7 @@ async def verify_statement(
     if not now - _SKEW_SECONDS <= statement.exp <= now + MOST_SECONDS + _SKEW_SECONDS:
         facts = {"given": statement.exp, "expected": f"{now} … {now + MOST_SECONDS}"}
         raise NotAdmittedError(Code.STATEMENT_EXPIRED, facts)
-    directory = door.directory()
+    directory = door.cached_key_directory()
     if denied := (
         check_unit_active(key.owner, directory.registries, local_day(directory.now))
         or check_client_token(key.owner, door.proofs.tokens, credentials.client_token)

@@ -20,8 +20,8 @@ __all__ = [
     "has_pledge",
     "latest_draft",
     "next_version",
-    "open_version",
     "units_yet_to_sign",
+    "version_open_for_signing",
 ]
 
 
@@ -33,17 +33,19 @@ def latest_draft(state: Folded[Cycle], subject: str) -> PledgeDraftedV2 | None:
 
 def next_version(state: Folded[Cycle], subject: str) -> int:
     """Return the version number that the next draft of a cycle's pledge must have."""
-    return state.cycle(subject).version + 1
+    return state.cycle(subject).pledge_version + 1
 
 
 def has_pledge(state: Folded[Cycle], subject: str) -> bool:
     """Return whether a cycle has a draft of its own, or is covered by the previous year's pledge."""
     cycle = state.cycle(subject)
     before = state.cycle(cycle.frame.before)
-    return cycle.version > 0 or (before.in_force and before.term[1] >= cycle.frame.year)
+    return cycle.pledge_version > 0 or (
+        before.is_pledge_in_force and before.pledge_year_range[1] >= cycle.frame.year
+    )
 
 
-def open_version(state: Folded[Cycle], subject: str) -> int | None:
+def version_open_for_signing(state: Folded[Cycle], subject: str) -> int | None:
     """Return the version of the pledge that members can sign, or ``None`` if none is open."""
     opened = state.cycle(subject).opened
     return None if opened is None else opened.version
@@ -53,4 +55,4 @@ def units_yet_to_sign(state: Folded[Cycle], subject: str, at: datetime) -> tuple
     """Return the members that have neither signed nor declined a cycle's pledge."""
     cycle, view = state.cycle(subject), state.view()
     members = pledge_members(view.registry(subject), cycle.frame, local_day(at), view.version)
-    return tuple(unit for unit in members if unit not in cycle.answered)
+    return tuple(unit for unit in members if unit not in cycle.responded_units)

@@ -10,7 +10,7 @@ import structlog
 from fastapi import FastAPI
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.access.guard import Access
+from services.access.guard import AccessConfiguration
 from services.archive.store import SealedLog
 from services.portal.metrics import WebMetrics
 from services.portal.rendering.branding import Branding
@@ -39,7 +39,7 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
 
     @asynccontextmanager
     async def lifespan(app: FastAPI) -> AsyncIterator[None]:
-        app.state.ledger.begin()
+        app.state.ledger.start_loading()
         log.info("service_started")
         try:
             yield
@@ -48,13 +48,13 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
             engine.dispose()
             log.info("service_stopped")
 
-    def position() -> int:
+    def read_log_position() -> int:
         with read_snapshot(engine) as read:
             return read.position
 
-    async def ready() -> tuple[str, list[str]]:
+    async def report_readiness() -> tuple[str, list[str]]:
         try:
-            return f"web position={await asyncio.to_thread(position)}", []
+            return f"web position={await asyncio.to_thread(read_log_position)}", []
         except NoReadModelsError as error:
             return "web position=0", [str(error)]
         except SQLAlchemyError as error:
@@ -62,14 +62,14 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
             is_silent = fault is StoreFault.SILENT
             return "web position=?", [DATABASE_AWAY if is_silent else f"PostgreSQL: {fault.says}"]
 
-    async def page() -> bytes:
-        _, faults = await ready()
+    async def render_metrics() -> bytes:
+        _, faults = await report_readiness()
         metrics.ready.set(not faults)
         await asyncio.to_thread(metrics.refresh_from_database, engine)
         return metrics.page()
 
     app = new_app(lifespan)
-    tell_health(app, ready, page)
+    tell_health(app, report_readiness, render_metrics)
     archive, voting_page = SealedLog(settings.archive_dir), settings.voting_page
     add_site(
         app,
@@ -78,6 +78,6 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
         sandbox=settings.is_sandbox,
         voting_page=voting_page,
         branding=Branding.from_settings(settings),
-        access=Access.from_settings(settings),
+        access=AccessConfiguration.from_settings(settings),
     )
     return app

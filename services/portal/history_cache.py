@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import Query
 
-from services.portal.sealed_entries import sealed_bytes
+from services.portal.sealed_entries import read_archived_entry_bytes
 from services.reporting.as_of import read_models_as_of as built_as_of
 from services.reporting.fingerprint import FingerprintCache
 from services.reporting.projections.takedowns import withheld_positions
-from services.reporting.projections.timeline import position_at
+from services.reporting.projections.timeline import log_position_at_time
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from services.reporting.withholding import TextMask, load_mask
 from thidua.audit.log_position import MomentError, read_moment
@@ -95,20 +95,20 @@ class ReadModelProvider:
         self._mask: tuple[object, TextMask] = (None, TextMask())
 
     @contextmanager
-    def reading(self) -> Iterator[ReadSnapshot]:
+    def open_snapshot(self) -> Iterator[ReadSnapshot]:
         """Open the read models at the position that the current request asks for."""
-        with self.engine() as engine, read_snapshot(engine) as read:
+        with self.open_engine() as engine, read_snapshot(engine) as read:
             read.is_earlier = engine is not self.live
             if read.is_earlier:
                 # Today's withholdings apply to every earlier date.
                 with read_snapshot(self.live) as latest:
-                    read.mask = self._current_mask(latest)
+                    read.mask = self._current_text_mask(latest)
             else:
-                read.mask = self._current_mask(read)
+                read.mask = self._current_text_mask(read)
             yield read
 
     @contextmanager
-    def engine(self) -> Iterator[Engine]:
+    def open_engine(self) -> Iterator[Engine]:
         """
         Yield the database engine for the position that the current request asks for.
 
@@ -132,7 +132,7 @@ class ReadModelProvider:
             while self._cache:
                 self._evict_oldest()
 
-    def _current_mask(self, read: ReadSnapshot) -> TextMask:
+    def _current_text_mask(self, read: ReadSnapshot) -> TextMask:
         """Return the mask for the withholdings that the read models list, reading the archive only after a change."""
         withheld = frozenset(withheld_positions(read))
         if not withheld:
@@ -141,7 +141,7 @@ class ReadModelProvider:
         key = withheld, min(self._archive.position, max(position for _, position in withheld))
         cached_key, mask = self._mask
         if key != cached_key:
-            mask = load_mask(withheld, partial(sealed_bytes, self._archive))
+            mask = load_mask(withheld, partial(read_archived_entry_bytes, self._archive))
             self._mask = key, mask
         return mask
 
@@ -157,7 +157,7 @@ class ReadModelProvider:
             position = moment
         else:
             with read_snapshot(self.live) as read:
-                position = min(position_at(read, moment), newest.size)
+                position = min(log_position_at_time(read, moment), newest.size)
         if not 1 <= position <= newest.size:
             raise InvalidAsOfError(as_of)
         if position > self._most_entries:
@@ -172,7 +172,7 @@ class ReadModelProvider:
             # The previous holder of the lock may have built the same position.
             if (cached := self._acquire_cached(position)) is not None:
                 return cached
-            files = self._archive.files()
+            files = self._archive.tile_folder()
             engine = built_as_of(
                 lambda after, most: list(files.entries(after, after + most)), position
             )

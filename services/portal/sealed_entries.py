@@ -42,20 +42,20 @@ class SealedEntry:
     checkpoint: Checkpoint
 
 
-def sealed_bytes(archive: SealedLog, position: int) -> bytes | None:
+def read_archived_entry_bytes(archive: SealedLog, position: int) -> bytes | None:
     """Return the exact bytes of the log entry at a position, or ``None`` if it is not archived yet."""
     newest = archive.checkpoint()
     if newest is None or not 1 <= position <= newest.size:
         return None
-    return next(raw for _, raw in archive.files(newest.size).entries(position - 1, position))
+    return next(raw for _, raw in archive.tile_folder(newest.size).entries(position - 1, position))
 
 
-def sealed_entry(archive: SealedLog, position: int) -> SealedEntry | None:
+def read_archived_entry_with_proof(archive: SealedLog, position: int) -> SealedEntry | None:
     """Return the log entry at a position with its inclusion proof, or ``None`` if it is not archived yet."""
-    newest, raw = archive.checkpoint(), sealed_bytes(archive, position)
+    newest, raw = archive.checkpoint(), read_archived_entry_bytes(archive, position)
     if newest is None or raw is None:
         return None
-    proof = prove(archive.files(newest.size), position, newest)
+    proof = prove(archive.tile_folder(newest.size), position, newest)
     header = payload = signature = None
     entry = read_entry(position, raw)
     with suppress(RejectError, ValueError):

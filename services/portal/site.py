@@ -12,11 +12,11 @@ from fastapi.responses import FileResponse
 from fastapi.staticfiles import StaticFiles
 from starlette.exceptions import HTTPException
 
-from services.access.guard import PUBLIC, Access, Guard
+from services.access.guard import PUBLIC, AccessConfiguration, Guard
 from services.portal.api.routes import add_api
 from services.portal.desk.access_pages import PortalGate
 from services.portal.desk.ledger import LiveLedger
-from services.portal.desk.pages import add_desk
+from services.portal.desk.pages import add_workspace_routes
 from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.history_cache import ReadModelProvider
 from services.portal.pages.routes import add_pages
@@ -94,7 +94,7 @@ def add_site(
     sandbox: bool,
     voting_page: str = "",
     branding: Branding | None = None,
-    access: Access = PUBLIC,
+    access: AccessConfiguration = PUBLIC,
 ) -> None:
     """
     Add the API under ``/v1``, the pages under ``/`` and ``/en/``, and their error handlers to *app*.
@@ -111,27 +111,27 @@ def add_site(
     moments = ReadModelProvider(engine, archive)
     app.state.moments = moments
     boxes = BallotArchiveCache(
-        lambda: archive.position, lambda after, until: archive.files().entries(after, until)
+        lambda: archive.position, lambda after, until: archive.tile_folder().entries(after, until)
     )
     add_api(app, moments, archive, boxes, sandbox=sandbox)
     add_pages(app, moments, archive, boxes, renderer)
     app.state.ledger = LiveLedger(archive, engine=engine)
-    add_desk(app, moments, renderer, app.state.ledger)
+    add_workspace_routes(app, moments, renderer, app.state.ledger)
     # Before the first entry is sealed there is nothing to serve yet.
     app.mount("/archive", ArchiveFiles(directory=archive.public, check_dir=False), name="archive")
 
     @app.get(LOGO_URL, include_in_schema=False)
-    def logo() -> FileResponse:
+    def serve_logo() -> FileResponse:
         return FileResponse(renderer.branding.logo, headers={"cache-control": "max-age=3600"})
 
     app.mount("/static", StaticFiles(directory=STATIC), name="static")
 
     def render_error_page(request: Request, document: dict[str, Any]) -> Response:
-        return renderer.fault(request.url.path, document)
+        return renderer.render_error_page(request.url.path, document)
 
     add_error_handlers(app, render_error_page)
     gate = PortalGate(moments, renderer, app.state.ledger)
-    app.add_middleware(Guard, access, gate.directory, gate.render_denial)
+    app.add_middleware(Guard, access, gate.load_key_directory, gate.render_denial)
 
     @app.middleware("http")
     async def add_security_headers(

@@ -39,7 +39,7 @@ def create_projector(settings: ArchiveReaderSettings | None = None) -> FastAPI:
         ProjectorMetrics(),
     )
     projecting = ProjectorComponent(side, engine, settings.archive_dir, metrics)
-    return LogConsumerProcess("projector", side, engine, (projecting,), metrics).app()
+    return LogConsumerProcess("projector", side, engine, (projecting,), metrics).create_app()
 
 
 class ProjectorComponent:
@@ -72,13 +72,13 @@ class ProjectorComponent:
         return self.projector.position
 
     @property
-    def faults(self) -> list[str]:
+    def readiness_problems(self) -> list[str]:
         """The reasons why the projector is not ready, such as a backlog of entries left from before startup."""
-        reasons = (self.follower.halted, self.follower.failing, self.backlog.fault)
+        reasons = (self.follower.halted, self.follower.failing, self.backlog.status_message)
         return [reason for reason in reasons if reason]
 
     @property
-    def halted(self) -> bool:
+    def is_halted(self) -> bool:
         """Whether the projector has stopped after a fatal error."""
         return self.follower.halted is not None
 

@@ -25,7 +25,9 @@ _WORK_BY_DOSSIER_STATE: Final = {
 }
 
 
-def waiting_work(read: ReadSnapshot, cycles: Sequence[Cycle]) -> dict[str, Counter[str]]:
+def count_pending_authority_tasks(
+    read: ReadSnapshot, cycles: Sequence[Cycle]
+) -> dict[str, Counter[str]]:
     """
     Count the items that wait for the authority by cycle and kind, with a fixed number of queries.
 
@@ -37,16 +39,16 @@ def waiting_work(read: ReadSnapshot, cycles: Sequence[Cycle]) -> dict[str, Count
     subjects = {cycle.cycle for cycle in running}
     work: dict[str, Counter[str]] = defaultdict(Counter)
     items = (
-        *_disputes(read, subjects),
-        *_award_work(read, subjects),
-        *_officer_work(read, running),
+        *_unanswered_disputes(read, subjects),
+        *_pending_award_tasks(read, subjects),
+        *_pending_officer_tasks(read, running),
     )
     for subject, kind in items:
         work[subject][kind] += 1
     return dict(work)
 
 
-def _disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:
+def _unanswered_disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:
     responses = read.values(
         record_responses, "position", "subject", "record", "state", subject=subjects
     )
@@ -54,7 +56,7 @@ def _disputes(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str
     return ((subject, "answer") for (subject, _), state in latest.items() if state == "disputed")
 
 
-def _award_work(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:
+def _pending_award_tasks(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, str]]:
     qualified = set()
     for cycle, unit, state, appraisal in read.values(
         dossiers, "cycle", "unit", "state", "appraisal", cycle=subjects
@@ -75,7 +77,9 @@ def _award_work(read: ReadSnapshot, subjects: set[str]) -> Iterator[tuple[str, s
         yield cycle, "commend"
 
 
-def _officer_work(read: ReadSnapshot, cycles: Sequence[Cycle]) -> Iterator[tuple[str, str]]:
+def _pending_officer_tasks(
+    read: ReadSnapshot, cycles: Sequence[Cycle]
+) -> Iterator[tuple[str, str]]:
     previous = {cycle.cycle: next_year(cycle.cycle, cycle.year - 1) for cycle in cycles}
     columns = ("position", "cycle", "office", "unit", "status")
     steps = read.values(officer_steps, *columns, cycle={*previous, *previous.values()})

@@ -77,81 +77,83 @@ DESCRIPTION_KEY: Final = "meaning"
 """The ``info`` key under which a table or column stores its :class:`ColumnDescription`."""
 
 
-def text(
+def text_column(
     name: str, vi: str = "", en: str = "", *, key: bool = False, index: bool = False
 ) -> Column[Any]:
     """Return a column for free text, such as names and reasons."""
     return _column(name, Text, "text", vi, en, key=key, index=index)
 
 
-def code(
+def code_column(
     name: str, vi: str = "", en: str = "", *, key: bool = False, index: bool = False
 ) -> Column[Any]:
     """Return a column for an identifier, such as a unit code, a ballot code or a state name."""
     return _column(name, Text, "code", vi, en, key=key, index=index)
 
 
-def moment(name: str, vi: str = "", en: str = "") -> Column[Any]:
+def timestamp_column(name: str, vi: str = "", en: str = "") -> Column[Any]:
     """Return a column for a UTC timestamp."""
     return _column(name, Text, "moment", vi, en)
 
 
-def day(name: str, vi: str = "", en: str = "", *, key: bool = False) -> Column[Any]:
+def date_column(name: str, vi: str = "", en: str = "", *, key: bool = False) -> Column[Any]:
     """Return a column for a calendar date."""
     return _column(name, Text, "day", vi, en, key=key)
 
 
-def points(name: str, vi: str = "", en: str = "") -> Column[Any]:
+def decimal_column(name: str, vi: str = "", en: str = "") -> Column[Any]:
     """Return a column for a decimal number, such as points or a reported figure."""
     return _column(name, Text, "points", vi, en)
 
 
-def digest(
+def digest_column(
     name: str, vi: str = "", en: str = "", *, key: bool = False, index: bool = False
 ) -> Column[Any]:
     """Return a column for a content hash, which is the same whatever the order of the log's entries."""
     return _column(name, Text, "hash", vi, en, key=key, index=index)
 
 
-def number(name: str, vi: str = "", en: str = "", *, key: bool = False) -> Column[Any]:
+def integer_column(name: str, vi: str = "", en: str = "", *, key: bool = False) -> Column[Any]:
     """Return an integer column."""
     return _column(name, _INTEGER, "number", vi, en, key=key)
 
 
-def flag(name: str, vi: str = "", en: str = "") -> Column[Any]:
+def boolean_column(name: str, vi: str = "", en: str = "") -> Column[Any]:
     """Return a boolean column."""
     return _column(name, Boolean, "flag", vi, en)
 
 
-def document(name: str, vi: str = "", en: str = "") -> Column[Any]:
+def json_column(name: str, vi: str = "", en: str = "") -> Column[Any]:
     """Return a JSON column for a list or mapping, which must not contain log positions or event hashes."""
     return _column(name, JsonText, "json", vi, en)
 
 
-def position(
+def position_column(
     name: str = "position", vi: str = "", en: str = "", *, key: bool = False
 ) -> Column[Any]:
     """Return a column for a log position."""
-    return log_dependent(_column(name, _INTEGER, "position", vi, en, key=key))
+    return mark_log_order_dependent(_column(name, _INTEGER, "position", vi, en, key=key))
 
 
-def event_hash(name: str = "hash", vi: str = "", en: str = "") -> Column[Any]:
+def event_hash_column(name: str = "hash", vi: str = "", en: str = "") -> Column[Any]:
     """
     Return a column for an event hash.
 
     The column is marked as dependent on the order of the log. When a service generates an event, the hash
     depends on the events that the service generated before.
     """
-    return log_dependent(_column(name, Text, "hash", vi, en))
+    return mark_log_order_dependent(_column(name, Text, "hash", vi, en))
 
 
-def log_dependent(column: Column[Any]) -> Column[Any]:
+def mark_log_order_dependent(column: Column[Any]) -> Column[Any]:
     """Mark a column as one whose values depend on the order of the log's entries, and return it."""
     column.info[LOG_DEPENDENT] = True
     return column
 
 
-def read_model(name: str, vi: str, en: str, *columns: Column[Any], appended: bool = False) -> Table:
+def define_table(
+    name: str, vi: str, en: str, *columns: Column[Any], appended: bool = False
+) -> Table:
     """
     Define a read-model table with a Vietnamese and an English description.
 

@@ -32,7 +32,7 @@ from sqlalchemy.pool import StaticPool
 from sqlalchemy.schema import CreateIndex, conv
 
 from services.reporting import full_text
-from services.reporting.columns import METADATA, JsonText, number
+from services.reporting.columns import METADATA, JsonText, integer_column
 from services.reporting.database_errors import install_error_classifier
 from thidua.errors import RetryError
 
@@ -44,10 +44,10 @@ BOOKKEEPING_METADATA: Final = MetaData()
 generations: Final = Table(
     "generation",
     BOOKKEEPING_METADATA,
-    number("generation", key=True),
+    integer_column("generation", key=True),
     Column("state", Text, nullable=False),
     Column("version", Text, nullable=False),
-    number("position"),
+    integer_column("position"),
     Column("columns", JsonText, nullable=False),
 )
 

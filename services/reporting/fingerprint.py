@@ -42,7 +42,7 @@ def is_built_by_this_release(read: ReadSnapshot) -> bool:
     return read.version == ProjectionPlan(ALL).version
 
 
-def fingerprints(
+def compute_fingerprints(
     engine: Engine, *, bound_to_log: bool = True, projections: Iterable[Projection] = ALL
 ) -> dict[str, str]:
     """Return the SHA-256 of the sorted rows of each live read model, by read-model name."""
@@ -70,7 +70,7 @@ def fingerprints_of_snapshot(
     }
 
 
-def versions(projections: Iterable[Projection] = ALL) -> dict[str, str]:
+def projection_versions(projections: Iterable[Projection] = ALL) -> dict[str, str]:
     """Return each projection's current version: its version number and a hash that also covers its columns."""
     return {
         projection.name: f"{projection.version}-{ProjectionPlan((projection,)).version}"
@@ -99,7 +99,9 @@ class FingerprintCache:
         self._cache: dict[bool, tuple[float, FingerprintSnapshot]] = {}
         self._lock = threading.Lock()
 
-    def of(self, read: ReadSnapshot, *, bound_to_log: bool = True) -> FingerprintSnapshot:
+    def get_or_compute(
+        self, read: ReadSnapshot, *, bound_to_log: bool = True
+    ) -> FingerprintSnapshot:
         """Return the content hashes of the read models in a database snapshot, or a recent cached result."""
         if read.is_earlier:
             return FingerprintSnapshot(

@@ -57,7 +57,7 @@ def index_new_rows(connection: Connection, table: Table, first_position: int) ->
         )
 
 
-def matches(
+def build_match_condition(
     connection: Connection, table: Table, terms: Sequence[Sequence[Phrase]]
 ) -> ColumnElement[bool]:
     """Return the condition that a row contains every term. A term lists alternative phrases."""

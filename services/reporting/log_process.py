@@ -78,11 +78,11 @@ class LogConsumer(Protocol):
         """The last log position that the component has processed."""
 
     @property
-    def faults(self) -> list[str]:
+    def readiness_problems(self) -> list[str]:
         """The reasons why the component is not ready; empty if it is ready."""
 
     @property
-    def halted(self) -> bool:
+    def is_halted(self) -> bool:
         """Whether the component has stopped after a fatal error."""
 
     async def prepare_to_consume(self) -> None:
@@ -108,11 +108,11 @@ class LogConsumerProcess:
     parts: Sequence[LogConsumer]
     metrics: Metrics
 
-    def app(self) -> FastAPI:
+    def create_app(self) -> FastAPI:
         """Create the FastAPI app, whose lifespan starts and stops the components."""
         app = new_app(self._lifespan)
         app.state.broker = self.side.broker
-        tell_health(app, self.ready, self.render_metrics)
+        tell_health(app, self.report_readiness, self.render_metrics)
         return app
 
     @asynccontextmanager
@@ -134,8 +134,8 @@ class LogConsumerProcess:
         ]
         collect_seldom()
         if hasattr(app.state, "ledger"):
-            app.state.ledger.begin()
-        log.info("service_started", **self.positions())
+            app.state.ledger.start_loading()
+        log.info("service_started", **self.component_positions())
         try:
             yield
         finally:
@@ -148,34 +148,36 @@ class LogConsumerProcess:
             if hasattr(app.state, "moments"):
                 app.state.moments.dispose()
             self.engine.dispose()
-            log.info("service_stopped", **self.positions())
+            log.info("service_stopped", **self.component_positions())
 
     async def readiness_errors(self) -> list[str]:
         """Return the reasons why the process is not ready, or an empty list if it is ready."""
-        faults = [fault for part in self.parts for fault in part.faults]
+        faults = [fault for part in self.parts for fault in part.readiness_problems]
         if not await self.side.broker.ping(1.0):
             faults.append(AWAY)
         running = all(part.follower.running for part in self.parts)
         return faults if running or faults else [NOT_RUNNING]
 
-    async def ready(self) -> tuple[str, list[str]]:
+    async def report_readiness(self) -> tuple[str, list[str]]:
         """Return a status line with the process's name and position, and the reasons why it is not ready."""
-        positions = self.positions()
+        positions = self.component_positions()
         position = positions.get("projector", positions.get("archive"))
         sealed = f" sealed={positions['archive']}" if "archive" in positions else ""
         return f"{self.name} position={position}{sealed}", await self.readiness_errors()
 
     async def render_metrics(self) -> bytes:
         """Update the metrics and return them in the Prometheus text format."""
-        halted = [part.name for part in self.parts if part.halted]
+        halted = [part.name for part in self.parts if part.is_halted]
         faults = await self.readiness_errors()
         answers = AWAY not in faults
-        await self.metrics.look(self.side.log, self.positions(), faults, halted, answers=answers)
+        await self.metrics.look(
+            self.side.log, self.component_positions(), faults, halted, answers=answers
+        )
         for part in self.parts:
             await part.update_metrics()
         return self.metrics.page()
 
-    def positions(self) -> dict[str, int]:
+    def component_positions(self) -> dict[str, int]:
         """Return the log position that each component has reached, by component name."""
         return {part.name: part.position for part in self.parts}
 

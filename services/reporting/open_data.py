@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import DESCRIPTION_KEY, canonical_json
 from services.reporting.projections import ALL
-from services.reporting.spreadsheets import Sheet, csv_file, workbook
+from services.reporting.spreadsheets import Sheet, build_xlsx_workbook, csv_file
 from thidua.clock import LOCAL, parse_instant
 
 if TYPE_CHECKING:
@@ -41,7 +41,9 @@ def tables_to_workbook(
     tables: Iterable[tuple[Table, Iterable[Row]]], created: datetime | None
 ) -> bytes:
     """Return an Excel workbook with one sheet per table and typed cells for numbers, dates and timestamps."""
-    return workbook("Thi đua", (_to_sheet(table, rows) for table, rows in tables), created)
+    return build_xlsx_workbook(
+        "Thi đua", (_to_sheet(table, rows) for table, rows in tables), created
+    )
 
 
 def data_dictionary(empty: Mapping[str, str]) -> bytes:

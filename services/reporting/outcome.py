@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.ballot_queries import ballots_of
-from services.reporting.projections.classes import classes_of
-from services.reporting.projections.officers import officers_of
-from services.reporting.projections.pledge_queries import pledge
-from services.reporting.projections.ranking import ranking
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.ballot_queries import list_ballots
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.officers import read_officers
+from services.reporting.projections.pledge_queries import find_pledge
+from services.reporting.projections.ranking import find_ranking
 from services.reporting.projections.timeline import entries_by_outcome
 from services.reporting.snapshot import read_snapshot
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
 
-def outcome(engine: Engine, cycle: str) -> dict[str, Any]:
+def read_cycle_outcome(engine: Engine, cycle: str) -> dict[str, Any]:
     """
     Return the results of *cycle* (one year of a cluster).
 
@@ -28,11 +28,11 @@ def outcome(engine: Engine, cycle: str) -> dict[str, Any]:
     cluster, _, year = cycle.rpartition("/")
     next_cycle = f"{cluster}/{int(year) + 1}"
     with read_snapshot(engine) as read:
-        officers = officers_of(read, next_cycle)
-        next_pledge = pledge(read, next_cycle)
-        ranked = ranking(read, cycle)
-        awards = awards_of(read, cycle)
-        classes = classes_of(read, cycle)
+        officers = read_officers(read, next_cycle)
+        next_pledge = find_pledge(read, next_cycle)
+        ranked = find_ranking(read, cycle)
+        awards = read_awards(read, cycle)
+        classes = read_performance_classes(read, cycle)
         unit_classes = (
             [{"unit": row.unit, "class": row.unit_class} for row in classes.units]
             if classes
@@ -44,7 +44,7 @@ def outcome(engine: Engine, cycle: str) -> dict[str, Any]:
             "chair": officers.chair.unit if officers.chair else None,
             "deputy": officers.deputy.unit if officers.deputy else None,
             "deputies": [deputy.unit for deputy in officers.deputies],
-            "signatures": len(next_pledge.signed) if next_pledge else 0,
+            "signatures": len(next_pledge.signed_units) if next_pledge else 0,
             "ranking": [
                 {"unit": line.unit, "total": line.total, "rank": line.rank}
                 for line in (ranked.rows if ranked else [])
@@ -62,7 +62,7 @@ def outcome(engine: Engine, cycle: str) -> dict[str, Any]:
                     "threshold": ballot.needed,
                     "passed": ballot.passed,
                 }
-                for ballot in ballots_of(read, cycle)
+                for ballot in list_ballots(read, cycle)
             ],
             "awards": [
                 {"unit": award.unit, "award": award.award, "state": award.state}

@@ -120,7 +120,7 @@ class Board:
     days_late: dict[str, int] = field(default_factory=dict)
     extensions: list[Extension] = field(default_factory=list)
 
-    def completed(self, step: str) -> int:
+    def count_completed(self, step: str) -> int:
         """Return the number of units that have completed *step*."""
         return sum(row.cell(step).state in {"done", "late"} for row in self.rows)
 
@@ -184,7 +184,7 @@ def cycle_progress(records: CycleRecords, today: date) -> Board:
     rows = []
     for unit in records.members:
         of_unit = {**schedules, "cross-check": checks.get(unit, schedules["cross-check"])}
-        cells = [_unit_cell(records, unit, step, of_unit[step]) for step in STEPS]
+        cells = [_build_unit_step_cell(records, unit, step, of_unit[step]) for step in STEPS]
         reports = [
             replace(
                 _build_cell(PERIOD_REPORT, records.period_reports.get((unit, code)), schedule),
@@ -265,7 +265,7 @@ def _build_cell(step: str, row: Row | None, schedule: _Schedule) -> Cell:
     return Cell(step, state, row["rx"], sent_on, schedule.until, row["position"], details)
 
 
-def _unit_cell(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> Cell:
+def _build_unit_step_cell(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> Cell:
     row = records.steps.get((unit, step))
     if row is not None and row["position"] not in records.empty_reports:
         return _build_cell(step, row, schedule)
@@ -275,12 +275,12 @@ def _unit_cell(records: CycleRecords, unit: str, step: str, schedule: _Schedule)
     if step == "dossier" and not records.proposed:
         # No dossier is late before the cluster has made its first proposal.
         return replace(cell, state="open", due=False)
-    if _is_waived(records, unit, step, schedule):
+    if _is_step_waived(records, unit, step, schedule):
         return replace(cell, state="not-needed", due=False)
     return cell
 
 
-def _is_waived(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> bool:
+def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> bool:
     match step:
         case "dossier":
             return unit not in records.proposed
@@ -292,7 +292,7 @@ def _is_waived(records: CycleRecords, unit: str, step: str, schedule: _Schedule)
             return False
 
 
-def _group_units(cells: Iterable[tuple[str, PendingStep]]) -> Iterator[PendingStep]:
+def _group_units_by_step(cells: Iterable[tuple[str, PendingStep]]) -> Iterator[PendingStep]:
     """Merge the outstanding steps of single units that are equal in everything else."""
     merged: dict[tuple[object, ...], PendingStep] = {}
     for unit, step in cells:
@@ -307,7 +307,7 @@ def _pending_unit_steps(rows: Sequence[BoardRow]) -> Iterator[PendingStep]:
     columns = zip(
         *([(row.unit, cell) for cell in (*row.cells, *row.periods)] for row in rows), strict=True
     )
-    return _group_units(
+    return _group_units_by_step(
         (
             unit,
             PendingStep(cell.step, cell.until, [], cell.state == "missed", cell.due, cell.period),
@@ -322,7 +322,7 @@ def _pending_shortcomings(records: CycleRecords, today: date) -> Iterator[Pendin
     schedules = (
         (unit, _build_schedule(_deadline_on_day(day), today)) for unit, day in records.shortcomings
     )
-    return _group_units(
+    return _group_units_by_step(
         (unit, PendingStep("shortcoming", due.until, [], due.is_overdue, due.is_due))
         for unit, due in schedules
     )

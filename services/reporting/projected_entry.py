@@ -69,7 +69,7 @@ class ProjectedEntry(NamedTuple):
         return self.by.partition("/")[0]
 
     @property
-    def judge(self) -> int:
+    def rules_version(self) -> int:
         """The version of the decision rules under which the event was accepted or refused."""
         return int(self.by.partition("/")[2])
 
@@ -94,12 +94,12 @@ class ProjectedEntry(NamedTuple):
         return int(self.subject.rpartition("/")[2])
 
     @property
-    def day(self) -> date:
+    def effective_date(self) -> date:
         """The stated date of a record, or else the local date on which the log received the event."""
         return self.stated or local_day(parse_instant(self.rx))
 
     @property
-    def effective(self) -> str:
+    def effective_time(self) -> str:
         """The time at which the act counts as done: the start of the stated day, or else the arrival time."""
         return self.rx if self.stated is None else format_instant(start_of_local_day(self.stated))
 

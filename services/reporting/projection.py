@@ -9,22 +9,22 @@ from typing import TYPE_CHECKING, Any, TypeVar
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.projected_entry import UnprojectableError
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:
     from sqlalchemy import Table
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from thidua.contracts import EventData
 
     D = TypeVar("D", bound=EventData)
 else:
     D = TypeVar("D")
 
-EventHandler = Callable[["ProjectedEntry", Any, "Rows"], None]
-Adjuster = Callable[["ProjectedEntry", Any, "Rows"], "ProjectedEntry"]
+EventHandler = Callable[["ProjectedEntry", Any, "BufferedRows"], None]
+Adjuster = Callable[["ProjectedEntry", Any, "BufferedRows"], "ProjectedEntry"]
 
 
 class Projection:
@@ -50,7 +50,7 @@ class Projection:
 
     def on(
         self, *kinds: type[D], fills: bool = True
-    ) -> Callable[[Callable[[ProjectedEntry, D, Rows], None]], None]:
+    ) -> Callable[[Callable[[ProjectedEntry, D, BufferedRows], None]], None]:
         """
         Register the decorated function as the handler for recorded events of the given types.
 
@@ -58,7 +58,7 @@ class Projection:
         not.
         """
 
-        def register(handler: Callable[[ProjectedEntry, D, Rows], None]) -> None:
+        def register(handler: Callable[[ProjectedEntry, D, BufferedRows], None]) -> None:
             for kind in kinds:
                 if kind in self.handlers:
                     msg = f"{self.name} projects {kind.__name__} twice"
@@ -71,19 +71,19 @@ class Projection:
 
     def on_withdrawn(
         self, *kinds: type[D]
-    ) -> Callable[[Callable[[ProjectedEntry, D, Rows], None]], None]:
+    ) -> Callable[[Callable[[ProjectedEntry, D, BufferedRows], None]], None]:
         """
         Register the decorated function as the handler that runs when an event of one of these types is withdrawn.
 
         The handler receives the withdrawn event's data, in which only the identifying fields are set.
         """
 
-        def register(handler: Callable[[ProjectedEntry, D, Rows], None]) -> None:
+        def register(handler: Callable[[ProjectedEntry, D, BufferedRows], None]) -> None:
             self.withdrawal_handlers |= dict.fromkeys(kinds, handler)
 
         return register
 
-    def adjusts(self, *kinds: type[EventData]) -> Callable[[Adjuster], None]:
+    def register_entry_adjuster(self, *kinds: type[EventData]) -> Callable[[Adjuster], None]:
         """Register the decorated function, whose result every projection receives in place of a recorded entry."""
 
         def register(adjuster: Adjuster) -> None:
@@ -91,11 +91,15 @@ class Projection:
 
         return register
 
-    def on_all(self, handler: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
+    def on_all(
+        self, handler: Callable[[ProjectedEntry, EventData | None, BufferedRows], None]
+    ) -> None:
         """Register the decorated function as a handler for every log entry, including refused ones."""
         self.handlers_for_all.append(handler)
 
-    def on_refused(self, handler: Callable[[ProjectedEntry, EventData | None, Rows], None]) -> None:
+    def on_refused(
+        self, handler: Callable[[ProjectedEntry, EventData | None, BufferedRows], None]
+    ) -> None:
         """Register the decorated function as a handler for every refused log entry."""
         self.handlers_for_refused.append(handler)
 
@@ -125,8 +129,10 @@ class ProjectionPlan:
             handlers = self._handlers.get(kind, self._handlers_for_all)
             self._handlers[kind] = (*handlers, self._apply_withdrawal)
 
-    def _apply_withdrawal(self, entry: ProjectedEntry, withdrawal: Withdrawal, rows: Rows) -> None:
-        item = withdrawn(withdrawal)
+    def _apply_withdrawal(
+        self, entry: ProjectedEntry, withdrawal: Withdrawal, rows: BufferedRows
+    ) -> None:
+        item = withdrawn_event_data(withdrawal)
         if item is None:
             msg = f"{withdrawal.event} cannot be withdrawn"
             raise ValueError(msg)
@@ -134,7 +140,7 @@ class ProjectionPlan:
             if handler := projection.withdrawal_handlers.get(type(item)):
                 handler(entry, item, rows)
 
-    def project(self, entry: ProjectedEntry, rows: Rows) -> None:
+    def project(self, entry: ProjectedEntry, rows: BufferedRows) -> None:
         """Update all read models with *entry*."""
         data, is_recorded = entry.data, entry.outcome == "recorded"
         if is_recorded and (adjust := self._adjusters.get(type(data))):
@@ -146,7 +152,7 @@ class ProjectionPlan:
         ):
             handler(entry, data, rows)
 
-    def project_batch(self, entries: Iterable[ProjectedEntry], rows: Rows) -> None:
+    def project_batch(self, entries: Iterable[ProjectedEntry], rows: BufferedRows) -> None:
         """
         Apply *entries* to the read models in order.
 

@@ -35,7 +35,7 @@ from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.projections.parked import park_entries, parked
 from services.reporting.rebuild import BATCH_SIZE, switch_generation
-from services.reporting.rows import Rows
+from services.reporting.rows import BufferedRows
 from thidua.errors import LogCorruptError, RetryError, StopError
 from thidua.service.stream_reader import Follower
 from thidua.service.tracing import Followed, traced
@@ -91,7 +91,7 @@ class Projector:
         self.plan = ProjectionPlan(projections)
         self.most_parked = most_parked
         self._generation: Generation | None = None
-        self._rows: Rows | None = None
+        self._rows: BufferedRows | None = None
         self._position = 0
         self._lock = threading.Lock()
 
@@ -178,7 +178,7 @@ class Projector:
         last = entries[-1][0]
         try:
             with write_transaction(self.engine, lasting=False) as connection:
-                rows.begin(connection)
+                rows.use_connection(connection)
                 # Do this first, so that a second replica blocks here instead of on row locks.
                 advance_position(connection, generation, self._position, last)
                 self.plan.project_batch(read_batch(entries, left_out), rows)
@@ -193,7 +193,7 @@ class Projector:
             rows.clear_cache()
             raise
 
-    def _check_parked_limit(self, rows: Rows, last: int) -> None:
+    def _check_parked_limit(self, rows: BufferedRows, last: int) -> None:
         count = len(rows.where(parked))
         if count > self.most_parked:
             raise TooManyParkedError(count, last)
@@ -226,7 +226,7 @@ class Projector:
 
     def _use_generation(self, generation: Generation) -> None:
         self._generation = generation
-        self._rows = Rows(generation.number, self.plan.tables)
+        self._rows = BufferedRows(generation.number, self.plan.tables)
         self._position = generation.position
 
 
@@ -243,7 +243,7 @@ class Backlog:
     until: int = 0
 
     @property
-    def fault(self) -> str | None:
+    def status_message(self) -> str | None:
         """
         A message that states how many of the entries present at startup the read models still lack.
 

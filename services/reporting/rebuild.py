@@ -32,7 +32,7 @@ from services.reporting.projected_entry import UnprojectableError, read_batch
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.projections.parked import park_entries, parked
-from services.reporting.rows import Rows
+from services.reporting.rows import BufferedRows
 from thidua.errors import LogCorruptError, StopError
 
 if TYPE_CHECKING:
@@ -63,7 +63,7 @@ class RebuildResult:
     seconds: float
 
     @property
-    def per_second(self) -> int:
+    def entries_per_second(self) -> int:
         """The number of entries projected per second."""
         return round(self.position / self.seconds) if self.seconds else 0
 
@@ -99,7 +99,7 @@ def rebuild(
         lock_generations(connection)
         new = create_generation(connection, "building", plan.version)
     try:
-        position = _fill_and_go_live(engine, pages, plan, new)
+        position = _build_and_activate_generation(engine, pages, plan, new)
     except BaseException:
         with write_transaction(engine) as connection:
             lock_generations(connection)
@@ -174,7 +174,7 @@ def roll_back_generation(engine: Engine) -> int:
         return kept.number
 
 
-def _fill_and_go_live(
+def _build_and_activate_generation(
     engine: Engine, pages: PageReader, plan: ProjectionPlan, new: Generation
 ) -> int:
     """
@@ -195,7 +195,7 @@ def _fill_and_go_live(
 def _project_pages(
     engine: Engine, pages: PageReader, plan: ProjectionPlan, new: Generation, position: int
 ) -> int:
-    rows = Rows(new.number, plan.tables)
+    rows = BufferedRows(new.number, plan.tables)
     with read_transaction(engine) as connection:
         live = live_generation(connection)
         known_bad = _read_parked_entries(connection, live) if live else {}
@@ -219,14 +219,14 @@ def _project_pages(
 def _write_page(
     engine: Engine,
     plan: ProjectionPlan,
-    rows: Rows,
+    rows: BufferedRows,
     new: Generation,
     position: int,
     page: Sequence[tuple[int, bytes]],
     left_out: dict[int, str],
 ) -> None:
     with write_transaction(engine, lasting=False) as connection:
-        rows.begin(connection)
+        rows.use_connection(connection)
         advance_position(connection, new, position, page[-1][0])
         plan.project_batch(read_batch(page, left_out), rows)
         park_entries(rows, left_out)

@@ -7,13 +7,13 @@ from importlib.metadata import version
 from pathlib import Path
 from typing import Final
 
-from services.reporting.fingerprint import versions
+from services.reporting.fingerprint import projection_versions
 from thidua.tlog import prints
 
 RELEASES_FILE: Final = Path(prints.__file__).with_name(prints.RELEASES)
 
 
-def releases_text(release: str) -> str:
+def release_versions_json(release: str) -> str:
     """
     Return the JSON text that lists the read-model versions of each software release.
 
@@ -25,11 +25,11 @@ def releases_text(release: str) -> str:
         for name, release_versions in prints.releases().items()
         if name != release
     }
-    current = versions()
+    current = projection_versions()
     if current not in listed.values():
         listed[release] = current
     return json.dumps(listed, indent=1) + "\n"
 
 
 if __name__ == "__main__":
-    RELEASES_FILE.write_text(releases_text(version("thidua-services")), encoding="utf-8")
+    RELEASES_FILE.write_text(release_versions_json(version("thidua-services")), encoding="utf-8")

@@ -29,7 +29,7 @@ _MAX_CACHED_ROWS: Final = 2 * _MAX_PRELOADED_ROWS
 _MISSING: Final[Any] = object()
 
 
-class Rows:
+class BufferedRows:
     """
     The rows of one set of read-model tables, including the current batch's unwritten changes.
 
@@ -57,7 +57,7 @@ class Rows:
         }
         self._connection: Connection | None = None
 
-    def begin(self, connection: Connection) -> None:
+    def use_connection(self, connection: Connection) -> None:
         """Use *connection* and its transaction for subsequent reads and writes."""
         self._connection = connection
 

@@ -30,16 +30,16 @@ def tokenise(text: str) -> Phrase:
     bare = _DIACRITICS.sub("", unicodedata.normalize("NFD", text.casefold()))
     # Old keyboard drivers type the Icelandic Ð for Đ.
     words = _WORD.findall(bare.replace("đ", "d").replace("ð", "d"))
-    return tuple(_encode(word[:_MAX_WORD_LENGTH]) for word in words)
+    return tuple(_encode_word(word[:_MAX_WORD_LENGTH]) for word in words)
 
 
-def _encode(word: str) -> str:
+def _encode_word(word: str) -> str:
     is_plain = word.isascii() and not word.startswith(_RESERVED)
     return word if is_plain else f"{_RESERVED}w{word.encode().hex()}"
 
 
 @lru_cache(maxsize=512)
-def type_token(event_type: str) -> str:
+def event_type_token(event_type: str) -> str:
     """Return the token that stands for all versions of an event type."""
     return f"{_RESERVED}t{''.join(event_type.split('.')[1:3]).replace('-', '')}"
 
@@ -55,7 +55,7 @@ def _joined_tokens(text: str) -> str:
     return " ".join(tokenise(text))
 
 
-def contains(tokens: Phrase, phrase: Phrase) -> bool:
+def contains_phrase(tokens: Phrase, phrase: Phrase) -> bool:
     """Return whether *phrase* occurs in *tokens*."""
     return f" {' '.join(phrase)} " in f" {' '.join(tokens)} "
 

@@ -75,7 +75,7 @@ class ReadSnapshot:
             return []
         cache_key = (table.name, *equals.items())
         if cache_key not in self._cache:
-            self._cache[cache_key] = self._masked(table, self._fetch(table, equals))
+            self._cache[cache_key] = self._mask_withheld_text(table, self._fetch(table, equals))
         return [*self._cache[cache_key]]
 
     def preload(self, table: Table, column: str, values: Iterable[object]) -> list[Row]:
@@ -88,7 +88,7 @@ class ReadSnapshot:
             return []
         keys = {value: (table.name, (column, value)) for value in values}
         if missing := {value for value, key in keys.items() if key not in self._cache}:
-            rows = self._masked(table, self._fetch(table, {column: missing}))
+            rows = self._mask_withheld_text(table, self._fetch(table, {column: missing}))
             self._cache.update((keys[value], []) for value in missing)
             for row in rows:
                 self._cache[keys[row[column]]].append(row)
@@ -99,17 +99,17 @@ class ReadSnapshot:
         if not self.has_table(table):
             return []
         if self.mask and set(columns).intersection(maskable_columns(table)):
-            rows = self._masked(table, self._fetch(table, equals))
+            rows = self._mask_withheld_text(table, self._fetch(table, equals))
             return [tuple(row[name] for name in columns) for row in rows]
         return list(map(tuple, self._execute(table, columns, equals).all()))
 
-    def shared(self, build: Callable[[ReadSnapshot], T]) -> T:
+    def memoise(self, build: Callable[[ReadSnapshot], T]) -> T:
         """Return ``build(self)``, calling each function only once for this snapshot."""
         if build not in self._shared:
             self._shared[build] = build(self)
         return cast("T", self._shared[build])
 
-    def newest(
+    def newest_rows(
         self, table: Table, by: str, *, most: int, before: int | None = None, **equals: object
     ) -> list[Row]:
         """
@@ -125,7 +125,9 @@ class ReadSnapshot:
         if before is not None:
             statement = statement.where(column < before)
         result = self.connection.execute(statement).mappings()
-        return self._masked(table, [self._fill_missing_columns(table, dict(row)) for row in result])
+        return self._mask_withheld_text(
+            table, [self._fill_missing_columns(table, dict(row)) for row in result]
+        )
 
     def count(self, table: Table, **equals: object) -> int:
         """Return the number of rows with the given column values."""
@@ -143,8 +145,8 @@ class ReadSnapshot:
         """Return whether the live read models include *table*. Those built by an older release lack newer tables."""
         return table.name in self._columns
 
-    def _masked(self, table: Table, rows: list[Row]) -> list[Row]:
-        return [self.mask.row(table, row) for row in rows] if self.mask else rows
+    def _mask_withheld_text(self, table: Table, rows: list[Row]) -> list[Row]:
+        return [self.mask.mask_row(table, row) for row in rows] if self.mask else rows
 
     def _fetch(self, table: Table, equals: dict[str, object]) -> list[Row]:
         names = self._stored_columns(table)
@@ -167,7 +169,9 @@ class ReadSnapshot:
             for name, value in equals.items()
             if value is not None
         }
-        return self.connection.execute(_statement(self.table(table), columns, filters), parameters)
+        return self.connection.execute(
+            _cached_select_statement(self.table(table), columns, filters), parameters
+        )
 
     def _stored_columns(self, table: Table) -> tuple[str, ...]:
         # A generation from an older release may lack newer columns.
@@ -192,7 +196,7 @@ def _equality_conditions(
 
 
 @lru_cache(maxsize=1024)
-def _statement(
+def _cached_select_statement(
     table: Table, columns: tuple[str, ...], filters: tuple[tuple[str, str], ...]
 ) -> Select[Any]:
     """Return a query with a parameter for each filter. Building one costs more than running it, so it is reused."""

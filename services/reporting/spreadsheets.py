@@ -62,7 +62,9 @@ def csv_cell(value: Cell) -> str:
     return f"'{value}" if is_formula else value
 
 
-def workbook(title: str, sheets: Iterable[Sheet], created: datetime | None = None) -> bytes:
+def build_xlsx_workbook(
+    title: str, sheets: Iterable[Sheet], created: datetime | None = None
+) -> bytes:
     """Return an XLSX workbook. The same sheets and *created* time (default: now) produce the same bytes."""
     out = io.BytesIO()
     options = {"in_memory": True, "strings_to_formulas": False, "strings_to_urls": False}

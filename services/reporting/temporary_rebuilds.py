@@ -14,7 +14,7 @@ from services.reporting.database import (
     open_engine,
     write_transaction,
 )
-from services.reporting.fingerprint import RowDigests, fingerprints_of_snapshot, versions
+from services.reporting.fingerprint import RowDigests, fingerprints_of_snapshot, projection_versions
 from services.reporting.projected_entry import (
     ProjectedEntry,
     UnprojectableError,
@@ -23,7 +23,7 @@ from services.reporting.projected_entry import (
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.projections.parked import park_entries
-from services.reporting.rows import Rows
+from services.reporting.rows import BufferedRows
 from services.reporting.snapshot import read_snapshot
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import LogCorruptError, RejectError
@@ -71,10 +71,10 @@ class TemporaryRebuild:
             table.name: RowDigests(table) for table in self._plan.tables if table.info[APPEND_ONLY]
         }
         elsewhere = {name: digests.add for name, digests in self._digests.items()}
-        self._rows = Rows(generation.number, self._plan.tables, elsewhere)
+        self._rows = BufferedRows(generation.number, self._plan.tables, elsewhere)
         self._batch: list[ProjectedEntry] = []
         self._skipped: dict[int, str] = {}
-        self.versions = versions()
+        self.versions = projection_versions()
 
     def take(self, entry: Entry, opened: Opened | None = None) -> None:
         """Add the next log entry. A caller that has already parsed its event can pass that as the argument *opened*."""
@@ -105,7 +105,7 @@ class TemporaryRebuild:
         rows = self._rows
         try:
             with write_transaction(self._engine, lasting=False) as connection:
-                rows.begin(connection)
+                rows.use_connection(connection)
                 park_entries(rows, self._skipped)
                 projectable = [
                     entry for entry in self._batch if entry.position not in self._skipped
@@ -117,7 +117,7 @@ class TemporaryRebuild:
             raise
 
 
-def fingerprints_at(pages: PageReader, position: int) -> dict[str, str]:
+def fingerprints_at_position(pages: PageReader, position: int) -> dict[str, str]:
     """
     Rebuild the read models up to a log position, and return the content hash (fingerprint) of each.
 

@@ -55,7 +55,9 @@ class WithheldEntry(NamedTuple):
     unit: str | None
     texts: frozenset[tuple[str, str]]
 
-    def covers(self, subject: str | None, unit: str | None, position: int | None) -> bool:
+    def may_contain_withheld_text(
+        self, subject: str | None, unit: str | None, position: int | None
+    ) -> bool:
         """Return whether a row or event with this subject, unit and position may hold a copy of the texts."""
         if position == self.position:
             return True
@@ -98,14 +100,14 @@ class _Replacer:
             return value
         if isinstance(value, BaseModel):
             names = text_fields(type(value))
-            return value.model_copy(update=self._changes(value, names)) if names else value
+            return value.model_copy(update=self._masked_fields(value, names)) if names else value
         if isinstance(value, dict):
             return {name: self(item, name) for name, item in value.items()}
         if isinstance(value, list | tuple):
             return type(value)(self(item, field) for item in value)
         return value
 
-    def _changes(self, model: BaseModel, names: Iterable[str]) -> dict[str, Any]:
+    def _masked_fields(self, model: BaseModel, names: Iterable[str]) -> dict[str, Any]:
         masked = {name: self(getattr(model, name), name) for name in names}
         return {name: value for name, value in masked.items() if value != getattr(model, name)}
 
@@ -134,29 +136,31 @@ class TextMask:
     def _build_replacer(
         self, subject: str | None, unit: str | None, position: int | None
     ) -> _Replacer | None:
-        covering = tuple(e for e in self.entries.values() if e.covers(subject, unit, position))
+        covering = tuple(
+            e for e in self.entries.values() if e.may_contain_withheld_text(subject, unit, position)
+        )
         return _replacer(covering) if covering else None
 
-    def payload(self, event: Mapping[str, Any], position: int | None = None) -> dict[str, Any]:
+    def mask_payload(self, event: Mapping[str, Any], position: int | None = None) -> dict[str, Any]:
         """Return an event's JSON envelope with its data and its free-text attributes masked."""
         texts = {name: event[name] for name in ("data", "correction", "document") if name in event}
         data = event.get("data")
         unit = data.get("unit") if isinstance(data, dict) else None
         return {**event, **self.apply(texts, event["subject"], unit, position)}
 
-    def event(self, event: Event) -> Event:
+    def mask_event(self, event: Event) -> Event:
         """Return a parsed event with its data and its free-text attributes masked."""
         if not self:
             return event
         texts = {"data": event.data, "correction": event.correction, "document": event.document}
         return event._replace(**self.apply(texts, event.subject, getattr(event.data, "unit", None)))
 
-    def row(self, table: Table, row: Row) -> Row:
+    def mask_row(self, table: Table, row: Row) -> Row:
         """Return a read-model row with its text and JSON columns masked."""
         texts = {name: row[name] for name in maskable_columns(table) if row.get(name)}
         if not texts:
             return row
-        masked = self.apply(texts, _subject_of(row), row.get("unit"), row.get("position"))
+        masked = self.apply(texts, _row_subject(row), row.get("unit"), row.get("position"))
         return row if masked == texts else {**row, **masked}
 
 
@@ -193,7 +197,7 @@ def maskable_columns(table: Table) -> tuple[str, ...]:
     return tuple(name for name, kind in kinds.items() if kind in {"text", "json"})
 
 
-def _subject_of(row: Row) -> str | None:
+def _row_subject(row: Row) -> str | None:
     cluster = "/".join(filter(None, (row.get("authority"), row.get("cluster"))))
     subject: str = row.get("cycle") or row.get("subject") or cluster
     return subject or None

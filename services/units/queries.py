@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 from services.units.domain import JUDGE
 from services.units.domain.event_context import CycleContext, cycle_context
 from services.units.domain.invitations import needs_confirmation
-from services.units.domain.offers import scoped_offers
-from services.units.domain.reports import ladder_points
+from services.units.domain.offers import available_actions_in_scope
+from services.units.domain.reports import points_for_report_punctuality
 from thidua.deciding.offers import NOTHING, said
 
 if TYPE_CHECKING:
@@ -21,11 +21,11 @@ if TYPE_CHECKING:
 
 __all__ = [
     "JUDGE",
-    "checking_teams",
+    "available_actions_in_scope",
     "cross_check_plan",
+    "cross_check_teams_by_unit",
     "needs_confirmation",
     "punctuality_changes",
-    "scoped_offers",
     "scored_members",
 ]
 
@@ -35,7 +35,7 @@ def cross_check_plan(state: Folded[Cycle], subject: str) -> CrossCheckPlanned | 
     return state.cycle(subject).plan
 
 
-def checking_teams(state: Folded[Cycle], subject: str) -> dict[str, str]:
+def cross_check_teams_by_unit(state: Folded[Cycle], subject: str) -> dict[str, str]:
     """Return, for each unit that has been cross-checked, the team that checked it."""
     return {unit: check.team for unit, check in state.cycle(subject).checks.items()}
 
@@ -50,9 +50,9 @@ def punctuality_changes(
 ) -> dict[str, Decimal]:
     """Return the points that the date of a unit's report prescribes, for the criteria on which its self-score differs."""
     context = _build_cycle_context(state, subject, at)
-    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
+    rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
     prescribed = {
-        code: ladder_points(context, unit, line.ladder)
+        code: points_for_report_punctuality(context, unit, line.ladder)
         for code, line in (rulebook.scoring.lines.items() if rulebook else ())
         if line.ladder is not None and code in sheet
     }

@@ -8,8 +8,8 @@ import pytest
 from starlette.responses import StreamingResponse
 
 from services.access.credentials import Credentials
-from services.access.guard import Access, Guard
-from services.access.readers import Directory, Reader, identify
+from services.access.guard import AccessConfiguration, Guard
+from services.access.readers import KeyDirectory, Reader, identify_reader
 from thidua.client._access import MAX_SESSION_SECONDS, SESSION_TYPE, read_token_digest
 from thidua.client.identity import Identity, UnsetError
 from thidua.deciding._read_tokens import ReadToken
@@ -31,8 +31,8 @@ def session(seconds=60, aud=ORIGIN, signer=SIGNER, typ=SESSION_TYPE):
 
 
 def reader_of(access, *registries):
-    directory = Directory(registries or [REGISTRY], NOW)
-    return identify(Credentials(access), directory, origin=ORIGIN, tokens={}, real_now=NOW)
+    directory = KeyDirectory(registries or [REGISTRY], NOW)
+    return identify_reader(Credentials(access), directory, origin=ORIGIN, tokens={}, real_now=NOW)
 
 
 def with_token(valid_to=None, *, is_revoked=False):
@@ -69,10 +69,10 @@ def test_a_read_token_works_through_its_last_day_and_until_it_is_revoked():
 
 def guarded(registries, parts):
     async def directory():
-        return Directory(registries, NOW)
+        return KeyDirectory(registries, NOW)
 
     stream = StreamingResponse(parts, media_type="text/event-stream")
-    guard = Guard(stream, Access(members_only=True, origin=ORIGIN), directory)
+    guard = Guard(stream, AccessConfiguration(members_only=True, origin=ORIGIN), directory)
     return httpx.AsyncClient(transport=httpx.ASGITransport(guard), base_url="http://site")
 
 

@@ -15,7 +15,7 @@ from fastapi.routing import iter_route_contexts
 from starlette.datastructures import Headers
 from starlette.routing import Mount
 
-from services.access.policy import Level, find_rule
+from services.access.policy import AccessLevel, find_rule
 from services.archive.store import Archive
 from services.ballots.app import BallotsSettings
 from services.portal.app import create_web
@@ -177,9 +177,11 @@ async def test_every_route_has_a_policy_and_only_the_intended_ones_are_open(inst
         for method, pattern, path in routes_of(app):
             rule = find_rule(method, path)
             assert rule is not None, f"add {method} {pattern} to services/access/policy.py"
-            assert rule.level is not Level.OPERATOR or process_for_path(path) != process, pattern
+            assert rule.level is not AccessLevel.OPERATOR or process_for_path(path) != process, (
+                pattern
+            )
             is_voting_file = pattern.startswith("/bo-phieu") and not pattern.endswith(".json")
-            if rule.level is Level.OPEN and not is_voting_file:
+            if rule.level is AccessLevel.OPEN and not is_voting_file:
                 open_routes.add(pattern.removeprefix("/en/").strip("/"))
     assert open_routes == {path.strip("/") for path in OPEN_TO_ANYBODY}
 
@@ -195,7 +197,7 @@ async def test_every_route_admits_members_and_auditors_and_nobody_else(installat
     }
     for method, pattern, path in routes_of(app):
         level = find_rule(method, path).level
-        if level is Level.OPERATOR:
+        if level is AccessLevel.OPERATOR:
             continue
         for visitor, (credentials, may_read) in visitors.items():
             if may_read and pattern.startswith("/en/"):
@@ -205,10 +207,10 @@ async def test_every_route_admits_members_and_auditors_and_nobody_else(installat
             is_denied = is_challenge(status, headers) or headers.get("location", "").endswith(
                 "/ket-qua"
             )
-            if level is Level.SIGNED:
+            if level is AccessLevel.SIGNED:
                 assert status >= 400 or method == "OPTIONS", case
             else:
-                assert is_denied != (may_read or level is Level.OPEN), case
+                assert is_denied != (may_read or level is AccessLevel.OPEN), case
             assert status != 500, case
             assert headers["cache-control"].startswith("private"), case
             assert "noindex" in headers["x-robots-tag"], case

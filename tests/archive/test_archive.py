@@ -10,7 +10,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from services.archive import gatekeeper as module
-from services.archive.gatekeeper import Gatekeeper
+from services.archive.gatekeeper import WriteGateController
 from services.archive.store import (
     PUBLIC,
     Archive,
@@ -71,13 +71,13 @@ def sealed(folder: Path, entries: list[tuple[int, bytes]]) -> Archive:
     return archive
 
 
-def gatekeeper(archive: Archive, server: Server) -> Gatekeeper:
-    return Gatekeeper(archive, server)  # type: ignore[arg-type]
+def gatekeeper(archive: Archive, server: Server) -> WriteGateController:
+    return WriteGateController(archive, server)  # type: ignore[arg-type]
 
 
 async def test_an_empty_log_is_opened_when_nothing_is_sealed(tmp_path: Path) -> None:
     server = Server([])
-    assert await gatekeeper(sealed(tmp_path, []), server).check()
+    assert await gatekeeper(sealed(tmp_path, []), server).open_gate_if_safe()
     assert server.is_open
 
 
@@ -86,19 +86,19 @@ async def test_an_equal_log_is_opened_for_each_run_of_its_server(
 ) -> None:
     archive, server = sealed(tmp_path, year.raw), Server(year.raw)
     keeper = gatekeeper(archive, server)
-    assert await keeper.check()
+    assert await keeper.open_gate_if_safe()
     server.run_id = "run-2"
     assert not server.is_open
-    assert await keeper.check()
+    assert await keeper.open_gate_if_safe()
     assert server.opened == "run-2"
-    assert archive.gate().run_id == "run-2"
+    assert archive.read_gate_state().run_id == "run-2"
 
 
 async def test_a_longer_log_is_opened_and_the_rest_sealed_afterwards(
     tmp_path: Path, year: Entries
 ) -> None:
     archive, server = sealed(tmp_path, year.raw[:90]), Server(year.raw)
-    assert await gatekeeper(archive, server).check()
+    assert await gatekeeper(archive, server).open_gate_if_safe()
     archive.seal(year.raw)
     assert archive.position == len(year.raw)
 
@@ -108,9 +108,9 @@ async def test_nothing_is_compared_again_while_nothing_has_changed(
 ) -> None:
     server = Server(year.raw)
     keeper = gatekeeper(sealed(tmp_path, year.raw), server)
-    await keeper.check()
+    await keeper.open_gate_if_safe()
     server.asked.clear()
-    assert await keeper.check()
+    assert await keeper.open_gate_if_safe()
     assert server.asked == []
 
 
@@ -120,12 +120,12 @@ async def test_a_shorter_or_emptied_log_stays_closed_and_says_why(
 ) -> None:
     archive, server = sealed(tmp_path, year.raw), Server(year.raw[:left], run_id="run-2")
     keeper = gatekeeper(archive, server)
-    assert not await keeper.check()
+    assert not await keeper.open_gate_if_safe()
     assert not server.is_open
-    assert f"ends at position {left}" in str(archive.gate().reason)
+    assert f"ends at position {left}" in str(archive.read_gate_state().reason)
     server.raw = year.raw
-    assert await keeper.check()
-    assert archive.gate().reason is None
+    assert await keeper.open_gate_if_safe()
+    assert archive.read_gate_state().reason is None
 
 
 async def test_a_log_emptied_and_founded_anew_under_the_same_run_is_closed_again(
@@ -133,10 +133,10 @@ async def test_a_log_emptied_and_founded_anew_under_the_same_run_is_closed_again
 ) -> None:
     archive, server = sealed(tmp_path, year.raw), Server(year.raw)
     keeper = gatekeeper(archive, server)
-    await keeper.check()
+    await keeper.open_gate_if_safe()
     server.raw = year.raw[:3]
     assert server.is_open
-    assert not await keeper.check()
+    assert not await keeper.open_gate_if_safe()
     assert not server.is_open
 
 
@@ -144,11 +144,11 @@ async def test_a_log_that_ends_before_what_the_read_models_hold_stays_closed(
     tmp_path: Path, year: Entries
 ) -> None:
     archive, server = sealed(tmp_path, year.raw[:90]), Server(year.raw[:95])
-    keeper = Gatekeeper(archive, server, {"the projector": lambda: 100})  # type: ignore[arg-type]
-    assert not await keeper.check()
-    assert "the projector has followed to 100" in str(archive.gate().reason)
+    keeper = WriteGateController(archive, server, {"the projector": lambda: 100})  # type: ignore[arg-type]
+    assert not await keeper.open_gate_if_safe()
+    assert "the projector has followed to 100" in str(archive.read_gate_state().reason)
     server.raw = year.raw
-    assert await keeper.check()
+    assert await keeper.open_gate_if_safe()
 
 
 @pytest.mark.parametrize("at", [1, 64, 194])
@@ -159,33 +159,33 @@ async def test_an_edited_log_stays_closed_and_names_the_position(
     edited = list(year.raw)
     edited[at - 1] = (at, edited[at - 1][1].replace(b'"by":"', b'"by":"x'))
     archive, server = sealed(tmp_path, year.raw), Server(edited)
-    assert not await gatekeeper(archive, server).check()
+    assert not await gatekeeper(archive, server).open_gate_if_safe()
     assert not server.is_open
-    assert f"position {at} " in str(archive.gate().reason)
+    assert f"position {at} " in str(archive.read_gate_state().reason)
 
 
 async def test_a_log_with_bytes_that_are_no_entry_stays_closed(
     tmp_path: Path, year: Entries
 ) -> None:
     broken = [(1, b"nothing"), *year.raw[1:]]
-    assert not await gatekeeper(sealed(tmp_path, year.raw), Server(broken)).check()
+    assert not await gatekeeper(sealed(tmp_path, year.raw), Server(broken)).open_gate_if_safe()
 
 
 async def test_a_log_with_a_missing_position_stays_closed(tmp_path: Path, year: Entries) -> None:
     holed = [*year.raw[:10], *year.raw[11:]]
     archive, server = sealed(tmp_path, year.raw), Server(holed)
-    assert not await gatekeeper(archive, server).check()
-    assert "position 11" in str(archive.gate().reason)
+    assert not await gatekeeper(archive, server).open_gate_if_safe()
+    assert "position 11" in str(archive.read_gate_state().reason)
 
 
 async def test_what_is_sealed_may_be_trimmed_from_the_log_and_nothing_else(
     tmp_path: Path, year: Entries
 ) -> None:
     archive, server = sealed(tmp_path, year.raw[:90]), Server(year.raw[80:])
-    assert await gatekeeper(archive, server).check()
+    assert await gatekeeper(archive, server).open_gate_if_safe()
     server.raw, server.run_id = year.raw[91:], "run-2"
-    assert not await gatekeeper(archive, server).check()
-    assert "begins at position 92" in str(archive.gate().reason)
+    assert not await gatekeeper(archive, server).open_gate_if_safe()
+    assert "begins at position 92" in str(archive.read_gate_state().reason)
 
 
 async def test_an_alarm_keeps_the_log_closed_until_a_person_lifts_it(
@@ -193,17 +193,17 @@ async def test_an_alarm_keeps_the_log_closed_until_a_person_lifts_it(
 ) -> None:
     archive, server = sealed(tmp_path, year.raw[:20]), Server(year.raw)
     keeper = gatekeeper(archive, server)
-    assert await keeper.check()
+    assert await keeper.open_gate_if_safe()
     with pytest.raises(LogCorruptError):
         archive.seal(year.raw[25:30])
-    assert not await keeper.check()
+    assert not await keeper.open_gate_if_safe()
     assert not server.is_open
     archive.stop()
     again = archive_in(tmp_path)
-    assert not await gatekeeper(again, server).check()
+    assert not await gatekeeper(again, server).open_gate_if_safe()
     again.stop()
     SealedLog(tmp_path).lift_alarm({"reason": "mất điện"})
-    assert await gatekeeper(archive_in(tmp_path), server).check()
+    assert await gatekeeper(archive_in(tmp_path), server).open_gate_if_safe()
 
 
 def test_entries_sealed_twice_count_once(tmp_path: Path, year: Entries) -> None:
@@ -241,7 +241,7 @@ def test_every_sealed_size_keeps_its_checkpoint_and_each_begins_the_next(
         root = root_of([leaf_hash(raw) for _, raw in year.raw[:size]])
         kept = (tmp_path / PUBLIC / kept_path(size)).read_text()
         assert kept.split("\n")[1] == str(size)
-        assert archive.files().root(size) == root
+        assert archive.tile_folder().root(size) == root
 
 
 def test_an_archive_that_lost_or_changed_an_entry_does_not_start(

@@ -9,12 +9,12 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.archive.gatekeeper import Gatekeeper
+from services.archive.gatekeeper import WriteGateController
 from services.archive.sealing import Sealer
 from services.archive.store import Archive
 from services.reporting import projector as following
 from services.reporting.database import open_engine
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
 from tests.reporting.archives import ORIGIN, Believing, archive_in, signer
 from thidua.log.names import Names
@@ -59,7 +59,9 @@ async def test_what_is_written_to_the_log_is_projected_and_sealed_and_a_wiped_lo
     for follower in (projecting, sealing.follower):
         follower.rewind()
     await broker.start()
-    keeper = Gatekeeper(sealing.archive, log, {"the projector": lambda: projector.position})
+    keeper = WriteGateController(
+        sealing.archive, log, {"the projector": lambda: projector.position}
+    )
     try:
         assert (await log.gate()).is_open
         for position, raw in year.raw[60:]:
@@ -68,10 +70,10 @@ async def test_what_is_written_to_the_log_is_projected_and_sealed_and_a_wiped_lo
             lambda: projector.position == sealing.position == len(year.raw),
             lambda: f"{len(year.raw)}: projected {projector.position}, sealed {sealing.position}",
         )
-        assert fingerprints(engine) == fingerprints(told)
-        assert await keeper.check()
+        assert compute_fingerprints(engine) == compute_fingerprints(told)
+        assert await keeper.open_gate_if_safe()
         await client.flushall()
-        assert not await keeper.check()
+        assert not await keeper.open_gate_if_safe()
         assert not (await log.gate()).is_open
         assert projecting.running
         assert sealing.follower.running
@@ -103,7 +105,7 @@ async def test_a_replica_stands_by_and_seals_on_where_the_writer_ended(
         for position, raw in year.raw[100:]:
             await client.xadd(names.log, {"e": raw}, id=f"{position}-0")
         await until(lambda: standby.archive.position == len(year.raw), "the replica seals the rest")
-        assert standby.faults == []
+        assert standby.readiness_problems == []
         standby.archive.stop()
         assert archive_in(tmp_path).position == len(year.raw)
     finally:

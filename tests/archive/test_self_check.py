@@ -11,7 +11,7 @@ from services.archive.check_results import read_checks, status_indicators
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.self_check import SelfCheckError, verify_archive
 from services.archive.store import Archive, SealedLog
-from services.reporting.temporary_rebuilds import fingerprints_at
+from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
 from thidua.audit.authentic import Authenticity
 from thidua.clock import parse_instant, to_ms
@@ -45,7 +45,9 @@ def founded(tmp_path: Path) -> tuple[SealedLog, Policy]:
     archive.start()
     archive.seal(raw)
     publish_fingerprints(
-        archive, len(raw), fingerprints_at(lambda after, most: raw[after : after + most], len(raw))
+        archive,
+        len(raw),
+        fingerprints_at_position(lambda after, most: raw[after : after + most], len(raw)),
     )
     archive.stop()
     return archive, Policy(signer.public, root_spki=founding.root.verifying_key.spki)
@@ -75,7 +77,7 @@ async def test_a_changed_byte_puts_the_lamp_out_at_its_position(
     founded: tuple[SealedLog, Policy],
 ) -> None:
     archive, policy = founded
-    size = archive.files().size
+    size = archive.tile_folder().size
     path = archive.public / bundle_path(0, size)
     path.write_bytes(path.read_bytes().replace(b'"rx":"2020', b'"rx":"2021', 1))
     shown = status_indicators(await verify_archive(archive, policy, lambda: NOW))

@@ -13,7 +13,7 @@ from starlette.exceptions import HTTPException
 
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
 from services.portal.site import ArchiveFiles
-from services.tools.backup.atomic_folder import Draft
+from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.create import ARCHIVE, archive_paths, copy_archive_files
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from thidua.log.entry import write_recorded
@@ -89,11 +89,11 @@ def test_what_a_full_tile_holds_and_older_notes_go_after_an_hour_and_every_addre
     assert gone <= before.keys() - after.keys()
     assert bundle_path(2, 7) in after, "the open bundle is asked for by its checkpoints"
     assert shrunk(archive) == 0
-    check_levels(archive.files())
+    check_levels(archive.tile_folder())
     archive.stop()
     again = archive_in(tmp_path)
     again.seal(ENTRIES)
-    assert [raw for _, raw in again.files().entries()] == [raw for _, raw in ENTRIES]
+    assert [raw for _, raw in again.tile_folder().entries()] == [raw for _, raw in ENTRIES]
 
 
 def test_the_last_checkpoint_of_a_day_keeps_its_file_and_any_tar_unpacks_the_others(
@@ -164,12 +164,12 @@ def test_a_backup_of_an_archive_that_shrinks_holds_all_up_to_its_checkpoint(
     members = list(archive_paths(archive.public, size))
     if moment != "before":
         shrunk(archive)
-    with Draft(tmp_path / "backup") as draft:
+    with AtomicFolderWriter(tmp_path / "backup") as draft:
         copy_archive_files(draft, archive.public, members)
         copy = draft.folder / ARCHIVE
         files = TileFolder(copy, size)
         assert [raw for _, raw in files.entries()] == [raw for _, raw in ENTRIES[:size]]
-        assert files.root() == archive.files().root(size)
+        assert files.root() == archive.tile_folder().root(size)
         for folder in (KEPT, PRINTS):
             held = {note.position: note.raw for note in KeptNotes(copy, folder).every()}
             assert held == {at: before[f"{folder}/{at:012d}"] for at in SIZES if at <= size}

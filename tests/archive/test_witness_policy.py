@@ -35,11 +35,13 @@ def policy(key: SigningKey) -> Policy:
 
 
 def test_a_file_without_a_line_names_nobody(tmp_path: Path) -> None:
-    assert settings(tmp_path, WITNESSES).policy() is None
+    assert settings(tmp_path, WITNESSES).load_witness_policy() is None
 
 
 def test_the_witnesses_of_this_log_are_asked(tmp_path: Path) -> None:
-    assert settings(tmp_path, WITNESSES + write_policy(policy(KEY))).policy() == policy(KEY)
+    assert settings(
+        tmp_path, WITNESSES + write_policy(policy(KEY))
+    ).load_witness_policy() == policy(KEY)
 
 
 @pytest.mark.parametrize(
@@ -47,4 +49,4 @@ def test_the_witnesses_of_this_log_are_asked(tmp_path: Path) -> None:
 )
 def test_what_is_no_policy_of_this_log_is_refused(tmp_path: Path, text: str) -> None:
     with pytest.raises(SettingsError, match="THIDUA_WITNESSES"):
-        settings(tmp_path, text).policy()
+        settings(tmp_path, text).load_witness_policy()

@@ -6,7 +6,7 @@ import shutil
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.fingerprint import versions
+from services.reporting.fingerprint import projection_versions
 from services.reporting.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
 from thidua.audit.verifying import Task, verify
@@ -77,7 +77,7 @@ class Copy:
         self, prints: dict[str, str], position: int, named: Mapping[str, str] | None = None
     ) -> None:
         """Publish *prints* signed with the log's key, using the current read-model versions unless *named* is given."""
-        model_versions = versions() if named is None else named
+        model_versions = projection_versions() if named is None else named
         published = PublishedPrints(self.signer.name, position, prints, model_versions)
         write_whole(self.folder / published.path, published.signed(self.signer).encode())
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.archive.fingerprint_publishing import publish_fingerprints
 from services.archive.store import Archive
-from services.reporting.temporary_rebuilds import fingerprints_at
+from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import Player
@@ -136,7 +136,7 @@ def sealed(
     archive.start()
     for start in range(0, len(raw), AT_ONCE):
         archive.seal(raw[start : start + AT_ONCE])
-    prints = fingerprints_at(lambda after, most: raw[after : after + most], len(raw))
+    prints = fingerprints_at_position(lambda after, most: raw[after : after + most], len(raw))
     publish_fingerprints(archive, len(raw), prints)
     archive.stop()
     policy = Policy(signer.public, root_spki=founding.root.verifying_key.spki)

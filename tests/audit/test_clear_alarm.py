@@ -64,7 +64,7 @@ class Place:
 
     @property
     def alarm(self) -> str | None:
-        return SealedLog(self.folder).gate().alarm
+        return SealedLog(self.folder).read_gate_state().alarm
 
 
 @pytest.fixture

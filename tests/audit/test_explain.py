@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.tools.auditing.chain import Chain
+    from services.tools.auditing.chain import Explanation
     from thidua.audit.verified_archive import HeldFolder
 
 CYCLE = "BVHTTDL/BGPB/2020"
@@ -39,7 +39,7 @@ def held(sealed_year: Copy) -> HeldFolder:
     return hold(sealed_year.folder, sealed_year.policy)
 
 
-def explained(copy: Copy, words: list[str], position: int | None = None) -> Chain:
+def explained(copy: Copy, words: list[str], position: int | None = None) -> Explanation:
     return explain(hold(copy.folder, copy.policy), words, position)
 
 
@@ -95,7 +95,7 @@ def test_an_award_leads_from_registration_to_the_decision_and_its_money(
 
 
 def test_before_the_decision_a_proposal_is_called_one(held: HeldFolder) -> None:
-    proposed = collect_cycle_events(held.entries(), CYCLE).all(b.ProposalRecorded)
+    proposed = collect_cycle_events(held.entries(), CYCLE).all_of_type(b.ProposalRecorded)
     chain = explain(held, AWARD, proposed[-1].position)
     assert chain.findings == []
     assert "chưa quyết định" in chain.conclusion.vi
@@ -115,7 +115,7 @@ def test_a_unit_without_an_award_is_told_why(
     unit: str, title: str, until: type[Any] | None, told: str, held: HeldFolder
 ) -> None:
     facts = collect_cycle_events(held.entries(), CYCLE)
-    position = None if until is None else facts.all(until)[0].position - 1
+    position = None if until is None else facts.all_of_type(until)[0].position - 1
     chain = explain(held, ["award", CYCLE, unit, title], position)
     assert chain.findings == []
     assert told in chain.conclusion.vi
@@ -172,7 +172,7 @@ def forged(
     entries = copy.entries()
     places = [
         one.position
-        for one in collect_cycle_events(enumerate(entries, 1), CYCLE).all(kind)
+        for one in collect_cycle_events(enumerate(entries, 1), CYCLE).all_of_type(kind)
         if one.event.subject == CYCLE or kind is u.BaseSalarySet
     ]
     place = places[nth] - 1
@@ -284,7 +284,10 @@ def test_a_link_that_was_left_out_is_a_finding(
 ) -> None:
     copy = sealed_year.copied(tmp_path / "archive")
     entries = copy.entries()
-    gone = {told.position for told in collect_cycle_events(enumerate(entries, 1), CYCLE).all(kind)}
+    gone = {
+        told.position
+        for told in collect_cycle_events(enumerate(entries, 1), CYCLE).all_of_type(kind)
+    }
     copy.sealed_again([raw for place, raw in enumerate(entries, 1) if place not in gone])
     found = [one.words.vi for one in explained(copy, words).findings]
     assert any(said in one for one in found), found
@@ -293,7 +296,7 @@ def test_a_link_that_was_left_out_is_a_finding(
 def test_a_vote_nobody_signed_is_named(sealed_year: Copy, tmp_path: Path) -> None:
     copy = sealed_year.copied(tmp_path / "archive")
     entries = copy.entries()
-    vote = collect_cycle_events(enumerate(entries, 1), CYCLE).all(b.VoteCast)[0]
+    vote = collect_cycle_events(enumerate(entries, 1), CYCLE).all_of_type(b.VoteCast)[0]
     raw = entries[vote.position - 1]
     jws = (read_entry(vote.position, raw).jws or b"").decode()
     unsigned = f"{jws.rpartition('.')[0]}.{encode_base64url(bytes(64))}"
@@ -326,8 +329,10 @@ def test_no_true_result_of_another_year_is_called_incomplete(
     cycle = "BNV/KHOI-3/2023"
     facts = collect_cycle_events(raw, cycle)
     words = [["ranking", cycle]]
-    words += [["ballot", cycle, one.data.ballot] for one in facts.all(b.BallotOpened)]
-    words += [["award", cycle, one.data.unit, one.data.award] for one in facts.all(b.AwardDecided)]
+    words += [["ballot", cycle, one.data.ballot] for one in facts.all_of_type(b.BallotOpened)]
+    words += [
+        ["award", cycle, one.data.unit, one.data.award] for one in facts.all_of_type(b.AwardDecided)
+    ]
     assert len(words) > 3
     held = hold(copy.folder, copy.policy)
     for result in words:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Chain
+from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import collect_cycle_events
 from tests.ballots.decisions.year_2020 import UNITS
 from tests.ballots.secret.phieu_kin import NAME, Held, draft, is_open
@@ -12,8 +12,8 @@ from tests.reporting.secret_ballot import counted, entries
 from thidua.contracts import ballots as b
 
 
-def explained(held: Held) -> tuple[Chain, bool]:
-    chain = Chain("phieu-kin")
+def explained(held: Held) -> tuple[Explanation, bool]:
+    chain = Explanation("phieu-kin")
     outcome = explain_ballot(collect_cycle_events(entries(held).raw, CYCLE), chain, NAME)
     return chain, outcome is not None
 

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.fingerprint import versions
+from services.reporting.fingerprint import projection_versions
 from thidua.audit.checks import Verdict
 from thidua.tlog import prints
 from thidua.tlog.prints import releases
@@ -21,7 +21,7 @@ OTHER = "1-0123456789abcdef"
 @pytest.fixture
 def earlier(monkeypatch: pytest.MonkeyPatch) -> dict[str, str]:
     """What a release published whose ranking had another shape."""
-    of = {**versions(), "ranking": OTHER}
+    of = {**projection_versions(), "ranking": OTHER}
     monkeypatch.setattr(prints, "releases", lambda: {"0.0.9": of, **releases()})
     return of
 
@@ -65,7 +65,7 @@ def test_a_wrong_figure_passes_under_no_set_of_versions_that_no_release_publishe
 def test_where_every_read_model_changed_since_nothing_is_said_to_hold(
     copy: Copy, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    of = dict.fromkeys(versions(), OTHER)
+    of = dict.fromkeys(projection_versions(), OTHER)
     monkeypatch.setattr(prints, "releases", lambda: {"0.0.9": of})
     copy.publish(copy.published(), copy.size, of)
     verdict, told = v15(copy)

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.archive.gatekeeper import PATROL_BATCH_SIZE, Gatekeeper
+from services.archive.gatekeeper import PATROL_BATCH_SIZE, WriteGateController
 from services.archive.store import PUBLIC, Archive
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError
@@ -37,11 +37,13 @@ class Guarded:
     entries: list[bytes]
     archive: Archive
     followed: int = 0
-    keeper: Gatekeeper = field(init=False)
+    keeper: WriteGateController = field(init=False)
 
     def __post_init__(self) -> None:
         self.log = RedisLog(self.client, Names())
-        self.keeper = Gatekeeper(self.archive, self.log, {"the projector": lambda: self.followed})
+        self.keeper = WriteGateController(
+            self.archive, self.log, {"the projector": lambda: self.followed}
+        )
 
     async def write(self, entries: list[tuple[int, bytes]]) -> None:
         async with self.client.pipeline(transaction=True) as pipe:
@@ -61,8 +63,8 @@ class Guarded:
         with suppress(NotAuthenticError, LogCorruptError):
             await asyncio.to_thread(self.archive.seal, numbered)
         for _ in range(len(self.entries) // PATROL_BATCH_SIZE + 2):
-            if await self.keeper.check():
-                await self.keeper.compare_next_slice()
+            if await self.keeper.open_gate_if_safe():
+                await self.keeper.compare_next_log_range()
 
 
 @pytest.fixture
@@ -76,7 +78,7 @@ async def guarded(sealed_year: Copy, redis_url: str, tmp_path: Path) -> AsyncIte
     archive.seal(numbered[:SEALED])
     one = Guarded(client, entries, archive)
     await one.write(numbered)
-    assert await one.keeper.check()
+    assert await one.keeper.open_gate_if_safe()
     yield one
     archive.stop()
     await client.aclose()
@@ -171,10 +173,10 @@ async def test_a_manipulated_log_is_shut_and_the_manipulation_named(
     await manipulate(guarded)
     await guarded.watch()
     assert not (await guarded.log.gate()).is_open
-    gate = guarded.archive.gate()
+    gate = guarded.archive.read_gate_state()
     assert not gate.is_open
     assert re.search(told, f"{gate.reason}"), gate.reason
-    sealed = [raw for _, raw in guarded.archive.files().entries()]
+    sealed = [raw for _, raw in guarded.archive.tile_folder().entries()]
     assert set(sealed) <= set(guarded.entries), "what was never said is never sealed"
 
 
@@ -207,6 +209,6 @@ async def test_a_stale_copy_of_the_archive_seals_the_same_again_or_keeps_the_gat
     young.seal(list(enumerate(guarded.entries[:50], 1)))
     await guarded.client.xtrim(LOG, minid="90-0", approximate=False)
     trimmed = Guarded(guarded.client, guarded.entries, young)
-    assert not await trimmed.keeper.check()
-    assert "begins at position 90" in str(young.gate().reason)
+    assert not await trimmed.keeper.open_gate_if_safe()
+    assert "begins at position 90" in str(young.read_gate_state().reason)
     young.stop()

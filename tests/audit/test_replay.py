@@ -16,7 +16,7 @@ import typer
 from typer.testing import CliRunner
 
 from services.reporting.columns import METADATA
-from services.reporting.fingerprint import versions
+from services.reporting.fingerprint import projection_versions
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
 from services.reporting.spreadsheets import csv_cell
@@ -86,7 +86,7 @@ def test_other_published_figures_are_named_and_end_in_4(copy: Copy, tmp_path: Pa
 def test_published_figures_of_another_version_are_said_not_to_be_comparable_and_end_in_9(
     copy: Copy, tmp_path: Path
 ) -> None:
-    other = {**versions(), "ranking": "2-0123456789abcdef"}
+    other = {**projection_versions(), "ranking": "2-0123456789abcdef"}
     copy.publish(copy.published(), copy.size, other)
     result = run(copy, tmp_path, "replay")
     assert result.exit_code == 9
@@ -97,7 +97,7 @@ def test_published_figures_of_another_version_are_said_not_to_be_comparable_and_
 def test_figures_that_an_earlier_release_published_are_said_to_be_its_own_and_end_in_0(
     copy: Copy, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    earlier = {**versions(), "ranking": "1-0123456789abcdef"}
+    earlier = {**projection_versions(), "ranking": "1-0123456789abcdef"}
     monkeypatch.setattr(prints, "releases", lambda: {"0.0.9": earlier})
     copy.publish(copy.published(), copy.size, earlier)
     result = run(copy, tmp_path, "replay")
@@ -109,7 +109,7 @@ def test_figures_that_an_earlier_release_published_are_said_to_be_its_own_and_en
 def ranked_at(copy: Copy) -> int:
     """Where the year's first ranking stands."""
     facts = collect_cycle_events(enumerate(copy.entries(), 1), "BVHTTDL/BGPB/2020")
-    return facts.all(u.RankingConsolidated)[0].position
+    return facts.all_of_type(u.RankingConsolidated)[0].position
 
 
 def test_a_position_a_time_and_a_kept_checkpoint_mean_a_beginning_of_the_log(

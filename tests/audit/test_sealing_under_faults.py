@@ -61,7 +61,7 @@ def until_sealed(folder: Path, size: int, process: subprocess.Popen[bytes]) -> N
 def assert_whole(folder: Path, log: SignedLog) -> int:
     """Every entry once and in order, every kept checkpoint signed and a beginning of the newest; how many those are."""
     archive = SealedLog(folder)
-    files = archive.files()
+    files = archive.tile_folder()
     assert [raw for _, raw in files.entries()] == log.entries
     check_levels(files)
     assert [files.leaf(p) for p in range(1, files.size + 1)] == [*map(leaf_hash, log.entries)]
@@ -141,7 +141,7 @@ def test_nothing_is_signed_that_is_not_on_disk_and_sealing_goes_on_when_there_is
     newest = SealedLog(tmp_path / "archive").checkpoint()
     assert newest is not None
     assert archive.position == newest.size
-    assert newest.root == archive.files().root(), "what is signed is on disk"
+    assert newest.root == archive.tile_folder().root(), "what is signed is on disk"
     assert newest == before or room >= 8, "only the very last sync may come too late"
     disk.room = float("inf")
     archive.seal(numbered)

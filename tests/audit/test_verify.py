@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 from typer.testing import CliRunner
 
-from services.reporting.fingerprint import versions
+from services.reporting.fingerprint import projection_versions
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.cli.app import app
 from thidua.signing import Algorithm, SigningKey
@@ -124,7 +124,7 @@ def test_figures_of_another_version_are_not_checked_and_only_those_of_the_same_c
     published = {**copy.published(), "ranking": "0" * 64}
     if wrong:
         published["scores"] = "0" * 64
-    copy.publish(published, copy.size, {**versions(), "ranking": V})
+    copy.publish(published, copy.size, {**projection_versions(), "ranking": V})
     found = copy.verify()
     assert (found.holds, found.fails) == (False, wrong)
     [told] = [one for one in found.results if one.check == "V15"]
@@ -136,7 +136,7 @@ def test_figures_of_another_version_are_not_checked_and_only_those_of_the_same_c
         )
     else:
         assert told.verdict is Verdict.NOT_CHECKED
-        here = versions()["ranking"]
+        here = projection_versions()["ranking"]
         assert f"ranking: published as version {V}, here it is {here}" in told.en
         assert f"ranking: công bố theo bản {V}, ở đây là bản {here}" in told.vi
 

@@ -144,7 +144,7 @@ async def test_an_archive_restored_from_an_old_copy_learns_that_more_was_seen(
         assert restored.ahead == dict.fromkeys(policy.witnesses, 50)
         started = CosignatureCollector(old, policy, client)
         await started.query_witnesses()
-        assert started.largest_size_ahead == 50, "known before anything is written"
+        assert started.largest_log_size_seen_by_witnesses == 50, "known before anything is written"
         assert old.checkpoint() == stale
 
 
@@ -162,7 +162,7 @@ async def test_an_archive_as_long_as_what_was_seen_and_unlike_it_learns_so(
         other = CosignatureCollector(forked, policy, client)
         await other.query_witnesses()
     assert other.diverged == policy.witnesses.keys()
-    assert other.largest_size_ahead == 30
+    assert other.largest_log_size_seen_by_witnesses == 30
 
 
 def tree(folder: Path, entries: list[bytes], own: NoteSigner | None = None) -> Checkpoint:

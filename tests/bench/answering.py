@@ -45,7 +45,7 @@ def answered(report: Report, folder: Path) -> None:
         full_scenario, lines=full_scenario.lines[:until], numbers=full_scenario.numbers[:until]
     )
     with sandbox(scenario, folder) as box, closing(DoorClient(box.system.url("door"))) as door:
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         took = list(
             _time_votes(_Conference(player), lambda name: box.fetch_election_setup(CYCLE, name))
@@ -64,7 +64,7 @@ class _Conference:
         self.now += timedelta(seconds=1)
         signer = self.player._publishers[source.rsplit("/", 1)[-1]]
         jws = signer.sign(data.TYPE, CYCLE, data.model_dump(mode="json"), time=self.now)
-        self.player.settle()
+        self.player.wait_until_caught_up()
         started = time.perf_counter()
         reply = self.player.door.send(jws, arrival=self.now)
         took = time.perf_counter() - started
@@ -83,12 +83,14 @@ def _time_votes(
         Voters(drafted.ballot, drafted.uuid, randbelow),
     )
     conference.say("LCH", drafted)
-    for message in trustees.key_generation():
-        conference.say(trustees.source(message.owner), message)
-    conference.player.settle()
+    for message in trustees.key_generation_events():
+        conference.say(trustees.trustee_source_uri(message.owner), message)
+    conference.player.wait_until_caught_up()
     election = read_election(set_up(drafted.ballot)["election"])
     for seat in trustees.seats:
-        passed = trustees.drill(drafted.ballot, election.uuid, election.fingerprint, seat.owner)
+        passed = trustees.prove_test_decryption(
+            drafted.ballot, election.uuid, election.fingerprint, seat.owner
+        )
         conference.say(seat.source, passed)
     for unit in UNITS:
         conference.say(unit, voters.register(unit))

@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 import pymerkle
 
-from services.reporting.fingerprint import versions
-from services.reporting.temporary_rebuilds import fingerprints_at
+from services.reporting.fingerprint import projection_versions
+from services.reporting.temporary_rebuilds import fingerprints_at_position
 from tests.bench.figures import Report
 from tests.bench.load import ORIGIN, Cluster
 from thidua.signing import Algorithm, SigningKey
@@ -97,8 +97,10 @@ def sealed(of: Cluster, folder: Path, entries: Sequence[bytes]) -> tuple[Sealed,
         write_whole(archive / kept_path(writer.size), note)
         write_whole(archive / CHECKPOINT, note)
     passed = time.perf_counter() - began
-    prints = fingerprints_at(lambda after, most: positioned[after : after + most], len(entries))
-    published = PublishedPrints(ORIGIN, len(entries), prints, versions())
+    prints = fingerprints_at_position(
+        lambda after, most: positioned[after : after + most], len(entries)
+    )
+    published = PublishedPrints(ORIGIN, len(entries), prints, projection_versions())
     write_whole(archive / published.path, published.signed(signer).encode())
     policy, vkey = folder / "policy", folder / "vkey"
     root = of.founding.root.verifying_key.spki

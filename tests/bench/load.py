@@ -192,14 +192,14 @@ class _Prelude:
 
     async def _year(self, scenario: Scenario, shift: int) -> None:
         for line in scenario.lines:
-            if line.arrival.isoformat() >= UNTIL:
+            if line.arrival_time.isoformat() >= UNTIL:
                 return
             name = line.type.split(".")[2]
             if shift and name in ONCE:
                 continue
             data = json.loads(shifted(json.dumps(line.data, ensure_ascii=False), shift))
             subject = shifted(f"{line.subject} ", shift).strip()
-            rx_ms = to_ms(datetime.fromisoformat(shifted(line.arrival.isoformat(), shift)))
+            rx_ms = to_ms(datetime.fromisoformat(shifted(line.arrival_time.isoformat(), shift)))
             await self._record([self.of.say(line.publisher, line.type, subject, data, rx_ms)])
             if name == "unit-registered":
                 alg = Algorithm.EDDSA if len(self.of.publishers) % 2 else Algorithm.ES256
@@ -236,7 +236,7 @@ def _kinds(scenario: Scenario, year: int) -> list[tuple[str, dict[str, Any]]]:
     data_by_type = {
         line.type: json.loads(shifted(json.dumps(line.data, ensure_ascii=False), year - 2020))
         for line in scenario.lines
-        if line.publisher == "LCA" and line.arrival.isoformat().startswith("2020-10-26")
+        if line.publisher == "LCA" and line.arrival_time.isoformat().startswith("2020-10-26")
     }
     report, sheet = sorted(data_by_type)
     result = "thidua.pledges.target-result-reported.v1"

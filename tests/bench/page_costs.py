@@ -167,7 +167,7 @@ def _measure_province(folder: Path, clusters: int) -> tuple[dict[str, Cost], set
     engine, archive = build_province(folder / str(clusters), clusters)
     site = FastAPI(docs_url=None, redoc_url=None, openapi_url=None)
     add_site(site, engine, SealedLog(archive), sandbox=True)
-    site.state.ledger.newest()
+    site.state.ledger.latest_snapshot()
     gc.collect()
     crawler = _Crawler(site)
     return asyncio.run(crawler.measure()), crawler.uncovered

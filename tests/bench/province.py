@@ -144,7 +144,7 @@ def _read_models(folder: Path, log: SealedLog) -> Engine:
     for stale in folder.glob("read.sqlite3*"):
         stale.unlink()
     engine = open_engine(url)
-    projector, files = Projector(engine), log.files()
+    projector, files = Projector(engine), log.tile_folder()
     projector.start()
     for start in range(0, files.size, _BATCH):
         projector.apply(list(files.entries(start, min(files.size, start + _BATCH))))

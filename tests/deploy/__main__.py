@@ -79,7 +79,7 @@ def main() -> int:
     for part in parts:
         with tempfile.TemporaryDirectory(prefix="thidua-deploy-") as name:
             is_year = part == "year"
-            first = format_instant(scenario.lines[0].arrival) if is_year else ""
+            first = format_instant(scenario.lines[0].arrival_time) if is_year else ""
             stack = Stack(Path(name), scenario.setup, first, tls=is_year)
             try:
                 if part == "year":

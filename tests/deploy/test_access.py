@@ -21,10 +21,10 @@ from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.operations.provision import (
     ACCESS_LIST,
     PUBLISHER,
-    Provision,
+    SecretsFolder,
     parse_acl_publishers,
     password_digest,
-    publisher_rule,
+    publisher_acl_rule,
 )
 from services.tools.operations.redis_access import AccessNotGrantedError, AclNotSavedError, app
 from services.tools.operations.redis_connection import RedisUnavailableError, UrlFileUnreadableError
@@ -66,7 +66,7 @@ def server(request: pytest.FixtureRequest) -> Iterator[RedisServer]:
     with own_redis(redis_binary(request.param)) as running:
         with redis.Redis.from_url(running.url) as admin:
             for code in ("LCA", "HGI"):
-                rule = publisher_rule(code, password_digest(code))
+                rule = publisher_acl_rule(code, password_digest(code))
                 admin.execute_command("ACL", "SETUSER", PUBLISHER + code, *rule.split())
             for key in (NAMES.log, OWN, OTHER, RECEIPTS, OTHERS_RECEIPTS, NAMES.inbox("units")):
                 admin.xadd(key, {"e": "x"})
@@ -278,13 +278,13 @@ def test_where_redis_cannot_write_its_list_the_command_writes_it(operator: Opera
     operator.record("access-granted", unit="LCA", basis="QĐ 1")
     secrets = operator.folder / "secrets"
     secrets.mkdir()
-    Provision(secrets, owned=False).create_missing_secrets()
+    SecretsFolder(secrets, owned=False).create_missing_secrets()
     listed = secrets / ACCESS_LIST
     before = listed.read_text()
     assert operator.grant("--access-list", str(listed)).exit_code == 0
     digest = password_digest(operator.password_file.read_text())
     assert parse_acl_publishers(listed.read_text()) == {"LCA": digest}
-    assert Provision(secrets, owned=False).create_missing_secrets() == []
+    assert SecretsFolder(secrets, owned=False).create_missing_secrets() == []
     assert operator.run("revoke", "LCA", "--access-list", str(listed)).exit_code == 0
     assert listed.read_text() == before
 
@@ -297,10 +297,10 @@ def test_a_list_that_redis_wrote_itself_keeps_its_publishers_over_a_new_release(
     secrets = operator.folder / "secrets"
     secrets.mkdir()
     (secrets / ACCESS_LIST).write_text((operator.folder / "users.acl").read_text())
-    Provision(secrets, owned=False).create_missing_secrets()
+    SecretsFolder(secrets, owned=False).create_missing_secrets()
     digest = password_digest(operator.password_file.read_text())
     assert (
-        f"user {PUBLISHER}LCA {publisher_rule('LCA', digest)}"
+        f"user {PUBLISHER}LCA {publisher_acl_rule('LCA', digest)}"
         in (secrets / ACCESS_LIST).read_text().splitlines()
     )
 
@@ -338,7 +338,7 @@ def test_the_program_says_in_two_lines_that_redis_lets_the_operator_not_in(
 async def test_with_the_rights_of_a_deployment_an_event_goes_from_its_stream_to_its_receipt(
     tmp_path: Path, generation: Generation
 ) -> None:
-    Provision(tmp_path, owned=False).create_missing_secrets()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     with own_redis(redis_binary(generation)) as server:
         async with AsyncExitStack() as stack:
             client = new_client(server.url)
@@ -375,7 +375,7 @@ async def test_with_the_rights_of_a_deployment_an_event_goes_from_its_stream_to_
             house.publishers[AUTHORITY] = root
             await house.heads_from_log()
             await grant_direct_access(house, "SOA")
-            rule = publisher_rule("SOA", password_digest("SOA")).split()
+            rule = publisher_acl_rule("SOA", password_digest("SOA")).split()
             await client.execute_command("ACL", "SETUSER", f"{PUBLISHER}SOA", *rule)
             jws = sign_appointment(house, "SOA")
             with as_user(server, "SOA", "SOA") as unit:

@@ -13,13 +13,13 @@ import pytest
 import redis
 import redis.asyncio
 
-from services.door.drafts import Drafts, HandedOver
+from services.door.drafts import DraftStore, HandedOver
 from services.tools.operations.provision import (
     ACCESS_LIST,
     ROLES,
-    Provision,
+    SecretsFolder,
     password_digest,
-    publisher_rule,
+    publisher_acl_rule,
     redis_write_permissions,
 )
 from tests.deploy.rights import known_rights
@@ -44,18 +44,18 @@ def contents(folder: Path) -> dict[str, bytes]:
 
 
 def test_secrets_are_made_once_and_kept(tmp_path: Path) -> None:
-    made = Provision(tmp_path, owned=False).create_missing_secrets()
+    made = SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     before = contents(tmp_path)
     assert set(made) == before.keys()
-    assert Provision(tmp_path, owned=False).create_missing_secrets() == []
+    assert SecretsFolder(tmp_path, owned=False).create_missing_secrets() == []
     assert contents(tmp_path) == before
 
 
 def test_a_secret_that_was_left_empty_is_made_and_the_others_are_kept(tmp_path: Path) -> None:
-    Provision(tmp_path, owned=False).create_missing_secrets()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     before = contents(tmp_path)
     (tmp_path / "database_url_reader").write_text("")
-    assert Provision(tmp_path, owned=False).create_missing_secrets() == [
+    assert SecretsFolder(tmp_path, owned=False).create_missing_secrets() == [
         "database_url_reader",
         "postgres_roles.sql",
     ]
@@ -69,7 +69,7 @@ def test_a_secret_that_was_left_empty_is_made_and_the_others_are_kept(tmp_path: 
 def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
     for name in ("one", "two"):
         (tmp_path / name).mkdir()
-        Provision(tmp_path / name, owned=False).create_missing_secrets()
+        SecretsFolder(tmp_path / name, owned=False).create_missing_secrets()
     one, two = contents(tmp_path / "one"), contents(tmp_path / "two")
     assert one.keys() == two.keys()
     # Who wants tokens, authorities or witnesses writes them in; until then the files hold none.
@@ -79,7 +79,7 @@ def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
 
 
 def test_only_their_owner_reads_them(tmp_path: Path) -> None:
-    Provision(tmp_path, owned=False).create_missing_secrets()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     for path in tmp_path.rglob("*"):
         allowed = stat.S_IMODE(path.stat().st_mode)
         readable = 0o644 if path.suffix == ".pem" and path.parent == tmp_path else 0o600
@@ -89,18 +89,18 @@ def test_only_their_owner_reads_them(tmp_path: Path) -> None:
 def test_mounts_follow_edited_and_replaced_secrets_and_never_hold_the_root_key(
     tmp_path: Path,
 ) -> None:
-    provision, mounts = Provision(tmp_path, owned=False), tmp_path / "mounts"
+    provision, mounts = SecretsFolder(tmp_path, owned=False), tmp_path / "mounts"
     provision.create_missing_secrets()
-    provision.fill_mounts("sandbox/thu")
+    provision.populate_container_folders("sandbox/thu")
     (tmp_path / "witnesses").write_text("quorum none")
     assert (mounts / "archive" / "witnesses").read_text() == "quorum none"
 
     (tmp_path / "redis_url_door").unlink()
     provision.create_missing_secrets()
-    provision.fill_mounts(None)
+    provision.populate_container_folders(None)
     assert (mounts / "door" / "redis_url_door").samefile(tmp_path / "redis_url_door")
     origin = (mounts / "web" / "origin").read_text()
-    provision.fill_mounts(None)
+    provision.populate_container_folders(None)
     assert (origin.startswith("thidua/"), (tmp_path / "origin").read_text()) == (True, origin)
     assert not list(mounts.rglob("root.pem"))
 
@@ -108,11 +108,11 @@ def test_mounts_follow_edited_and_replaced_secrets_and_never_hold_the_root_key(
 def test_the_access_mode_chosen_at_set_up_reaches_every_guard_and_lasts_until_changed(
     tmp_path: Path,
 ) -> None:
-    provision = Provision(tmp_path, owned=False)
+    provision = SecretsFolder(tmp_path, owned=False)
     provision.create_missing_secrets()
 
     def modes_after_start(setting: str | None) -> set[str]:
-        provision.fill_mounts(None, setting)
+        provision.populate_container_folders(None, setting)
         return {
             (tmp_path / "mounts" / name / "access").read_text()
             for name in ("web", "door", "ballots")
@@ -125,7 +125,7 @@ def test_the_access_mode_chosen_at_set_up_reaches_every_guard_and_lasts_until_ch
 
 
 def test_no_password_stands_in_the_access_list(tmp_path: Path) -> None:
-    Provision(tmp_path, owned=False).create_missing_secrets()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     listed = (tmp_path / ACCESS_LIST).read_text()
     for role in ROLES:
         password = urlsplit((tmp_path / f"redis_url_{role}").read_text()).password or ""
@@ -135,37 +135,37 @@ def test_no_password_stands_in_the_access_list(tmp_path: Path) -> None:
 
 
 def test_a_changed_access_list_is_written_anew_with_the_same_passwords(tmp_path: Path) -> None:
-    Provision(tmp_path, owned=False).create_missing_secrets()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     before = contents(tmp_path)
     (tmp_path / ACCESS_LIST).write_text("user default on nopass ~* +@all\n")
-    assert Provision(tmp_path, owned=False).create_missing_secrets() == [ACCESS_LIST]
+    assert SecretsFolder(tmp_path, owned=False).create_missing_secrets() == [ACCESS_LIST]
     assert contents(tmp_path) == before
 
 
 def test_a_root_key_that_was_taken_away_after_the_founding_is_not_made_again(
     tmp_path: Path,
 ) -> None:
-    Provision(tmp_path, owned=False).create_missing_secrets()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     root = tmp_path / "founding/keys/root.pem"
     SigningKey.from_pem(root.read_bytes())
     spki = (tmp_path / "root_spki").read_text()
     (tmp_path / "founding/founded.json").write_text(json.dumps({"root_spki": spki}))
     root.unlink()
-    assert Provision(tmp_path, owned=False).create_missing_secrets() == []
+    assert SecretsFolder(tmp_path, owned=False).create_missing_secrets() == []
     assert not root.exists()
 
 
 def test_the_root_keys_public_half_is_given_to_the_archive_whether_or_not_the_key_is_there(
     tmp_path: Path,
 ) -> None:
-    Provision(tmp_path, owned=False).create_missing_secrets()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     root = tmp_path / "founding/keys/root.pem"
     spki = SigningKey.from_pem(root.read_bytes()).verifying_key.spki
     assert (tmp_path / "root_spki").read_text() == spki
     (tmp_path / "founding/founded.json").write_text(json.dumps({"root_spki": spki}))
     root.unlink()
     (tmp_path / "root_spki").unlink()
-    Provision(tmp_path, owned=False).create_missing_secrets()
+    SecretsFolder(tmp_path, owned=False).create_missing_secrets()
     assert (tmp_path / "root_spki").read_text() == spki
 
 
@@ -173,7 +173,7 @@ def test_the_root_keys_public_half_is_given_to_the_archive_whether_or_not_the_ke
 def guarded(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, redis.Redis]]:
     """A server with our users, one connection for each; ``admin`` may do everything."""
     folder = tmp_path_factory.mktemp("secrets")
-    Provision(folder, owned=False).create_missing_secrets()
+    SecretsFolder(folder, owned=False).create_missing_secrets()
     with own_redis() as server:
         admin = redis.Redis.from_url(server.url)
         for line in (folder / ACCESS_LIST).read_text().splitlines():
@@ -183,7 +183,10 @@ def guarded(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, redi
                 admin.execute_command("ACL", "SETUSER", *rule)
         clients = {"admin": admin}
         admin.execute_command(
-            "ACL", "SETUSER", "publisher-LCA", *publisher_rule("LCA", password_digest("x")).split()
+            "ACL",
+            "SETUSER",
+            "publisher-LCA",
+            *publisher_acl_rule("LCA", password_digest("x")).split(),
         )
         passwords = {
             role: urlsplit((folder / f"redis_url_{role}").read_text()).password for role in READS
@@ -362,12 +365,12 @@ async def test_the_door_keeps_drafts_and_forgets_them(guarded: dict[str, Any]) -
     async with redis.asyncio.Redis(
         port=place["port"], username="door", password=place["password"]
     ) as client:
-        drafts = Drafts(client, Names())
+        drafts = DraftStore(client, Names())
         given = HandedOver(task="pledge-signed.00000000", title="Ký giao ước", fields=())
         draft = await drafts.put("/units/LCA", "an-id", given, "LCA/1", "2026-01-02T03:04:05.000Z")
-        assert await drafts.pending("/units/LCA") == [draft]
+        assert await drafts.list_pending("/units/LCA") == [draft]
         await drafts.delete("/units/LCA", draft)
-        assert await drafts.pending("/units/LCA") == []
+        assert await drafts.list_pending("/units/LCA") == []
 
 
 async def test_a_deciding_service_notes_where_entries_stand_and_a_door_only_reads_it(

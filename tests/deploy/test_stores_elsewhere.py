@@ -13,7 +13,7 @@ from cryptography import x509
 from sqlalchemy import create_engine, make_url, text
 from sqlalchemy.exc import OperationalError
 
-from services.tools.operations.provision import ACCESS_LIST, Provision
+from services.tools.operations.provision import ACCESS_LIST, SecretsFolder
 from services.tools.operations.store_address import (
     POSTGRES_EXAMPLE,
     REDIS_EXAMPLE,
@@ -43,7 +43,7 @@ def moved(folder: Path, **addresses: str) -> dict[str, str]:
         "redis": redis_address(addresses.get("redis", "")),
         "postgres": postgres_address(addresses.get("postgres", "")),
     }
-    Provision(folder, owned=False, **stores).create_missing_secrets()
+    SecretsFolder(folder, owned=False, **stores).create_missing_secrets()
     return {name: (folder / name).read_text() for name in URLS}
 
 

@@ -196,7 +196,7 @@ async def running_stack(
             authority=AUTHORITY,
             name_vi="Bộ Thử nghiệm",
             name_en=None,
-            rx_ms=to_ms(read_scenario(THREE).lines[0].arrival),
+            rx_ms=to_ms(read_scenario(THREE).lines[0].arrival_time),
         )
         await write_genesis_entries(founding, server.url)
         async with AsyncExitStack() as stack:
@@ -261,10 +261,10 @@ async def play_until_cross_check(house: DoorStack) -> None:
             if publisher_changed or service_of(before) != service_of(wire_type):
                 await _flush(house, batch)
             signer = house.publishers[line.publisher]
-            jws = signer.sign(wire_type, line.subject, data, time=line.arrival)
+            jws = signer.sign(wire_type, line.subject, data, time=line.arrival_time)
             house.moved(line.publisher, jws)
             batch.append((line.publisher, jws))
-            house.now = line.arrival + timedelta(days=2)
+            house.now = line.arrival_time + timedelta(days=2)
     moment, house.now = house.now, None
     await _flush(house, batch)
     house.now = moment

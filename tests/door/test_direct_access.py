@@ -12,9 +12,9 @@ from redis.exceptions import ResponseError
 from services.door.redis_streams import MAX_BATCH, MAX_INBOX_BACKLOG, MAX_STREAM_BYTES
 from services.tools.operations.redis_access import (
     LAST_ID,
-    Access,
     AccessNotGrantedError,
     AclNotSavedError,
+    RedisAccessManager,
 )
 from tests.door.direct import (
     APPOINTED,
@@ -64,7 +64,7 @@ async def test_an_exhausted_stream_is_made_anew_by_the_next_grant(direct: DoorSt
         await add(direct, TWO, "rác")
     # This server keeps no ACL file, and a right that does not last is said to be one.
     with pytest.raises(AclNotSavedError):
-        await Access(direct.redis).grant(TWO, DIGEST)
+        await RedisAccessManager(direct.redis).grant(TWO, DIGEST)
     jws = sign_appointment(direct, TWO)
     await add(direct, TWO, jws)
     await wait_until_recorded(direct, TWO, jws)
@@ -130,7 +130,7 @@ async def test_a_flood_of_good_events_waits_in_its_own_stream_while_their_servic
         await until(full, "nothing was drained")
 
         async def told_why() -> bool:
-            return bool(house.app.state.draining.faults())
+            return bool(house.app.state.draining.stream_errors())
 
         await until(told_why, "nobody says why nothing is drained")
         assert await house.log.pending("units") <= MAX_INBOX_BACKLOG + MAX_BATCH
@@ -166,7 +166,7 @@ async def test_revoked_a_stream_is_drained_no_more_and_granted_again_it_is(
 ) -> None:
     await submit_as_authority(direct, REVOKED, {"unit": TWO, "reason": "Đổi hệ thống"})
     with pytest.raises(AccessNotGrantedError):
-        await Access(direct.redis).grant(TWO, DIGEST)
+        await RedisAccessManager(direct.redis).grant(TWO, DIGEST)
     draining = direct.app.state.draining
 
     async def left() -> bool:

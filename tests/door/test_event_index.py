@@ -74,7 +74,7 @@ async def test_every_event_is_found_where_it_stands_and_only_the_latest_are_reme
 
     said = hashes(signed.entries)
     places = {one: at for at, one in enumerate(said, 1)}
-    assert await door.find(said) == places
+    assert await door.find_positions(said) == places
     remembered = [one for one in said if door.receipts.recent_position(one) is not None]
     assert said[-len(remembered) :] == remembered
     assert 100 <= len(remembered) <= 200
@@ -245,7 +245,7 @@ async def test_a_door_that_begins_by_what_is_noted_knows_what_one_knows_that_rea
     mine, theirs = door.receipts, whole.receipts
     assert (mine.position, mine.clock_ms) == (theirs.position, theirs.clock_ms)
     assert mine.registry(authority) == theirs.registry(authority)
-    assert mine.key(kid) == theirs.key(kid)
+    assert mine.find_key(kid) == theirs.find_key(kid)
     assert [mine.may_be_logged("units", kid, seq) for seq in (end, end + 1)] == [True, False]
-    assert await door.find(said) == await whole.find(said)
+    assert await door.find_positions(said) == await whole.find_positions(said)
     assert [one for one in said if mine.recent_position(one) is not None] == said[-20:]

@@ -15,8 +15,8 @@ from services.access.publisher_tokens import read_tokens
 from services.door.admission import NotAdmittedError
 from services.door.limits import (
     BURST_SECONDS,
-    Client,
     ClientAuthentication,
+    ClientCredentials,
     RateLimiter,
 )
 from services.door.settings import DoorSettings
@@ -93,7 +93,7 @@ def test_without_a_limit_everything_passes(size: int) -> None:
     assert charged(RateLimiter(clock=Clock()), size=size) == 0
 
 
-def proven(proofs: ClientAuthentication, client: Client, publisher: str = "SOA") -> bool:
+def proven(proofs: ClientAuthentication, client: ClientCredentials, publisher: str = "SOA") -> bool:
     try:
         proofs.check(publisher, client, "h")
     except NotAdmittedError as error:
@@ -106,11 +106,11 @@ def test_a_publisher_with_a_token_must_show_one_of_its_own() -> None:
         read_tokens(f"# note\n\nSOA {TOKEN}\nSOA {TOKEN}-new\nSOB other-{TOKEN}\n")
     )
 
-    assert proven(proofs, Client(TOKEN))
-    assert proven(proofs, Client(f"{TOKEN}-new"))
+    assert proven(proofs, ClientCredentials(TOKEN))
+    assert proven(proofs, ClientCredentials(f"{TOKEN}-new"))
     for wrong in (None, "", f"other-{TOKEN}", TOKEN.upper()):
-        assert not proven(proofs, Client(wrong))
-    assert proven(proofs, Client(), "SOC"), "who is not named needs none"
+        assert not proven(proofs, ClientCredentials(wrong))
+    assert proven(proofs, ClientCredentials(), "SOC"), "who is not named needs none"
 
 
 @pytest.mark.parametrize(
@@ -133,13 +133,13 @@ def test_a_publisher_with_a_token_must_show_one_of_its_own() -> None:
 def test_a_certificate_speaks_for_the_one_publisher_in_its_common_name(
     subject: str | None, whose: bool
 ) -> None:
-    assert proven(ClientAuthentication(subjects=True), Client(subject=subject)) is whose
+    assert proven(ClientAuthentication(subjects=True), ClientCredentials(subject=subject)) is whose
 
 
 @given(st.text())
 def test_no_subject_whatever_does_harm(subject: str) -> None:
     assert not proven(
-        ClientAuthentication(subjects=True), Client(subject=subject), "a code nobody has"
+        ClientAuthentication(subjects=True), ClientCredentials(subject=subject), "a code nobody has"
     )
 
 
@@ -153,7 +153,7 @@ def test_a_line_of_tokens_that_cannot_be_read_is_named_and_not_quoted(line: str)
 
 def test_a_signing_key_that_is_none_is_named() -> None:
     with pytest.raises(SettingsError, match="THIDUA_SIGNING_KEY"):
-        _ = DoorSettings(origin=REAL, signing_key=SecretStr("no key")).key
+        _ = DoorSettings(origin=REAL, signing_key=SecretStr("no key")).parsed_signing_key
 
 
 @pytest.mark.parametrize(

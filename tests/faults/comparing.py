@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Self
 
 from services.reporting.as_of import read_models_as_of
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
@@ -105,7 +105,7 @@ def read_models(entries: Sequence[Entry], *, bound_to_log: bool) -> dict[str, st
 
     engine = read_models_as_of(pages, len(entries))
     try:
-        return fingerprints(engine, bound_to_log=bound_to_log)
+        return compute_fingerprints(engine, bound_to_log=bound_to_log)
     finally:
         engine.dispose()
 

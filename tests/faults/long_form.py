@@ -69,7 +69,7 @@ def play_round(
     only: Sequence[str] = (),
 ) -> Round:
     """Play the tape on a new stack while injecting every kind of fault."""
-    founding_moment = format_instant(tape.scenario.lines[0].arrival)
+    founding_moment = format_instant(tape.scenario.lines[0].arrival_time)
     stack = Stack(
         folder, tape.scenario.setup, founding_moment, f"thidua-faults-{os.getpid()}", tls=False
     )
@@ -177,7 +177,7 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
             event = tape.said[number]
             striking.reached(number)
             try:
-                reply = player.deliver(event.jws, event.arrival)
+                reply = player.send_until_accepted(event.jws, event.arrival)
             except (DoorUnreachableError, CatchUpTimeoutError, httpx.HTTPError, ValueError):
                 number = 0
                 continue
@@ -205,7 +205,7 @@ def _check(containers: Containers, tape: Tape, ledger: Ledger, result: Round) ->
     stack = containers.stack
     door = DoorClient(stack.door_url)
     root = plan_sandbox_log(tape.scenario, tape.seed).root
-    Player(tape.scenario, door, root, "", patience=120).settle()
+    Player(tape.scenario, door, root, "", patience=120).wait_until_caught_up()
     door.close()
     entries = stack.entries()
     result.faults += containers.faults

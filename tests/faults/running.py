@@ -14,7 +14,7 @@ import httpx
 import redis
 
 from services.reporting.database import open_engine
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.tools.scenarios.player import Player
 from tests.faults.comparing import Difference, Year, difference, read_models
 from tests.faults.tape import PATIENCE, outcome, play, system
@@ -191,7 +191,7 @@ def settled(box: Sandbox) -> None:
     try:
         Player(
             box.scenario, door, box.founding.root, box.founding.root_kid, patience=PATIENCE
-        ).settle()
+        ).wait_until_caught_up()
     finally:
         door.close()
 
@@ -275,8 +275,8 @@ def _check_final_state(run: Run, box: Sandbox, calm: Year) -> tuple[int, Differe
         run.faults.append(f"the log does not follow: {error}")
     engine = open_engine(box.system.environment["THIDUA_DATABASE_URL"])
     try:
-        served = fingerprints(engine)
-        shown = fingerprints(engine, bound_to_log=False)
+        served = compute_fingerprints(engine)
+        shown = compute_fingerprints(engine, bound_to_log=False)
     finally:
         engine.dispose()
     anew = read_models(entries, bound_to_log=True)

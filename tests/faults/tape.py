@@ -162,7 +162,7 @@ def record(box: Sandbox, seed: Path) -> Tape:
     """Play the scenario without faults and return the recording."""
     door = RecordingDoor(box.system.url("door"))
     try:
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         unfit = [jws for publisher in player._publishers.values() for jws in _unfit(box, publisher)]
     finally:
@@ -177,9 +177,9 @@ def play(box: Sandbox, said: Sequence[Said], on_step: Callable[[int], None]) -> 
     player = Player(box.scenario, door, box.founding.root, box.founding.root_kid, patience=PATIENCE)
     for number, event in enumerate(said):
         on_step(number)
-        reply = player.deliver(event.jws, event.arrival)
+        reply = player.send_until_accepted(event.jws, event.arrival)
         hold_to(number, event, reply)
-    player.settle()
+    player.wait_until_caught_up()
 
 
 def _unfit(box: Sandbox, publisher: Publisher) -> Iterator[str]:

@@ -123,9 +123,9 @@ def test_a_pledge_is_concluded_at_most_once_and_exactly_when_no_member_of_the_ro
     story = signing(sent, going)
     state = story.state
     members = story.fold.registry(year.AUTHORITY).members(year.CLUSTER, END.date())
-    left_to_answer = set(UNITS) & set(members) - state.answered
+    left_to_answer = set(UNITS) & set(members) - state.responded_units
     found = story.told(p.PledgeConcluded)
-    assert len(found) == (0 if left_to_answer or not state.answered else 1)
+    assert len(found) == (0 if left_to_answer or not state.responded_units else 1)
     for data in found:
         assert isinstance(data, p.PledgeConcluded)
         assert (data.signed, data.declined) == (state.signed, state.declined)

@@ -7,7 +7,7 @@ from decimal import Decimal
 
 import pytest
 
-from services.ballots.domain.eligibility import EligibilityFacts, evolve_eligibility
+from services.ballots.domain.eligibility import EligibilityFacts, apply_event_to_eligibility
 from services.pledges.domain.state import cycle_with_targets
 from tests.pledges.scenarios import (
     CHAIR,
@@ -35,7 +35,7 @@ from tests.units.scenarios import joined
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import upcast
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.refusals import Code
 
@@ -85,14 +85,16 @@ STEPS = (
 
 
 def withdrawal(data):
-    return p.PledgeEventWithdrawn(event=data.word(), item=item_of(upcast(data)), reason="Nhập nhầm")
+    return p.PledgeEventWithdrawn(
+        event=data.word(), item=identifying_fields(upcast(data)), reason="Nhập nhầm"
+    )
 
 
 def signatories(story):
     """Return the units whose signature the ballots service counts."""
     facts = EligibilityFacts()
     for event in story.events:
-        facts = evolve_eligibility(facts, event)
+        facts = apply_event_to_eligibility(facts, event)
     return set(facts.signatures) - (facts.pledge.declined if facts.pledge else set())
 
 

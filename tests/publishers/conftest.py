@@ -6,7 +6,7 @@ import pytest
 import redis
 from cryptography.hazmat.primitives import serialization
 
-from services.tools.operations.provision import PUBLISHER, password_digest, publisher_rule
+from services.tools.operations.provision import PUBLISHER, password_digest, publisher_acl_rule
 from tests.publishers.samples import SAMPLES, Running
 from tests.system.one_unit import ORIGIN, one_unit
 from thidua.signing import Algorithm, SigningKey
@@ -32,7 +32,7 @@ def running(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Running]:
             )
             (folder / f"{file}.pub").write_bytes(public)
         with redis.Redis.from_url(house.system.redis_url) as admin:
-            rule = publisher_rule("LCA", password_digest(PASSWORD))
+            rule = publisher_acl_rule("LCA", password_digest(PASSWORD))
             admin.execute_command("ACL", "SETUSER", f"{PUBLISHER}LCA", *rule.split())
         (folder / "password").write_text(PASSWORD)
         house.environment = {

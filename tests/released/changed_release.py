@@ -11,19 +11,19 @@ if TYPE_CHECKING:
     from sqlalchemy import Column, Table
 
 CHANGE, *WORDS = sys.argv[1:]
-READ_MODEL = columns.read_model
+READ_MODEL = columns.define_table
 
 
 def changed(name: str, vi: str, en: str, *declared: Column[Any], appended: bool = False) -> Table:
     """Declare a read model, adding or removing a column of an eligibility table if that change is selected."""
     if name == "eligibility_findings" and CHANGE == "column-added":
-        declared = (*declared, columns.text("colour", "màu", "colour"))
+        declared = (*declared, columns.text_column("colour", "màu", "colour"))
     if name == "eligibility_findings" and CHANGE == "column-removed":
         declared = tuple(column for column in declared if column.name != "fact")
     return READ_MODEL(name, vi, en, *declared, appended=appended)
 
 
-columns.read_model = changed
+columns.define_table = changed
 from services.reporting import projections  # noqa: E402 - after the change above
 from services.reporting.projection import Projection  # noqa: E402 - after the change above
 from services.reporting.projections.eligibility import ELIGIBILITY  # noqa: E402 - after the change above
@@ -35,7 +35,7 @@ if CHANGE == "model-added":
         "Màu",
         "Colours",
         1,
-        READ_MODEL("colours", "Màu", "Colours", columns.text("unit", key=True)),
+        READ_MODEL("colours", "Màu", "Colours", columns.text_column("unit", key=True)),
     )
     projections.ALL = (*projections.ALL, new)
 elif CHANGE == "model-gone":

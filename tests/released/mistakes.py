@@ -25,7 +25,7 @@ NEARBY = 25
 class TrialDoor(PureDoor):
     def refusal(self, line: Line, jws: str) -> str | None:
         """Return the code with which the log would record a refusal of *jws*, without appending it."""
-        rx_ms = to_ms(line.arrival)
+        rx_ms = to_ms(line.arrival_time)
         self._settle(rx_ms)
         item = read_item(InboxItem("1-0", rx_ms, jws.encode()))
         draft = self._drafting[service_of(line.type) or ""].draft([item])
@@ -58,7 +58,7 @@ class MistakenPlayer(Player):
             return
         index = self.scenario.lines.index(line)
         nearby = self.scenario.lines[max(0, index - NEARBY) : index + NEARBY]
-        now = {"time": line.arrival, "sent": None, "arrives": None}
+        now = {"time": line.arrival_time, "sent": None, "arrives": None}
         for other in {other.type: other for other in nearby}.values():
             yield other.model_copy(update=now)
         for publisher in list(self._publishers)[:4]:

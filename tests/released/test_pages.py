@@ -9,7 +9,7 @@ import httpx
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.fingerprint import versions
+from services.reporting.fingerprint import projection_versions
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.test_pages import EVERY, crawled
 from tests.released.opened import unpacked
@@ -35,7 +35,7 @@ async def test_every_page_is_there_while_its_read_models_are_replaced(
     engine.dispose()
 
     assert len(pages) > 100
-    outdated = releases()[release] != versions()
+    outdated = releases()[release] != projection_versions()
     assert ("Số liệu đang được tính lại sau khi nâng cấp" in pages["/kiem-tra"].text) is outdated
     assert covers(outcome.json(), json.loads((folder / "served.json").read_bytes())["outcome"])
     assert (prints.status_code, prints.json().get("code")) == (

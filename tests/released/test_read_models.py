@@ -10,8 +10,8 @@ from typing import Any
 
 import pytest
 
-from services.reporting.fingerprint import versions
-from services.reporting.releases import RELEASES_FILE, releases_text
+from services.reporting.fingerprint import projection_versions
+from services.reporting.releases import RELEASES_FILE, release_versions_json
 from tests.released.opened import unpacked
 from thidua.tlog.policy import read_policy
 from thidua.tlog.prints import FOLDER, read_prints, releases
@@ -64,7 +64,11 @@ def test_an_archive_of_a_release_verifies_after_a_read_model_changed(
     release: str, change: str, eligibility: str | None, folder: Path
 ) -> None:
     published = releases()[release]
-    unlike = {name: CHANGED for name, version in published.items() if versions()[name] != version}
+    unlike = {
+        name: CHANGED
+        for name, version in published.items()
+        if projection_versions()[name] != version
+    }
     if eligibility is not None:
         unlike["eligibility"] = eligibility
     told = "; ".join(f"{name}: {unlike[name].format(release)}" for name in sorted(unlike)) or "–"
@@ -83,14 +87,16 @@ def test_a_meaning_that_changed_under_the_same_version_is_found(folder: Path) ->
 
 def test_the_list_of_releases_has_todays_read_models() -> None:
     newest = [*releases()][-1]
-    assert versions() in releases().values(), "raise the version after a release; make golden"
-    assert RELEASES_FILE.read_text(encoding="utf-8") == releases_text(newest)
+    assert projection_versions() in releases().values(), (
+        "raise the version after a release; make golden"
+    )
+    assert RELEASES_FILE.read_text(encoding="utf-8") == release_versions_json(newest)
 
 
 def test_what_a_release_published_stays_comparable_unless_a_new_version_says_why_not(
     release: str,
 ) -> None:
-    today = versions()
+    today = projection_versions()
     for name, published in releases()[release].items():
         number, was = (int(one.partition("-")[0]) for one in (today[name], published))
         assert today[name] == published or number > was, name

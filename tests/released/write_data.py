@@ -80,7 +80,7 @@ def system(folder: Path, target: Path) -> None:
     year = read_scenario(SEED)
     there = folder / "system"
     there.mkdir(parents=True)
-    moment = year.lines[-1].arrival + timedelta(days=1)
+    moment = year.lines[-1].arrival_time + timedelta(days=1)
     with sandbox(year, there) as box:
         box.play()
         published(box)

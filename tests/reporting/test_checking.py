@@ -8,12 +8,12 @@ from sqlalchemy import update
 
 from services.archive.fingerprint_publishing import current_fingerprints_if_at_position
 from services.reporting.database import generations, write_transaction
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections.parked import parked
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
-from services.reporting.temporary_rebuilds import fingerprints_at, temporary_rebuild
+from services.reporting.temporary_rebuilds import fingerprints_at_position, temporary_rebuild
 from tests.reporting.entries import Entries, unit
 from tests.reporting.year import founding
 from thidua.contracts import units as u
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Engine
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
 
 
 def opened(entry: Entry) -> Opened | None:
@@ -48,19 +48,19 @@ def rebuilt(log: Entries, *, by_us: bool) -> dict[str, str]:
 
 
 def test_the_rebuilt_read_models_equal_the_served_ones(told: Engine, year: Entries) -> None:
-    served = fingerprints(told)
+    served = compute_fingerprints(told)
     assert rebuilt(year, by_us=True) == served
     assert rebuilt(year, by_us=False) == served
-    assert fingerprints_at(lambda after, most: year.raw[after : after + most], len(year.raw)) == (
-        served
-    )
+    assert fingerprints_at_position(
+        lambda after, most: year.raw[after : after + most], len(year.raw)
+    ) == (served)
 
 
 def test_figures_that_another_release_projected_are_not_published_as_of_this_one(
     told: Engine, year: Entries
 ) -> None:
     position = len(year.raw)
-    assert current_fingerprints_if_at_position(told, position) == fingerprints(told)
+    assert current_fingerprints_if_at_position(told, position) == compute_fingerprints(told)
     assert current_fingerprints_if_at_position(told, position - 1) is None
     with write_transaction(told) as connection:
         connection.execute(update(generations).values(version="older"))
@@ -77,7 +77,7 @@ def test_an_entry_that_cannot_be_projected_is_left_out_as_it_is_where_it_is_serv
     log.says("/authorities/BVHTTDL", u.CycleOpened())
     project = ProjectionPlan.project
 
-    def fail(plan: ProjectionPlan, entry: ProjectedEntry, rows: Rows) -> None:
+    def fail(plan: ProjectionPlan, entry: ProjectedEntry, rows: BufferedRows) -> None:
         project(plan, entry, rows)
         if entry.type == u.ParticipationRegistered.TYPE:
             raise KeyError("LCA")
@@ -88,6 +88,6 @@ def test_an_entry_that_cannot_be_projected_is_left_out_as_it_is_where_it_is_serv
     projector.apply(log.raw)
     with read_snapshot(engine) as read:
         assert read.count(parked) == 2
-    served = fingerprints(engine)
+    served = compute_fingerprints(engine)
     assert rebuilt(log, by_us=True) == served
     assert rebuilt(log, by_us=False) == served

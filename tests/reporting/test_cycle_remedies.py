@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import date
 from decimal import Decimal
 
-from services.reporting.projections.ranking import ranking
-from services.reporting.projections.score_queries import reports_of, scores
+from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.score_queries import list_reports, read_unit_scores
 from services.reporting.snapshot import read_snapshot
 from tests.reporting.conftest import follow
 from tests.reporting.entries import CYCLE, MINISTRY
@@ -79,7 +79,9 @@ def test_the_points_that_a_withdrawn_decision_overrode_are_current_again(new_eng
         follow(engine, log)
         with read_snapshot(engine) as read:
             line = next(
-                line for line in scores(read, CYCLE, "CBG").criteria if line.criterion == "I.4"
+                line
+                for line in read_unit_scores(read, CYCLE, "CBG").criteria
+                if line.criterion == "I.4"
             )
         return line.ground, line.points
 
@@ -93,8 +95,8 @@ def test_a_corrected_report_keeps_its_date_and_a_reopened_ranking_says_why(engin
 
     follow(engine, log)
     with read_snapshot(engine) as read:
-        [corrected], [other] = reports_of(read, CYCLE, "SLA"), reports_of(read, CYCLE, "CBG")
-        reopened = ranking(read, CYCLE)
+        [corrected], [other] = list_reports(read, CYCLE, "SLA"), list_reports(read, CYCLE, "CBG")
+        reopened = find_ranking(read, CYCLE)
 
     assert (corrected["summary"], corrected["rx"][:10]) == ("Số liệu đúng", other["rx"][:10])
     assert (reopened.newest, reopened.change_reason, reopened.reopened[:10]) == (

@@ -14,7 +14,11 @@ from hypothesis import strategies as st
 from sqlalchemy import event, text
 
 from services.reporting.database import FencedError, open_engine, write_transaction
-from services.reporting.fingerprint import FingerprintCache, FingerprintSnapshot, fingerprints
+from services.reporting.fingerprint import (
+    FingerprintCache,
+    FingerprintSnapshot,
+    compute_fingerprints,
+)
 from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.timeline import (
     TIMELINE,
@@ -54,12 +58,12 @@ def followed(engine: Engine, entries: list[tuple[int, bytes]]) -> Projector:
 
 
 def test_the_same_batch_delivered_twice_counts_once(told: Engine, year: Entries) -> None:
-    before = fingerprints(told)
+    before = compute_fingerprints(told)
     again = Projector(told)
     again.start()
     again.apply(year.raw)
     assert again.position == len(year.raw)
-    assert fingerprints(told) == before
+    assert compute_fingerprints(told) == before
 
 
 def test_an_index_that_came_later_is_made_without_a_rebuild_and_used(told: Engine) -> None:
@@ -102,7 +106,7 @@ def test_a_second_projector_on_the_same_database_is_fenced_and_counts_nothing_tw
         first.apply(year.raw[100:])
     first.apply(year.raw[100:])
     followed(other, year.raw)
-    assert fingerprints(engine) == fingerprints(other)
+    assert compute_fingerprints(engine) == compute_fingerprints(other)
 
 
 def test_a_gap_in_the_entries_stops_following_and_writes_nothing(engine: Engine) -> None:
@@ -139,12 +143,12 @@ def test_fingerprints_that_take_long_are_told_again_for_ten_times_as_long(engine
     figures = FingerprintCache(lambda: next(moments))
     projector = followed(engine, YEAR[:40])
     with read_snapshot(engine) as read:
-        first = figures.of(read)
-        assert first == FingerprintSnapshot(40, fingerprints(engine))
+        first = figures.get_or_compute(read)
+        assert first == FingerprintSnapshot(40, compute_fingerprints(engine))
     for position, told in ((50, 40), (60, 60), (70, 70)):
         projector.apply(YEAR[:position])
         with read_snapshot(engine) as read:
-            assert figures.of(read).position == told
+            assert figures.get_or_compute(read).position == told
 
 
 @pytest.mark.system
@@ -162,7 +166,7 @@ def test_any_split_into_batches_gives_equal_fingerprints(cuts: set[int], restart
                 projector = Projector(parts)
                 projector.start()
             projector.apply(YEAR[start:end])
-        assert fingerprints(parts) == fingerprints(whole)
+        assert compute_fingerprints(parts) == compute_fingerprints(whole)
         whole.dispose()
         parts.dispose()
 
@@ -178,7 +182,7 @@ def test_rows_read_one_by_one_give_the_same_as_rows_held_in_memory(
     projector.start()
     for start in range(0, len(year.raw), 7):
         projector.apply(year.raw[start : start + 7])
-    assert fingerprints(read_again) == fingerprints(held)
+    assert compute_fingerprints(read_again) == compute_fingerprints(held)
 
 
 def test_an_entry_that_cannot_be_projected_is_parked_and_the_others_go_on(engine: Engine) -> None:
@@ -249,9 +253,9 @@ def test_another_interleaving_of_two_cycles_differs_only_in_what_is_bound_to_the
         engine = new_engine()
         followed(engine, log.raw)
         engines.append(engine)
-    first, second = (fingerprints(e) for e in engines)
+    first, second = (compute_fingerprints(e) for e in engines)
     assert first["timeline"] != second["timeline"]
-    free = [fingerprints(e, bound_to_log=False) for e in engines]
+    free = [compute_fingerprints(e, bound_to_log=False) for e in engines]
     assert free[0]["cycles"] == free[1]["cycles"]
 
 
@@ -260,11 +264,11 @@ def test_pages_are_behind_until_all_that_the_log_held_at_the_start_is_projected(
 ) -> None:
     projector = followed(engine, YEAR[:40])
     backlog = Backlog(projector, until=80)
-    assert backlog.fault == "the read models have followed to position 40 of 80"
+    assert backlog.status_message == "the read models have followed to position 40 of 80"
     projector.apply(YEAR[40:79])
-    assert backlog.fault is not None
+    assert backlog.status_message is not None
     projector.apply(YEAR[79:80])
-    assert backlog.fault is None
+    assert backlog.status_message is None
 
 
 def test_read_models_built_beside_the_live_ones_keep_nobody_from_reading_those(
@@ -274,7 +278,7 @@ def test_read_models_built_beside_the_live_ones_keep_nobody_from_reading_those(
     monkeypatch.setattr(TIMELINE, "version", TIMELINE.version + 1)
     anew = Projector(engine)
     assert anew.start() == 0
-    assert Backlog(anew, until=80).fault is None
+    assert Backlog(anew, until=80).status_message is None
 
 
 def test_a_time_with_another_offset_is_shown_as_the_log_writes_times(engine: Engine) -> None:
@@ -329,5 +333,5 @@ def test_sqlite_and_postgresql_give_equal_fingerprints(
 ) -> None:
     other = open_engine(f"sqlite:///{tmp_path}/other.sqlite3")
     followed(other, year.raw)
-    assert fingerprints(other) == fingerprints(told)
+    assert compute_fingerprints(other) == compute_fingerprints(told)
     other.dispose()

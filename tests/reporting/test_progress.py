@@ -51,7 +51,7 @@ def test_an_empty_report_is_not_done_but_can_be_opened():
     board = progress("2020-11-01", deadlines=deadlines, steps=done("report"), empty_reports={1})
     cell = board.rows[0].cell("report")
     assert (cell.state, cell.empty, cell.position) == ("missed", True, 1)
-    assert board.completed("report") == 0
+    assert board.count_completed("report") == 0
 
 
 @pytest.mark.parametrize(

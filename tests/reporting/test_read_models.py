@@ -9,24 +9,31 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.database import create_bookkeeping_tables
-from services.reporting.outcome import outcome
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.ballot_queries import ballot_details, ballots_of
-from services.reporting.projections.board import board
-from services.reporting.projections.conferences import cluster_report, conferences_of
-from services.reporting.projections.cycles import all_cycles, milestones_of
-from services.reporting.projections.dossiers import dossiers_of
-from services.reporting.projections.eligibility import eligibility
+from services.reporting.outcome import read_cycle_outcome
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.ballot_queries import ballot_details, list_ballots
+from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.conferences import cluster_report, list_conferences
+from services.reporting.projections.cycles import all_cycles, list_milestones
+from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.eligibility import list_eligibility_results
 from services.reporting.projections.keys import all_keys
-from services.reporting.projections.officers import officers_by_year, officers_of
-from services.reporting.projections.pledge_queries import pledge
-from services.reporting.projections.ranking import ranking
-from services.reporting.projections.refused import refused_at, refused_events
-from services.reporting.projections.rules import holidays, regulation, rulebook
-from services.reporting.projections.score_queries import evidence_of, reports_of, scores
+from services.reporting.projections.officers import officers_by_year, read_officers
+from services.reporting.projections.pledge_queries import find_pledge
+from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.refused import find_refused_event, refused_events
+from services.reporting.projections.rules import find_general_regulation, find_rulebook, holidays
+from services.reporting.projections.score_queries import (
+    list_evidence_files,
+    list_reports,
+    read_unit_scores,
+)
 from services.reporting.projections.timeline import find_timeline_entry, timeline_entries
-from services.reporting.projections.unit_queries import members, names
-from services.reporting.projections.unit_queries import unit as unit_of
+from services.reporting.projections.unit_queries import (
+    find_unit,
+    get_name_lookup,
+    list_cluster_members,
+)
 from services.reporting.projector import Projector
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from tests.reporting import secret_ballot
@@ -59,7 +66,7 @@ def follow(engine: Engine, log: Entries) -> Engine:
 
 
 def test_the_outcome_of_the_year_2020(told: Engine, year: Entries) -> None:
-    found = outcome(told, CYCLE)
+    found = read_cycle_outcome(told, CYCLE)
     assert (found["chair"], found["deputy"], found["signatures"]) == ("LCA", "HGI", 7)
     assert [(r["unit"], r["total"], r["rank"]) for r in found["ranking"]] == [
         ("LCA", "98.5", 1),
@@ -97,13 +104,13 @@ def test_nothing_can_be_read_before_the_first_start(engine: Engine) -> None:
 
 
 def test_a_unit_shows_names_validity_and_memberships(read: ReadSnapshot) -> None:
-    found = unit_of(read, "LCA")
+    found = find_unit(read, "LCA")
     assert found is not None
     assert found.names[0].short_vi == "Sở VHTTDL Lào Cai"
     assert [m.cluster for m in found.memberships] == ["BGPB"]
     assert found.ended is None
-    assert members(read, "BVHTTDL", "BGPB", date(2020, 5, 1)) == list(UNITS)
-    assert members(read, "BVHTTDL", "BGPB", date(2008, 3, 31)) == []
+    assert list_cluster_members(read, "BVHTTDL", "BGPB", date(2020, 5, 1)) == list(UNITS)
+    assert list_cluster_members(read, "BVHTTDL", "BGPB", date(2008, 3, 31)) == []
 
 
 def test_a_merged_unit_ends_and_its_heir_keeps_its_history(engine: Engine) -> None:
@@ -127,14 +134,14 @@ def test_a_merged_unit_ends_and_its_heir_keeps_its_history(engine: Engine) -> No
     ended = {"last_day": date(2025, 6, 30), "basis": "NQ 202/2025/QH15"}
     log.says(MINISTRY, u.MembershipEnded(cluster="BGPB", unit="HGI", **ended))
     with read_snapshot(follow(engine, log)) as read:
-        old, heir = unit_of(read, "HGI"), unit_of(read, "TQU")
+        old, heir = find_unit(read, "HGI"), find_unit(read, "TQU")
         assert old is not None
         assert heir is not None
         assert (old.ended, old.into) == ("2025-07-01", ["TQU"])
         assert [change.change for change in old.changes] == ["registered", "merged"]
         assert heir.predecessors == ["HGI"]
-        assert "HGI" in members(read, "BVHTTDL", "BGPB", date(2025, 6, 30))
-        assert "HGI" not in members(read, "BVHTTDL", "BGPB", on)
+        assert "HGI" in list_cluster_members(read, "BVHTTDL", "BGPB", date(2025, 6, 30))
+        assert "HGI" not in list_cluster_members(read, "BVHTTDL", "BGPB", on)
 
 
 def test_a_unit_is_called_what_it_was_called_on_the_day(engine: Engine) -> None:
@@ -144,24 +151,28 @@ def test_a_unit_is_called_what_it_was_called_on_the_day(engine: Engine) -> None:
     renamed = u.UnitRenamed(unit="LCA", valid_from=date(2021, 1, 1), basis="QĐ 2", **named)
     log.says(MINISTRY, renamed)
     with read_snapshot(follow(engine, log)) as read:
-        called = names(read)
-        assert called.short("LCA", date(2020, 12, 31)) == "Sở VHTTDL Lào Cai"
-        assert called.short("LCA", date(2021, 1, 1)) == called.short("LCA") == "Sở VH Lào Cai"
-        assert called.short("XXX") == "XXX"
+        called = get_name_lookup(read)
+        assert called.short_name("LCA", date(2020, 12, 31)) == "Sở VHTTDL Lào Cai"
+        assert (
+            called.short_name("LCA", date(2021, 1, 1))
+            == called.short_name("LCA")
+            == "Sở VH Lào Cai"
+        )
+        assert called.short_name("XXX") == "XXX"
 
 
 def test_the_rules_come_back_as_they_were_said(read: ReadSnapshot) -> None:
-    rules = regulation(read, "BVHTTDL", 2020)
+    rules = find_general_regulation(read, "BVHTTDL", 2020)
     assert rules is not None
     assert [title.code for title in rules.titles] == [FLAG, PRAISE]
-    book = rulebook(read, CYCLE)
+    book = find_rulebook(read, CYCLE)
     assert book is not None
     assert [one.code for one in book.rules.scoring.criteria] == ["I.1", "II.1"]
     assert holidays(read, "BVHTTDL") == {date(2021, 1, 1)}
 
 
 def test_the_board_tells_done_late_open_and_missed(read: ReadSnapshot) -> None:
-    found = board(read, CYCLE)
+    found = read_progress_board(read, CYCLE)
     cells = {row.unit: {cell.step: cell for cell in row.cells} for row in found.rows}
     assert sorted(cells) == list(UNITS)
     assert cells["DBN"]["registration"].state == "done"
@@ -180,13 +191,13 @@ def test_the_board_says_what_comes_next_until_when(engine: Engine) -> None:
     aims = (u.Aim(title=FLAG),)
     log.says(unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=aims), at="2020-03-01 08:00")
     with read_snapshot(follow(engine, log)) as read:
-        first = board(read, CYCLE).next[0]
+        first = read_progress_board(read, CYCLE).next[0]
         assert (first.step, first.until, first.overdue) == ("registration", "2020-03-24", False)
-        until = {one.step: one.until for one in board(read, CYCLE).next}
+        until = {one.step: one.until for one in read_progress_board(read, CYCLE).next}
         assert until["pledge"] is not None
         assert until["pledge"] == until["pledge-sent"], "it is signed before it is sent"
         assert sorted(first.units) == [code for code in UNITS if code != "LCA"]
-        later = board(read, CYCLE, local("2020-03-25 00:00"))
+        later = read_progress_board(read, CYCLE, local("2020-03-25 00:00"))
         assert later.next[0].overdue
         cells = {row.unit: row.cells[0].state for row in later.rows}
         assert (cells["LCA"], cells["HGI"]) == ("done", "missed")
@@ -198,21 +209,25 @@ def test_a_dossier_is_overdue_only_for_a_unit_that_was_proposed(engine: Engine) 
     after = local("2021-01-20 08:00")
 
     def dossiers(read: ReadSnapshot) -> dict[str, str]:
-        rows = board(read, CYCLE, after).rows
+        rows = read_progress_board(read, CYCLE, after).rows
         return {row.unit: next(c.state for c in row.cells if c.step == "dossier") for row in rows}
 
     with read_snapshot(follow(engine, log)) as read:
         assert set(dossiers(read).values()) == {"open"}
-        assert [one.overdue for one in board(read, CYCLE, after).next if one.step == "dossier"] == [
-            False
-        ]
+        assert [
+            one.overdue
+            for one in read_progress_board(read, CYCLE, after).next
+            if one.step == "dossier"
+        ] == [False]
     proposal = {"order": 1, "ballot": "p", "votes": 7, "against_ranking": False}
     log.says("/services/ballots", b.ProposalRecorded(title=FLAG, unit="LCA", **proposal))
     with read_snapshot(follow(engine, log)) as read:
         found = dossiers(read)
         assert found.pop("LCA") == "missed"
         assert set(found.values()) == {"not-needed"}
-        [step] = [one for one in board(read, CYCLE, after).next if one.step == "dossier"]
+        [step] = [
+            one for one in read_progress_board(read, CYCLE, after).next if one.step == "dossier"
+        ]
         assert (step.units, step.overdue) == (["LCA"], True)
 
 
@@ -223,9 +238,9 @@ def test_a_withdrawn_report_is_open_again(engine: Engine) -> None:
     withdrawn = u.ReportWithdrawn(unit="LCA", kind="yearly", reason="Nhầm tệp")
     log.says(unit("LCA"), withdrawn)
     with read_snapshot(follow(engine, log)) as read:
-        row = next(row for row in board(read, CYCLE).rows if row.unit == "LCA")
+        row = next(row for row in read_progress_board(read, CYCLE).rows if row.unit == "LCA")
         assert next(cell for cell in row.cells if cell.step == "report").state == "open"
-        assert reports_of(read, CYCLE, "LCA")[0]["state"] == "withdrawn"
+        assert list_reports(read, CYCLE, "LCA")[0]["state"] == "withdrawn"
 
 
 def test_a_withdrawal_shows_the_report_again_that_had_been_replaced(engine: Engine) -> None:
@@ -237,22 +252,22 @@ def test_a_withdrawal_shows_the_report_again_that_had_been_replaced(engine: Engi
     withdrawn = u.ReportWithdrawn(unit="LCA", kind="yearly", reason="Gửi nhầm lần hai")
     log.says(unit("LCA"), withdrawn, at="2020-11-02 09:00")
     with read_snapshot(follow(engine, log)) as read:
-        (report,) = reports_of(read, CYCLE, "LCA")
+        (report,) = list_reports(read, CYCLE, "LCA")
         assert (report["state"], report["figures"]) == ("submitted", {"khach": "12.0"})
-        row = next(row for row in board(read, CYCLE).rows if row.unit == "LCA")
+        row = next(row for row in read_progress_board(read, CYCLE).rows if row.unit == "LCA")
         cell = next(cell for cell in row.cells if cell.step == "report")
         assert (cell.state, cell.rx) == ("done", report["rx"])
 
 
 def test_cycles_and_milestones(read: ReadSnapshot) -> None:
     assert [one.year for one in all_cycles(read)] == [2021, 2020]
-    passed = [one.milestone for one in milestones_of(read, CYCLE)]
+    passed = [one.milestone for one in list_milestones(read, CYCLE)]
     assert passed[0] == "rulebook"
     assert {"pledge-sent", "ranking", "conference-closed", "notified"} <= set(passed)
 
 
 def test_scores_show_own_and_verified_points_with_reasons(read: ReadSnapshot) -> None:
-    found = scores(read, CYCLE, "CBG")
+    found = read_unit_scores(read, CYCLE, "CBG")
     assert found.self_total == "97.5"
     line = found.criteria[0]
     assert (line.self_points, line.points, line.ground) == ("58.0", "56.0", "cross-check")
@@ -287,7 +302,7 @@ def test_a_file_shows_whether_the_store_holds_it_and_where_else_it_is_used(engin
     log.says(store, u.EvidenceStored(unit="LCA", evidence=of_store[first]), NEXT)
 
     with read_snapshot(follow(engine, log)) as read:
-        files = {one.sha256: one for one in evidence_of(read, CYCLE, "LCA")}
+        files = {one.sha256: one for one in list_evidence_files(read, CYCLE, "LCA")}
     stored, missing = files[first], files[second]
     assert (stored.name, stored.criteria) == ("Báo cáo.pdf", ["I.1", "I.2"])
     assert stored.also == [(CYCLE, "HGI"), (NEXT, "LCA")]
@@ -297,7 +312,7 @@ def test_a_file_shows_whether_the_store_holds_it_and_where_else_it_is_used(engin
 
 
 def test_the_ranking_shows_its_reasons_and_that_it_was_approved(read: ReadSnapshot) -> None:
-    found = ranking(read, CYCLE)
+    found = find_ranking(read, CYCLE)
     assert found is not None
     assert found.approved is not None
     assert found.accepted is not None
@@ -328,18 +343,18 @@ def test_a_corrected_ranking_is_a_new_version_and_the_approved_one_stays_readabl
     log.says(CHAIR, corrected)
     log.says("/services/units", ranked(2))
     with read_snapshot(follow(engine, log)) as read:
-        old, new = ranking(read, CYCLE, 1), ranking(read, CYCLE)
+        old, new = find_ranking(read, CYCLE, 1), find_ranking(read, CYCLE)
         assert old is not None
         assert new is not None
         assert (old.newest, old.approved is None) == (False, False)
         assert (new.version, new.newest, new.approved) == (2, True, None)
-        assert scores(read, CYCLE, "LCA").criteria[0].ground == "correction"
+        assert read_unit_scores(read, CYCLE, "LCA").criteria[0].ground == "correction"
 
 
 def test_the_pledge_shows_signatures_targets_revisions_and_results(read: ReadSnapshot) -> None:
-    found = pledge(read, CYCLE)
+    found = find_pledge(read, CYCLE)
     assert found is not None
-    assert (found.state, found.signed) == ("sent", list(UNITS))
+    assert (found.state, found.signed_units) == ("sent", list(UNITS))
     target = found.targets[0]
     assert (target.first_value, target.value) == ("500.0", "300.0")
     assert target.revisions[0]["reason"] == "Giãn cách xã hội"
@@ -355,7 +370,7 @@ def test_who_has_not_signed_is_open_and_who_declined_says_why(engine: Engine) ->
     log.says("/services/pledges", opened)
     log.says(unit("SLA"), p.PledgeDeclined(unit="SLA", version=1, reason="Chưa thống nhất"))
     with read_snapshot(follow(engine, log)) as read:
-        found = pledge(read, CYCLE)
+        found = find_pledge(read, CYCLE)
         assert found is not None
         answers = {one.unit: (one.answer, one.reason) for one in found.signatures}
         assert answers["SLA"] == ("declined", "Chưa thống nhất")
@@ -373,7 +388,7 @@ def test_a_ballot_shows_what_came_back_and_the_threshold(read: ReadSnapshot) -> 
     assert called is not None
     assert called.answered == list(UNITS)
     assert len(called.votes) == 7
-    assert [one.ballot for one in ballots_of(read, CYCLE)] == [f"phieu-{n}" for n in (1, 2, 3, 4)]
+    assert [one.ballot for one in list_ballots(read, CYCLE)] == [f"phieu-{n}" for n in (1, 2, 3, 4)]
 
 
 def test_nobody_sees_how_others_voted_while_a_ballot_is_open(engine: Engine) -> None:
@@ -401,7 +416,7 @@ def test_nobody_sees_how_others_voted_while_a_ballot_is_open(engine: Engine) -> 
 
 
 def test_conferences_show_attendance_board_and_minutes(read: ReadSnapshot) -> None:
-    (found,) = conferences_of(read, CYCLE)
+    (found,) = list_conferences(read, CYCLE)
     assert (found.state, found.presiding, found.present) == ("closed", "LCH", list(UNITS))
     assert found.board == [{"member": "truong-ban", "unit": "CBG", "head": True}]
     assert found.minutes is not None
@@ -411,7 +426,7 @@ def test_conferences_show_attendance_board_and_minutes(read: ReadSnapshot) -> No
 
 
 def test_eligibility_names_rule_fact_and_event(read: ReadSnapshot) -> None:
-    verdict = eligibility(read, CYCLE)[0]
+    verdict = list_eligibility_results(read, CYCLE)[0]
     assert (verdict.unit, verdict.title, verdict.eligible) == ("CBG", FLAG, True)
     assert verdict.findings == [
         {"rule": "registration", "holds": True, "fact": "Đã đăng ký", "event": "e" * 43}
@@ -419,7 +434,7 @@ def test_eligibility_names_rule_fact_and_event(read: ReadSnapshot) -> None:
 
 
 def test_officers_go_through_the_years_with_dates(read: ReadSnapshot) -> None:
-    this, following = officers_of(read, CYCLE), officers_of(read, NEXT)
+    this, following = read_officers(read, CYCLE), read_officers(read, NEXT)
     assert this.chair is not None
     assert this.chair.status == "carried-over"
     assert following.chair is not None
@@ -442,7 +457,7 @@ def test_a_refused_and_elected_anew_deputy_keeps_the_whole_history(engine: Engin
     log.says(MINISTRY, refusal, NEXT, at="2021-03-26 08:00")
     log.says("/services/ballots", b.DeputyElected(unit="SLA", **elected), NEXT)
     with read_snapshot(follow(engine, log)) as read:
-        found = officers_of(read, NEXT)
+        found = read_officers(read, NEXT)
         assert [(s.unit, s.status) for s in found.history] == [
             ("HGI", "elected"),
             ("HGI", "refused"),
@@ -468,7 +483,7 @@ def test_targets_and_results_count_millions(engine: Engine) -> None:
     )
     log.says(unit("LCA"), reported, at="2020-11-02 08:00")
     with read_snapshot(follow(engine, log)) as read:
-        found = pledge(read, CYCLE)
+        found = find_pledge(read, CYCLE)
         assert found is not None
         (shown,) = found.targets
         assert (shown.value, shown.results[0].value) == ("5000000.0", "5234567.0")
@@ -492,7 +507,7 @@ def test_a_proposal_is_no_award_until_it_is_decided(engine: Engine) -> None:
     downgraded = b.AwardDowngraded(unit="LCH", award=FLAG, to=PRAISE, reward=2_980_000, **later)
     log.says(MINISTRY, downgraded)
     with read_snapshot(follow(engine, log)) as read:
-        found = awards_of(read, CYCLE)
+        found = read_awards(read, CYCLE)
         assert {(one.unit, one.award): one.state for one in found.rows} == {
             ("LCA", FLAG): "revoked",
             ("LCH", FLAG): "downgraded",
@@ -509,7 +524,7 @@ def test_a_proposal_is_no_award_until_it_is_decided(engine: Engine) -> None:
 
 
 def test_a_dossier_shows_its_limits_in_working_days_on_both_sides(read: ReadSnapshot) -> None:
-    found = next(one for one in dossiers_of(read, CYCLE) if one.unit == "LSN")
+    found = next(one for one in list_dossiers(read, CYCLE) if one.unit == "LSN")
     assert (found.state, found.on_time, found.until) == ("appraised", True, "2020-12-04")
     assert [(one.step, one.until, one.late) for one in found.limits] == [
         ("return", "2020-12-10", False),
@@ -527,7 +542,7 @@ def test_a_weekend_day_that_is_worked_instead_counts_for_a_dossiers_limits(engin
     log.says(MINISTRY, u.CalendarPublishedV2(year=2021, holidays=holidays, worked=(saturday,)))
 
     def appraised_until(read: ReadSnapshot) -> str:
-        dossier = next(one for one in dossiers_of(read, CYCLE) if one.unit == "LSN")
+        dossier = next(one for one in list_dossiers(read, CYCLE) if one.unit == "LSN")
         return next(one.until for one in dossier.limits if one.step == "appraise")
 
     with read_snapshot(follow(engine, log)) as read:
@@ -551,7 +566,7 @@ def test_nobody_is_late_by_a_limit_in_a_year_without_published_holidays(engine: 
     log.says(MINISTRY, sent, at="2021-12-29 09:00")
 
     def returned_until(read: ReadSnapshot) -> tuple[str, bool, int | None]:
-        (dossier,) = dossiers_of(read, CYCLE, local("2022-03-01 08:00"))
+        (dossier,) = list_dossiers(read, CYCLE, local("2022-03-01 08:00"))
         limit = next(one for one in dossier.limits if one.step == "appraise")
         return limit.until, limit.late, limit.calendar
 
@@ -573,7 +588,7 @@ def test_a_dossier_in_the_post_in_time_is_on_time_however_late_it_arrives(engine
         received = b.DossierReceived(unit=code, postmark=sent, received_on=date(2020, 12, 11))
         log.says(MINISTRY, received, at="2020-12-11 09:00")
     with read_snapshot(follow(engine, log)) as read:
-        assert {one.unit: one.on_time for one in dossiers_of(read, CYCLE)} == {
+        assert {one.unit: one.on_time for one in list_dossiers(read, CYCLE)} == {
             "HGI": True,
             "CBG": False,
         }
@@ -604,7 +619,7 @@ def test_refused_events_say_why_and_what_to_do_but_never_what_they_held(read: Re
     assert "24/03/2020" in refused.problem["detail_vi"]
     assert (said.outcome, said.source, said.code) == ("said", "/units/SLA", "SCHEMA_INVALID")
     assert "nothing" not in str(said)
-    assert refused_at(read, refused.position) == refused
+    assert find_refused_event(read, refused.position) == refused
     assert timeline_entries(read, most=1, before=refused.position + 1)[0].vi.startswith("Sự kiện")
 
 

@@ -9,11 +9,11 @@ import pytest
 
 from services.reporting.as_of import read_models_as_of
 from services.reporting.database import FencedError, all_generations, read_transaction
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projections import ALL
-from services.reporting.projections.officers import officers_of
-from services.reporting.projections.ranking import ranking
-from services.reporting.projections.timeline import position_at, timeline
+from services.reporting.projections.officers import read_officers
+from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.timeline import log_position_at_time, timeline
 from services.reporting.projector import Projector
 from services.reporting.rebuild import NoPreviousGenerationError, rebuild, roll_back_generation
 from services.reporting.snapshot import read_snapshot
@@ -41,11 +41,11 @@ def states(engine: Engine) -> list[tuple[int, str]]:
 def test_a_rebuild_beside_gives_the_fingerprints_of_the_live_read_models(
     told: Engine, year: Entries
 ) -> None:
-    before = fingerprints(told)
+    before = compute_fingerprints(told)
     rebuilt = rebuild(told, pages_of(year.raw))
     assert rebuilt.position == len(year.raw)
     assert states(told) == [(1, "kept"), (2, "live")]
-    assert fingerprints(told) == before
+    assert compute_fingerprints(told) == before
 
 
 def test_a_second_rebuild_drops_the_oldest_generation(told: Engine, year: Entries) -> None:
@@ -102,7 +102,7 @@ def test_the_projector_goes_on_in_the_new_generation_after_a_switch(
     other = Projector(new_engine())
     other.start()
     other.apply(year.raw)
-    assert fingerprints(engine) == fingerprints(other.engine)
+    assert compute_fingerprints(engine) == compute_fingerprints(other.engine)
 
 
 def test_a_rebuild_that_would_end_behind_the_live_read_models_leaves_them_alone(
@@ -141,13 +141,13 @@ def test_going_back_makes_the_kept_generation_live_again(told: Engine, year: Ent
 
 def test_the_past_is_what_stood_up_to_a_position_or_a_time(told: Engine, year: Entries) -> None:
     with read_snapshot(told) as read:
-        position = position_at(read, local("2020-11-20 23:59"))
-        assert position_at(read, local("2030-01-01 00:00")) == read.position
+        position = log_position_at_time(read, local("2020-11-20 23:59"))
+        assert log_position_at_time(read, local("2030-01-01 00:00")) == read.position
     past = read_models_as_of(pages_of(year.raw), position)
     with read_snapshot(past) as read:
         assert read.position == position
-        assert ranking(read, CYCLE) is not None
-        assert officers_of(read, NEXT).chair is None
+        assert find_ranking(read, CYCLE) is not None
+        assert read_officers(read, NEXT).chair is None
     past.dispose()
 
 
@@ -174,9 +174,9 @@ def test_a_parked_entry_is_no_hindrance_to_a_rebuild_but_a_new_fault_is(
     projector = Projector(engine)
     projector.start()
     projector.apply(entries)
-    before = fingerprints(engine)
+    before = compute_fingerprints(engine)
     rebuild(engine, pages_of(entries))
-    assert fingerprints(engine) == before
+    assert compute_fingerprints(engine) == before
     worse = [*year.raw[:20], (21, b"no entry"), *entries[21:]]
     with pytest.raises(Exception, match="position 21"):
         rebuild(engine, pages_of(worse))

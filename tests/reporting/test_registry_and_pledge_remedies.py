@@ -9,8 +9,8 @@ import pytest
 
 from services.reporting.fingerprint import fingerprints_of_snapshot
 from services.reporting.projections import ALL
-from services.reporting.projections.board import board
-from services.reporting.projections.pledge_queries import pledge
+from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.pledge_queries import find_pledge
 from services.reporting.projections.rules import cycle_regulation
 from services.reporting.snapshot import read_snapshot
 from tests.pledges import scenarios as pledges
@@ -101,8 +101,8 @@ def test_a_new_draft_clears_the_signatures_and_revisions_of_the_old_one(engine) 
         ),
     )
     with read_snapshot(engine) as read:
-        shown = pledge(read, CYCLE)
-        assert (shown.state, shown.version, shown.signed, shown.targets[0].revisions) == (
+        shown = find_pledge(read, CYCLE)
+        assert (shown.state, shown.version, shown.signed_units, shown.targets[0].revisions) == (
             "drafted",
             2,
             [],
@@ -110,7 +110,7 @@ def test_a_new_draft_clears_the_signatures_and_revisions_of_the_old_one(engine) 
         )
         assert {
             cell.state
-            for row in board(read, CYCLE).rows
+            for row in read_progress_board(read, CYCLE).rows
             for cell in row.cells
             if cell.step == "pledge"
         } == {"missed"}
@@ -123,7 +123,7 @@ def test_a_revised_target_is_still_revised_in_the_next_year(engine) -> None:
     pledge_remedies.open_next_year(story)
     follow(engine, log_of(story))
     with read_snapshot(engine) as read:
-        target = pledge(read, NEXT).targets[0]
+        target = find_pledge(read, NEXT).targets[0]
     assert (Decimal(target.first_value), Decimal(target.value)) == (10, 18)
 
 
@@ -144,5 +144,10 @@ def test_lateness_follows_the_regulation_of_the_group_and_the_extension(
             "record",
             "refuse",
         ]
-        assert (board(read, CYCLE).days_late, pledge(read, CYCLE).days_late) == (late, len(late))
-        assert [item.last_day for item in board(read, CYCLE).extensions] == [str(last_day)]
+        assert (read_progress_board(read, CYCLE).days_late, find_pledge(read, CYCLE).days_late) == (
+            late,
+            len(late),
+        )
+        assert [item.last_day for item in read_progress_board(read, CYCLE).extensions] == [
+            str(last_day)
+        ]

@@ -6,7 +6,13 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy import MetaData, Table
 
-from services.reporting.columns import canonical_json, document, flag, number, text
+from services.reporting.columns import (
+    boolean_column,
+    canonical_json,
+    integer_column,
+    json_column,
+    text_column,
+)
 from services.reporting.database import write_transaction
 from services.reporting.writer import TableWriter
 
@@ -19,7 +25,12 @@ DOCUMENTS = (None, ODD, [], {"b": [2**70, None], ODD: True, "a": {}})
 
 def test_texts_and_documents_come_back_as_they_were_written(engine: Engine) -> None:
     table = Table(
-        "odd", MetaData(), number("at", key=True), text("on"), flag("is"), document("said")
+        "odd",
+        MetaData(),
+        integer_column("at", key=True),
+        text_column("on"),
+        boolean_column("is"),
+        json_column("said"),
     )
     rows = [
         {"at": 2**53 + n, "on": on, "is": bool(n), "said": said}

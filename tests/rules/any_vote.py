@@ -36,7 +36,7 @@ def vote(cluster: Cluster, about: str) -> None:
         attendance(cluster)
         ballots = [one for one in cluster.voting.ballots.values() if one.about == about]
         last = next((one for one in reversed(ballots) if one.state != "voided"), None)
-        if last is not None and last.equal and _tie_decided(cluster, last):
+        if last is not None and last.tied_nominees and _tie_decided(cluster, last):
             continue
         again = _revote_nominees(cluster, last)
         if last is not None and not again and (about not in OFFICES or _elected(cluster, last)):
@@ -65,7 +65,7 @@ def _revote_nominees(cluster: Cluster, ballot: Ballot | None) -> tuple[str, ...]
     if ballot.about in OFFICES:
         return tuple(unit for unit in ordered.among if unit in cluster.members)
     eligible = [
-        one for one in ordered.among if cluster.voting.considered.eligible(one, ballot.about)
+        one for one in ordered.among if cluster.voting.considered.is_eligible(one, ballot.about)
     ]
     return tuple(one for one in eligible if heirs(cluster.registry, one, cluster.day))
 
@@ -77,7 +77,7 @@ def _elected(cluster: Cluster, ballot: Ballot) -> bool:
 
 def _tie_decided(cluster: Cluster, ballot: Ballot) -> bool:
     """Decide a tie for the first tied unit that can still be chosen, and return whether there was one."""
-    for unit in ballot.equal:
+    for unit in ballot.tied_nominees:
         decided = b.TieDecided(
             ballot=ballot.name, conference=CONFERENCE, chosen=(unit,), reason="Giơ tay"
         )
@@ -95,10 +95,10 @@ def _possible_nominees(cluster: Cluster, about: str) -> tuple[str, ...]:
         return tuple(unit for unit in cluster.members if unit not in chairs)
     for _ in range(_ATTEMPTS):
         considered = cluster.voting.considered
-        found = [unit for unit in cluster.members if considered.eligible(unit, about)]
+        found = [unit for unit in cluster.members if considered.is_eligible(unit, about)]
         if found:
             return tuple(found)
-        obstacles = {unit: considered.obstacle(unit, about) for unit in cluster.members}
+        obstacles = {unit: considered.first_failed_rule(unit, about) for unit in cluster.members}
         unit, (rule, _) = next((one, why) for one, why in obstacles.items() if why is not None)
         excepted = {"unit": unit, "rule": rule, "reason": "Đơn vị mới sáp nhập"}
         cluster.authority(u.ExceptionGranted.model_validate(excepted))

@@ -47,7 +47,7 @@ def _records(lines: tuple[Line, ...], units: tuple[str, ...]) -> Iterator[Line]:
         is_election = line.data.get("mode") == "roll-call" or ".vote-cast." in line.type
         if line.expect or is_election or line.subject not in {AUTHORITY, CYCLE}:
             continue
-        paper = {"document": f"Số {number}/CV", "stated": local_day(line.arrival)}
+        paper = {"document": f"Số {number}/CV", "stated": local_day(line.arrival_time)}
         unit = None if line.publisher == AUTHORITY else line.publisher
         yield line.model_copy(update={"publisher": AUTHORITY, "onbehalfof": unit, **paper})
         if line.type == u.CycleOpened.TYPE:

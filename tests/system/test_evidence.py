@@ -41,7 +41,7 @@ def box(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
 def member(box: Sandbox) -> Publisher:
     """A member with a key, once the year is played."""
     with closing(DoorClient(box.system.url("door"))) as door:
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         return player._publishers["SOA"]
 

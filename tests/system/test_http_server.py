@@ -105,7 +105,7 @@ def test_a_publisher_who_waits_is_answered_and_every_process_leaves(box: Sandbox
     event = root.sign(line.type, line.subject, line.data, time=line.time)
     answers: list[Reply] = []
     asking = threading.Thread(
-        target=lambda: answers.append(door.send(event, wait=30, arrival=line.arrival))
+        target=lambda: answers.append(door.send(event, wait=30, arrival=line.arrival_time))
     )
     asking.start()
     with redis.Redis.from_url(box.system.redis_url) as client:

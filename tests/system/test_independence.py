@@ -40,7 +40,7 @@ def say(player: Player, publisher: str, type_: str, data: dict[str, Any], at: st
     )
     source = player._publishers[publisher]
     jws = source.sign(line.type, line.subject, line.data, time=line.time)
-    reply = judged(player.door, jws, line.arrival)
+    reply = judged(player.door, jws, line.arrival_time)
     if reply.in_log:
         source.entered(line.type, jws)
     return reply
@@ -70,7 +70,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Sandbox, 
     scenario = until("thidua.pledges.pledge-drafted.v1")
     with sandbox(scenario, tmp_path_factory.mktemp("apart")) as box:
         door = DoorClient(box.system.url("door"))
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         yield box, player
         door.close()
@@ -102,5 +102,5 @@ def test_the_others_record_while_one_service_is_stopped(
     box.system.start(stopped)
     assert judged(player.door, jws, moment).outcome == "recorded"
     source.entered(type_, jws)
-    player.settle()
+    player.wait_until_caught_up()
     assert box.outcome()["fingerprints_equal"]

@@ -59,7 +59,7 @@ CHANGED = tuple(saying_more(judge) for judge in JUDGES)
 def activated_at(place: int) -> Scenario:
     """The seed year, in which the authority activates version 2 for every service before the line at *place*."""
     lines = SCENARIO.lines
-    arrival = lines[min(place, len(lines) - 1)].arrival
+    arrival = lines[min(place, len(lines) - 1)].arrival_time
     told = [
         Line(
             publisher="BVHTTDL",

@@ -16,7 +16,7 @@ import redis
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox, sandbox
 from services.tools.scenarios.secret_ballots import (
-    Desk,
+    SimulatedVotingClients,
     voting_questions_by_topic,
     with_secret_ballots,
 )
@@ -58,15 +58,15 @@ class SecretYear:
         self.box = box
         self.traces = traces
         self.chance = Recorded()
-        self.desk = Desk(
+        self.desk = SimulatedVotingClients(
             box.fetch_election_setup, voting_questions_by_topic(box.scenario), self.chance
         )
 
     def play(self) -> None:
         door = DoorClient(self.box.system.url("door"))
         try:
-            player = self.box.player(door)
-            player.words = self.desk.words
+            player = self.box.create_player(door)
+            player.words = self.desk.event_data_for_line
             player.play()
         finally:
             door.close()
@@ -133,7 +133,7 @@ def test_the_pages_tell_of_each_ballot_how_many_of_its_voters_confirmed_that_the
     secret_year: SecretYear,
 ) -> None:
     box = secret_year.box
-    auth = ClientProof(access=box.operator.session).auth
+    auth = ClientProof(access=box.root_publisher.session).auth
     with httpx.Client(base_url=box.system.url("reporting"), timeout=60, auth=auth) as reader:
         for name, checked in zip(BALLOTS, (5, 6, 7, 4), strict=True):
             told = reader.get(f"/v1/cycles/{CYCLE}/ballots/{name}").json()["data"]
@@ -155,7 +155,7 @@ def test_every_process_answers_members_only(
     secret_year: SecretYear, process: str, path: str
 ) -> None:
     url = secret_year.box.system.url(process) + path
-    session = {"thidua-access": secret_year.box.operator.session()}
+    session = {"thidua-access": secret_year.box.root_publisher.session()}
     assert httpx.get(url).status_code == 401
     assert httpx.get(url, headers=session, timeout=60).status_code == 200
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.outcome import outcome as outcome_of
+from services.reporting.outcome import read_cycle_outcome
 from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.results import print_outcome
@@ -37,7 +37,7 @@ def outcome(log: Log, tmp_path_factory: pytest.TempPathFactory) -> dict[str, Any
     projector = Projector(engine)
     projector.start()
     projector.apply(log[1])
-    found = outcome_of(engine, read_scenario(SEED).cycle)
+    found = read_cycle_outcome(engine, read_scenario(SEED).first_cycle)
     engine.dispose()
     return found
 

@@ -120,7 +120,7 @@ def traced(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Traced]:
             traced = Traced(Sandbox(scenario, system, founding), collector)
             door = DoorClient(system.url("door"))
             door._http.event_hooks["request"] = [traced.mark]
-            traced.box.player(door).play()
+            traced.box.create_player(door).play()
             door.close()
             last = len(traced.box.entries())
             for name in ("project", "seal"):

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from tests.units import year_2020 as year
 from thidua.contracts.registry import service_of
-from thidua.contracts.remedies import REMEDIES, item_of
+from thidua.contracts.remedies import REMEDIES, identifying_fields
 from thidua.contracts.units import JudgeActivated
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge_versions import NEWEST
@@ -78,7 +78,9 @@ def any_correction() -> SearchStrategy[str | None]:
 
 def withdrawal_of(data: EventData) -> Withdrawal:
     """Return the event that withdraws the item *data*."""
-    return _withdrawal_type(type(data))(event=data.word(), item=item_of(data), reason="Nhập nhầm")
+    return _withdrawal_type(type(data))(
+        event=data.word(), item=identifying_fields(data), reason="Nhập nhầm"
+    )
 
 
 def _withdrawal_type(kind: type[EventData]) -> type[Withdrawal]:

@@ -15,10 +15,10 @@ from thidua.contracts.rulebook import Deadlines
 from thidua.deciding.registry import (
     Frame,
     active_members,
-    regulation_of,
+    cycle_date_range,
+    regulation_in_force,
     roles_held,
     year_members,
-    year_period,
 )
 from thidua.refusals import Code
 
@@ -73,7 +73,7 @@ def test_a_school_year_ends_in_august_and_its_deadlines_may_lie_in_the_year_afte
     assert_refused(story.when(AT, MINISTRY, late), Code.RULEBOOK_INVALID)
     accept(story, AT, MINISTRY, SCHOOL_YEAR)
     accept(story, AT, MINISTRY, late)
-    period = year_period(story.fold.registry(year.AUTHORITY), story.state.frame)
+    period = cycle_date_range(story.fold.registry(year.AUTHORITY), story.state.frame)
     assert period == (date(2020, 9, 1), date(2021, 8, 31))
 
 
@@ -108,8 +108,8 @@ def test_a_group_follows_its_own_regulation_and_a_cluster_is_in_one_group_only()
     accept(story, AT, MINISTRY, own)
     assert_refused(story.when(AT, MINISTRY, own.model_copy(update={"group": "khac"})), Code.OVERLAP)
     registry = story.fold.registry(year.AUTHORITY)
-    assert regulation_of(registry, story.state.frame) == own
-    assert regulation_of(registry, Frame("BVHTTDL/KHAC/2020")).late == "refuse"
+    assert regulation_in_force(registry, story.state.frame) == own
+    assert regulation_in_force(registry, Frame("BVHTTDL/KHAC/2020")).late == "refuse"
 
 
 def test_a_ranking_fixes_the_report_deadlines_of_its_own_cluster_only() -> None:

@@ -16,7 +16,7 @@ from thidua.contracts import classes as c
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts import upcast
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.refusals import Code
 from thidua.testing.story import Story
@@ -39,7 +39,9 @@ UPHELD = u.ProtestResolved(
 
 
 def withdrawal(data):
-    return u.CycleEventWithdrawn(event=data.word(), item=item_of(upcast(data)), reason=WHY)
+    return u.CycleEventWithdrawn(
+        event=data.word(), item=identifying_fields(upcast(data)), reason=WHY
+    )
 
 
 def correct(story, source, data):
@@ -214,7 +216,7 @@ def test_a_registration_is_withdrawn_only_after_the_score_sheet() -> None:
     accept(story, AT, "/units/SLA", withdrawal(year.sheet("SLA")))
     accept(story, AT, "/units/SLA", registration)
 
-    assert not story.state.is_considered("SLA")
+    assert not story.state.takes_part_in_scoring("SLA")
 
 
 def test_a_withdrawn_lifting_suspends_the_unit_again() -> None:

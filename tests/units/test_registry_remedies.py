@@ -12,7 +12,7 @@ from tests.units.year_2020 import MINISTRY
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.registry import upcast
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.refusals import Code
 
@@ -23,7 +23,7 @@ RANKED = {"state": f"ranking of {year.CYCLE}"}
 
 def withdrawal(data):
     return u.RegistryEventWithdrawn(
-        event=data.word(), item=item_of(upcast(data)), reason="Nhập nhầm"
+        event=data.word(), item=identifying_fields(upcast(data)), reason="Nhập nhầm"
     )
 
 

@@ -6,7 +6,7 @@ from decimal import Decimal
 
 import pytest
 
-from services.tools.auditing.chain import Chain
+from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import CycleEvents, RecordedEvent
 from services.tools.auditing.scoring import explain_ranking
 from services.units.domain import JUDGE
@@ -81,7 +81,7 @@ def totals(story):
 
 def explained(story):
     events = [RecordedEvent(at, event, event.data) for at, event in enumerate(story.events, 1)]
-    chain = Chain("ranking")
+    chain = Explanation("ranking")
     explain_ranking(CycleEvents(year.CYCLE, events), chain)
     assert chain.findings == []
     return " | ".join(

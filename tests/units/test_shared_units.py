@@ -8,7 +8,7 @@ import pytest
 
 from services.portal.rendering.formatting import Formatter
 from services.reporting.projections.timeline import timeline_entries
-from services.reporting.projections.unit_queries import members
+from services.reporting.projections.unit_queries import list_cluster_members
 from tests.ballots.remedies.stories import read_models
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused, joined, with_units
@@ -51,7 +51,7 @@ def test_a_unit_acts_in_a_second_authoritys_cycle_only_after_consent():
     assert_refused(two_authorities().when(AT, PROVINCE, joined("LCA"), "TINH"), Code.UNIT_UNKNOWN)
     story = shared()
     accept(story, AT, UNIT, year.participation("LCA"), BLOC_YEAR)
-    assert story.fold.registry("TINH").home_of("LCA") == year.AUTHORITY
+    assert story.fold.registry("TINH").home_authority("LCA") == year.AUTHORITY
 
 
 @pytest.mark.parametrize(
@@ -94,8 +94,8 @@ def test_withdrawn_consent_ends_the_membership_and_keeps_the_past():
     days = (date(2021, 3, 1), date(2021, 3, 2))
     assert [story.fold.registry("TINH").members(CLUSTER, day) for day in days] == [("LCA",), ()]
     with read_models(story) as read:
-        assert [members(read, "TINH", CLUSTER, day) for day in days] == [["LCA"], []]
-        assert "LCA" in members(read, year.AUTHORITY, CLUSTER, days[1])
+        assert [list_cluster_members(read, "TINH", CLUSTER, day) for day in days] == [["LCA"], []]
+        assert "LCA" in list_cluster_members(read, year.AUTHORITY, CLUSTER, days[1])
     ending = u.MembershipEnded(cluster=CLUSTER, unit="LCA", last_day=days[0], basis="QĐ 1")
     for data in (joined("LCA", days[1]), withdrawal(ending)):
         assert_refused(story.when(later, PROVINCE, data, "TINH"), Code.STATE_FORBIDS)
@@ -113,8 +113,8 @@ def test_a_mistaken_consent_leaves_no_trace_in_the_second_registry():
 def test_equal_cluster_codes_keep_their_own_names_and_terms():
     with read_models(shared()) as read:
         bloc, cluster = (Formatter("vi", read, cycle) for cycle in (BLOC_YEAR, year.CYCLE))
-        assert bloc.cycle(BLOC_YEAR).startswith("Khối của tỉnh")
-        assert bloc.cycle(year.CYCLE).startswith("Cụm thi đua")
+        assert bloc.cycle_name(BLOC_YEAR).startswith("Khối của tỉnh")
+        assert bloc.cycle_name(year.CYCLE).startswith("Cụm thi đua")
         assert (bloc.t("Cụm", ""), cluster.t("Cụm", "")) == ("Khối", "Cụm")
         for subject, name in (("TINH", "Khối của tỉnh"), (year.AUTHORITY, "biên giới")):
             [entry] = timeline_entries(read, subject=subject, type=u.MembershipStarted.TYPE, most=1)

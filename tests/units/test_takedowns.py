@@ -4,7 +4,7 @@ from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.test_scores import AT, STORE, file
 from thidua.contracts import units as u
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 from thidua.testing.story import local
 
@@ -25,7 +25,9 @@ def test_only_the_authority_takes_down_once_and_can_withdraw_it():
         u.TextWithheld(position=7, reason=REASON),
         u.FileTakenDown(file="a" * 64, reason=REASON),
     ):
-        undo = u.RegistryEventWithdrawn(event=data.word(), item=item_of(data), reason="Gỡ nhầm")
+        undo = u.RegistryEventWithdrawn(
+            event=data.word(), item=identifying_fields(data), reason="Gỡ nhầm"
+        )
         steps = [(year.CHAIR, data), (year.MINISTRY, undo), (year.MINISTRY, data), (year.MINISTRY, data),
                  (year.CHAIR, undo), (year.MINISTRY, undo), (year.MINISTRY, data)]  # fmt: skip
         assert [answer(story, *step) for step in steps] == [

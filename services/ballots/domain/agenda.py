@@ -10,7 +10,7 @@ from services.ballots.domain.event_context import check_candidate, office_occupa
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.opening import check_no_exclusive_title, places_to_fill
 from services.ballots.domain.outcome import current_ranks
-from services.ballots.domain.places import check_not_repeated, next_round_nominees
+from services.ballots.domain.places import check_nominee_not_already_voted_on, next_round_nominees
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused
 from thidua.deciding.registry import year_members
@@ -68,9 +68,9 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
     )
     held = [ballot for ballot in ballots if ballot.state != "voided"]
     last = held[-1] if held else None
-    if any(ballot.running for ballot in held) or (for_year and seat.free <= 0):
+    if any(ballot.is_in_progress for ballot in held) or (for_year and seat.vacant_seats <= 0):
         return AgendaItem(question, for_year, ballots, holders)
-    if last and last.equal and last.tied and last.tied.left_to:
+    if last and last.tied_nominees and last.tied and last.tied.left_to:
         return AgendaItem(question, for_year, ballots, holders, open_tie=last)
     if last and last.ordered and (among := next_round_nominees(last, context)):
         candidates = tuple(map(Candidate, among))
@@ -93,14 +93,16 @@ def title_candidates(context: EventContext, title: str) -> tuple[Candidate, ...]
     definition, ranks = context.titles.get(title), current_ranks(context.cycle)
     if definition is None:
         return ()
-    members = year_members(context.registry, context.frame, context.day, context.version)
+    members = year_members(
+        context.registry, context.shared_cycle_state, context.day, context.version
+    )
     return tuple(
         Candidate(
             unit,
             check_candidate(context, unit, title)
             or check_eligibility(unit, title, context)
             or check_no_exclusive_title(unit, definition, context)
-            or check_not_repeated(unit, title, context),
+            or check_nominee_not_already_voted_on(unit, title, context),
         )
         for unit in sorted(members, key=ranks.__getitem__)
     )
@@ -109,12 +111,14 @@ def title_candidates(context: EventContext, title: str) -> tuple[Candidate, ...]
 def _office_candidates(
     context: EventContext, seat: OfficeOccupancy, year: int
 ) -> tuple[Candidate, ...]:
-    def obstacle(unit: str) -> Refused | None:
+    def ineligibility_refusal(unit: str) -> Refused | None:
         if unit in seat.barred:
             return Refused(Code.OVERLAP, {"what": Fact.BOTH_OFFICES(unit, year)})
-        if unit in context.cycle.boards:
+        if unit in context.cycle.counting_board_units:
             return Refused(Code.BOARD_INVALID, {"fault": Fact.NOMINEE_ON_THE_BOARD, "given": unit})
         return None
 
-    members = sorted(context.members_of(year), key=current_ranks(context.cycle).__getitem__)
-    return tuple(Candidate(unit, obstacle(unit)) for unit in members if unit not in seat.held)
+    members = sorted(context.members_in_year(year), key=current_ranks(context.cycle).__getitem__)
+    return tuple(
+        Candidate(unit, ineligibility_refusal(unit)) for unit in members if unit not in seat.held
+    )

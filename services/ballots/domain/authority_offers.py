@@ -26,34 +26,42 @@ if TYPE_CHECKING:
 _DECISION_FIELDS: Final = frozenset({"decision", "decided_on"})
 
 
-def authority_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
+def available_authority_actions(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """Yield the actions that the supervising authority might take, in the order in which it decides on awards."""
-    yield from _officer_offers(context)
-    yield from _quota_and_state_title_offers(context)
-    yield from _dossier_offers(context)
-    yield from _council_vote_offers(context)
-    yield from _award_offers(context, cycle)
-    yield from _award_correction_offers(context)
-    yield from _notification_offers(context)
-    yield from _commendation_offers(context)
+    yield from _available_officer_actions(context)
+    yield from _available_quota_and_state_title_actions(context)
+    yield from _available_dossier_actions(context)
+    yield from _available_council_vote_actions(context)
+    yield from _available_award_actions(context, cycle)
+    yield from _available_award_correction_actions(context)
+    yield from _available_notification_actions(context)
+    yield from _available_commendation_actions(context)
 
 
-def _officer_offers(context: EventContext) -> Iterator[Offer]:
+def _available_officer_actions(context: EventContext) -> Iterator[Offer]:
     """
     Yield the actions that recognise, reject or appoint a cluster's officers.
 
     Appointing an officer is a required task while no unit acts as chair.
     """
-    subject, today = context.frame.subject, context.day
+    subject, today = context.shared_cycle_state.subject, context.day
     by_vote = context.organisation.leadership == "vote"
-    further = {holder.unit: holder for holder in context.frame.further}
-    deputies = more_deputies(context.registry, context.frame, today, context.version)
-    officers = {holder.unit for holder in (context.frame.chair, context.frame.deputy) if holder}
+    further = {holder.unit: holder for holder in context.shared_cycle_state.further}
+    deputies = more_deputies(context.registry, context.shared_cycle_state, today, context.version)
+    officers = {
+        holder.unit
+        for holder in (context.shared_cycle_state.chair, context.shared_cycle_state.deputy)
+        if holder
+    }
     officers.update(deputies)
     members = context.members
     free = [unit for unit in members if unit not in officers]
     for office in OFFICES:
-        officer = context.frame.chair if office == "chair" else context.frame.deputy
+        officer = (
+            context.shared_cycle_state.chair
+            if office == "chair"
+            else context.shared_cycle_state.deputy
+        )
         for unit in free[:1]:
             carried = b.OfficerCarriedOver(office=office, unit=unit, elected_on=today, basis=TEXT)
             vacant = office == "chair" and context.acting is None
@@ -72,12 +80,14 @@ def _officer_offers(context: EventContext) -> Iterator[Offer]:
             yield Offer(refused, subject, frozenset({"reason", "decided_on"}))
 
 
-def _quota_and_state_title_offers(context: EventContext) -> Iterator[Offer]:
-    subject = context.frame.subject
+def _available_quota_and_state_title_actions(context: EventContext) -> Iterator[Offer]:
+    subject = context.shared_cycle_state.subject
     members = context.members
     for title in context.titles.values():
         if title.state_level:
-            for unit in [unit for unit in members if not context.decisions.held(unit)][:1]:
+            for unit in [unit for unit in members if not context.decisions.titles_held_by(unit)][
+                :1
+            ]:
                 proposed = b.StateTitleProposed(unit=unit, title=title.code, basis=TEXT)
                 yield Offer(proposed, subject, frozenset({"unit", "basis"}))
         else:
@@ -86,9 +96,9 @@ def _quota_and_state_title_offers(context: EventContext) -> Iterator[Offer]:
             yield Offer(quota, subject, frozenset({"quota", "basis"}))
 
 
-def _dossier_offers(context: EventContext) -> Iterator[Offer]:
+def _available_dossier_actions(context: EventContext) -> Iterator[Offer]:
     """Yield actions to receive, return and appraise each submitted dossier."""
-    subject, today = context.frame.subject, context.day
+    subject, today = context.shared_cycle_state.subject, context.day
     for unit, dossier in context.decisions.dossiers.items():
         received = b.DossierReceived(unit=unit, postmark=dossier.sent_on, received_on=today)
         yield Offer(received, subject, frozenset({"postmark", "received_on"}), owed=True)
@@ -127,7 +137,7 @@ def _working_day_deadline(context: EventContext, clock: str, since: date | None)
     return Deadline(date=last, kind="at-latest")
 
 
-def _council_vote_offers(context: EventContext) -> Iterator[Offer]:
+def _available_council_vote_actions(context: EventContext) -> Iterator[Offer]:
     """
     Yield, for each award title, the action that records the awards council's vote.
 
@@ -150,23 +160,27 @@ def _council_vote_offers(context: EventContext) -> Iterator[Offer]:
         )
         waiting = {(unit, title) for unit in units} & proposed - decisions.council.keys()
         input_fields = frozenset({"held_on", "present", "votes", "chair_agrees"})
-        yield Offer(voted, context.frame.subject, input_fields, owed=bool(waiting))
+        yield Offer(voted, context.shared_cycle_state.subject, input_fields, owed=bool(waiting))
 
 
-def _award_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
+def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """
     Yield the actions that confer or refuse the proposed awards.
 
     An award can be conferred once the awards council has voted on it, or at once if it needs no council vote.
     """
-    subject, today, decisions = context.frame.subject, context.day, context.decisions
+    subject, today, decisions = context.shared_cycle_state.subject, context.day, context.decisions
     held_on: dict[UnitTitle, date | None] = {
-        **{pair: None for pair in sorted(cycle.proposed) if not context.needs_council(pair[1])},
+        **{
+            pair: None
+            for pair in sorted(cycle.proposed_unit_titles)
+            if not context.needs_council(pair[1])
+        },
         **{pair: vote.held_on for pair, vote in decisions.council.items()},
     }
     for (unit, code), voted_on in held_on.items():
         title = context.titles.get(code)
-        if title is None or (money := _reward_today(context, title)) is None:
+        if title is None or (money := _current_reward_amount(context, title)) is None:
             continue
         decided = b.AwardDecided(
             unit=unit, award=code, decision=TEXT, decided_on=today, reward=money
@@ -179,7 +193,7 @@ def _award_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
         yield Offer(turned_down, subject, frozenset({"reason"}))
 
 
-def _reward_today(context: EventContext, title: Title) -> int | None:
+def _current_reward_amount(context: EventContext, title: Title) -> int | None:
     """
     Return the reward in đồng for an award of *title* made today.
 
@@ -191,29 +205,32 @@ def _reward_today(context: EventContext, title: Title) -> int | None:
     return reward_amount(title, salary, regulation.reward_step)
 
 
-def _award_correction_offers(context: EventContext) -> Iterator[Offer]:
+def _available_award_correction_actions(context: EventContext) -> Iterator[Offer]:
     """Yield actions to revoke each award or replace it with a lesser one."""
-    subject, later = context.frame.subject, {"decision": TEXT, "decided_on": context.day}
+    subject, later = (
+        context.shared_cycle_state.subject,
+        {"decision": TEXT, "decided_on": context.day},
+    )
     input_fields = _DECISION_FIELDS | {"reason"}
     for unit, award in context.decisions.awards:
         fields = {"unit": unit, "award": award, "reason": TEXT, **later}
         yield Offer(b.AwardRevoked.model_validate(fields), subject, input_fields)
         for title in context.titles.values():
-            money = _reward_today(context, title)
+            money = _current_reward_amount(context, title)
             if title.code != award and not title.state_level and money is not None:
                 lesser = {**fields, "to": title.code, "reward": money}
                 yield Offer(b.AwardDowngraded.model_validate(lesser), subject, input_fields)
 
 
-def _commendation_offers(context: EventContext) -> Iterator[Offer]:
+def _available_commendation_actions(context: EventContext) -> Iterator[Offer]:
     """Yield actions to decide, revoke or refuse each commendation proposed outside the yearly awards."""
-    subject = context.frame.subject
+    subject = context.shared_cycle_state.subject
     for name, commendation in context.decisions.commendations.items():
         proposed, title = commendation.proposed, context.titles.get(commendation.proposed.award)
         about = {"unit": proposed.unit, "commendation": name}
         if (
             title is not None
-            and (money := _reward_today(context, title_for_recipient(title, commendation)))
+            and (money := _current_reward_amount(context, title_for_recipient(title, commendation)))
             is not None
         ):
             decided = c.CommendationDecided.model_validate(
@@ -226,7 +243,7 @@ def _commendation_offers(context: EventContext) -> Iterator[Offer]:
                     "reward": money,
                 }
             )
-            until = _working_day_deadline(context, "decide_within", commendation.since)
+            until = _working_day_deadline(context, "decide_within", commendation.status_date)
             owed = commendation.answer is None
             yield Offer(decided, subject, _DECISION_FIELDS | {"award"}, until, owed=owed)
         revocation = {**about, "decision": TEXT, "decided_on": context.day, "reason": TEXT}
@@ -236,7 +253,7 @@ def _commendation_offers(context: EventContext) -> Iterator[Offer]:
         yield Offer(refused, subject, frozenset({"reason"}))
 
 
-def _notification_offers(context: EventContext) -> Iterator[Offer]:
+def _available_notification_actions(context: EventContext) -> Iterator[Offer]:
     """Yield the action that notifies units of the decisions about them."""
     decisions = context.decisions
     if decisions.decided:
@@ -247,4 +264,6 @@ def _notification_offers(context: EventContext) -> Iterator[Offer]:
             context, "notify_within", max(decisions.awards.values(), default=None)
         )
         input_fields = frozenset({"units", "notified_on"})
-        yield Offer(notified, context.frame.subject, input_fields, until, owed=bool(waiting))
+        yield Offer(
+            notified, context.shared_cycle_state.subject, input_fields, until, owed=bool(waiting)
+        )

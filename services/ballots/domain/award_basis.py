@@ -16,7 +16,7 @@ from thidua.contracts import ballots as b
 from thidua.deciding import Refused
 
 
-def check_awards_keep_their_basis(before: EventContext, after: EventContext) -> Refused | None:
+def check_existing_awards_remain_valid(before: EventContext, after: EventContext) -> Refused | None:
     """
     Refuse a correction or withdrawal that would newly violate a rule of the award process.
 
@@ -47,7 +47,7 @@ def _find_award_rule_violations(context: EventContext) -> Iterator[tuple[tuple[s
         original, decided_on = decisions.original_award((unit, code))
         if check_prerequisites(context, original, decided_on):
             yield ("unfounded", *original), dependent_event_refusal(b.AwardDecided)
-        others = tuple(held for held in decisions.held(unit) if held != code)
+        others = tuple(held for held in decisions.titles_held_by(unit) if held != code)
         title = context.titles.get(code)
         if title and (refusal := check_exclusive_titles(context, unit, title, others)):
             yield ("exclusive", unit), refusal

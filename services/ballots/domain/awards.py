@@ -11,7 +11,7 @@ from datetime import date
 from fractions import Fraction
 from math import ceil
 
-from services.ballots.domain.council import council_approved, quota_exceeded_refusal
+from services.ballots.domain.council import has_council_approved, quota_exceeded_refusal
 from services.ballots.domain.decisions import UnitTitle
 from services.ballots.domain.event_context import (
     EventContext,
@@ -40,7 +40,7 @@ def reward_amount(title: Title, salary: int, step: int) -> int:
     return max(0, ceil(exact / step)) * step
 
 
-def judge_state_title_proposed(data: b.StateTitleProposed, context: EventContext) -> Judgement:
+def judge_national_title_proposal(data: b.StateTitleProposed, context: EventContext) -> Judgement:
     """
     Validate the proposal of a unit for a national (State-level) title.
 
@@ -58,12 +58,14 @@ def judge_state_title_proposed(data: b.StateTitleProposed, context: EventContext
     if (data.unit, data.title) in context.decisions.state_titles:
         return Refused(Code.ALREADY_DONE, {"what": Fact.STATE_TITLE(data.title, data.unit)})
     return (
-        check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
+        check_exclusive_titles(
+            context, data.unit, title, context.decisions.titles_held_by(data.unit)
+        )
         or Recorded()
     )
 
 
-def judge_award_decided(data: b.AwardDecided, context: EventContext) -> Judgement:
+def judge_award_decision(data: b.AwardDecided, context: EventContext) -> Judgement:
     """
     Validate the conferral of an award, including its prerequisites, quota and reward amount.
 
@@ -81,17 +83,19 @@ def judge_award_decided(data: b.AwardDecided, context: EventContext) -> Judgemen
         or check_prerequisites(context, award, data.decided_on)
         or check_recipient_kind(title, "unit")
         or check_not_suspended(context, data.unit)
-        or check_exclusive_titles(context, data.unit, title, context.decisions.held(data.unit))
+        or check_exclusive_titles(
+            context, data.unit, title, context.decisions.titles_held_by(data.unit)
+        )
         or check_quota(context, title)
         or check_reward_amount(context, title, data.decided_on, data.reward)
         or Recorded()
     )
 
 
-def judge_award_refused(data: b.AwardRefused, context: EventContext) -> Judgement:
+def judge_award_refusal(data: b.AwardRefused, context: EventContext) -> Judgement:
     """Validate the authority's rejection of an award proposal; a conferred award must be revoked instead."""
     proposal = (data.unit, data.title)
-    if proposal not in context.cycle.proposed:
+    if proposal not in context.cycle.proposed_unit_titles:
         return missing_prerequisites_refusal(data.unit, data.title, b.ProposalRecorded.word())
     if proposal in context.decisions.awards:
         facts = {"state": b.AwardDecided.word(), "needed": b.AwardRevoked.word()}
@@ -122,7 +126,7 @@ def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Ju
         return Refused(Code.ALREADY_DONE, {"what": f"{data.to} {data.unit}"})
     if lesser.multiple * lesser.factor >= title.multiple * title.factor:
         return state_fault(data.award, Fact.LESSER_TITLE)
-    kept = tuple(held for held in context.decisions.held(data.unit) if held != data.award)
+    kept = tuple(held for held in context.decisions.titles_held_by(data.unit) if held != data.award)
     return (
         check_exclusive_titles(context, data.unit, lesser, kept)
         or check_recipient_kind(lesser, "unit")
@@ -132,7 +136,7 @@ def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Ju
     )
 
 
-def judge_result_notified(data: b.ResultNotified, context: EventContext) -> Judgement:
+def judge_result_notification(data: b.ResultNotified, context: EventContext) -> Judgement:
     """
     Validate the notification of award results: the authority must have made a decision about each notified unit.
 
@@ -158,14 +162,16 @@ def check_prerequisites(
     """
     unit, title = award
     missing = []
-    if all(code != unit for code, _ in context.cycle.proposed):
+    if all(code != unit for code, _ in context.cycle.proposed_unit_titles):
         missing.append(b.ProposalRecorded.word())
     dossier = context.decisions.dossiers.get(unit)
     if dossier is None or dossier.result != "qualified":
         missing.append(Fact.DOSSIER_APPRAISED_QUALIFIED)
     vote, regulation = context.decisions.council.get(award), context.regulation
     agreed = (
-        vote is not None and regulation is not None and council_approved(vote, regulation.council)
+        vote is not None
+        and regulation is not None
+        and has_council_approved(vote, regulation.council)
     )
     if not agreed and context.needs_council(title):
         missing.append(b.CouncilVoted.word())

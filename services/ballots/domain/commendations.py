@@ -66,8 +66,8 @@ def judge_commendation_decided(data: c.CommendationDecided, context: EventContex
     title = find_title(context, data.award)
     if isinstance(title, Refused):
         return title
-    if data.decided_on < commendation.since and not context.is_version_3:
-        expected = Fact.DAY_OR_LATER(commendation.since)
+    if data.decided_on < commendation.status_date and not context.is_version_3:
+        expected = Fact.DAY_OR_LATER(commendation.status_date)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return (
         check_past_date(context, data.decided_on)
@@ -81,7 +81,7 @@ def judge_commendation_decided(data: c.CommendationDecided, context: EventContex
     )
 
 
-def judge_commendation_refused(data: c.CommendationRefused, context: EventContext) -> Judgement:
+def judge_commendation_refusal(data: c.CommendationRefused, context: EventContext) -> Judgement:
     """Validate the rejection of a commendation that the authority has not yet answered."""
     commendation = _find_ungranted_commendation(data, context)
     if isinstance(commendation, Refused):
@@ -107,8 +107,8 @@ def judge_commendation_revoked(data: c.CommendationRevoked, context: EventContex
         return Refused(Code.REFERENCE_UNKNOWN, facts)
     if commendation.answer == "revoked":
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationRevoked.word()})
-    if data.decided_on < commendation.since:
-        expected = Fact.DAY_OR_LATER(commendation.since)
+    if data.decided_on < commendation.status_date:
+        expected = Fact.DAY_OR_LATER(commendation.status_date)
         return Refused(Code.DATE_INVALID, {"given": str(data.decided_on), "expected": expected})
     return check_past_date(context, data.decided_on) or Recorded()
 

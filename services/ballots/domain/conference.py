@@ -117,13 +117,13 @@ def find_divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     nominees: dict[str, set[str]] = {}
     for ballot in cycle.ballots.values():
         if ballot.about not in OFFICES and ballot.outcome is not None:
-            decided = set(ballot.nominees).difference(ballot.equal)
+            decided = set(ballot.nominees).difference(ballot.tied_nominees)
             nominees.setdefault(ballot.about, set()).update(decided)
     return frozenset(
         (proposal.title, proposal.unit, other)
         for proposal in cycle.proposals
         for other in nominees.get(proposal.title, ())
-        if (other, proposal.title) not in cycle.proposed
+        if (other, proposal.title) not in cycle.proposed_unit_titles
         and ranks.get(other, last) < ranks.get(proposal.unit, last)
     )
 
@@ -194,7 +194,8 @@ def _judge_counting_board_election(
         ):
             return _invalid_counting_board_refusal(Fact.NO_NOMINEE_ON_THE_BOARD, member.unit)
     if any(
-        ballot.conference == conference.name and ballot.running for ballot in cycle.ballots.values()
+        ballot.conference == conference.name and ballot.is_in_progress
+        for ballot in cycle.ballots.values()
     ):
         return state_fault(Fact.BALLOT_OPEN, b.BallotClosed.word())
     return Recorded()
@@ -222,7 +223,7 @@ def _judge_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) 
 
 def _check_no_running_ballot(cycle: Cycle, conference: Conference) -> Refused | None:
     for ballot in cycle.ballots.values():
-        if ballot.conference == conference.name and ballot.running:
+        if ballot.conference == conference.name and ballot.is_in_progress:
             return state_fault(Fact.BALLOT_NAMED_OPEN(ballot.name), b.BallotClosed.word())
     return None
 

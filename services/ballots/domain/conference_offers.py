@@ -16,13 +16,13 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Conference, Cycle
 
 
-def conference_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
+def available_conference_actions(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """
     Yield the actions with which an officer runs a conference, approves the ranking and submits the cluster's report.
 
     The actions that must precede the report have the same deadline as the report.
     """
-    subject, regulation = context.frame.subject, context.regulation
+    subject, regulation = context.shared_cycle_state.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.cluster_report
     ranking = context.eligibility_facts.ranking
     convened = b.ConferenceConvened(
@@ -31,9 +31,9 @@ def conference_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     owed = ranking is not None and not cycle.conferences
     yield Offer(convened, subject, frozenset({"starts", "place", "agenda"}), until, owed=owed)
     for conference in cycle.conferences.values():
-        yield from _open_or_take_over_offers(conference, context)
+        yield from _available_open_or_take_over_actions(conference, context)
         if context.event.unit == conference.presiding:
-            yield from _agenda_offers(conference, context)
+            yield from _available_agenda_actions(conference, context)
     if ranking is None:
         return
     approved = b.RankingApproved(
@@ -59,22 +59,24 @@ def conference_presided_by_unit(context: EventContext, cycle: Cycle) -> str | No
     )
 
 
-def _open_or_take_over_offers(conference: Conference, context: EventContext) -> Iterator[Offer]:
+def _available_open_or_take_over_actions(
+    conference: Conference, context: EventContext
+) -> Iterator[Offer]:
     """Yield actions to open or take over a conference; a deputy must explain the chair's absence."""
     is_chair = context.event.unit == context.acting
     absent, input_fields = (None, ()) if is_chair else (TEXT, ("chair_absent",))
-    name, subject = conference.name, context.frame.subject
+    name, subject = conference.name, context.shared_cycle_state.subject
     opened = b.ConferenceOpened(conference=name, chair_absent=absent)
     yield Offer(opened, subject, frozenset(input_fields), conference.starts, owed=is_chair)
     takeover = b.ConferenceTakenOver(conference=name, chair_absent=absent)
     yield Offer(takeover, subject, frozenset(input_fields))
 
 
-def _agenda_offers(conference: Conference, context: EventContext) -> Iterator[Offer]:
+def _available_agenda_actions(conference: Conference, context: EventContext) -> Iterator[Offer]:
     """Yield the presiding unit's actions during a conference, in agenda order."""
     name, subject, ranking = (
         conference.name,
-        context.frame.subject,
+        context.shared_cycle_state.subject,
         context.eligibility_facts.ranking,
     )
     members = context.members
@@ -84,12 +86,12 @@ def _agenda_offers(conference: Conference, context: EventContext) -> Iterator[Of
     if ranking is not None and conference.accepted != ranking.version:
         accepted = b.ScoresAccepted(conference=name, ranking=ranking.version)
         yield Offer(accepted, subject, owed=True)
-    yield from _counting_board_offers(conference, context, members)
+    yield from _available_counting_board_actions(conference, context, members)
     adjourned = b.ConferenceAdjourned(conference=name, reason=TEXT)
     yield Offer(adjourned, subject, frozenset({"reason", "resumes"}))
 
 
-def conference_closing_offers(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
+def available_conference_closing_actions(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
     """
     Yield actions to issue the minutes and close each conference over which the publisher presides.
 
@@ -97,10 +99,12 @@ def conference_closing_offers(context: EventContext, cycle: Cycle) -> Iterator[O
     """
     for conference in cycle.conferences.values():
         if context.event.unit == conference.presiding:
-            yield from _minutes_and_closing_offers(conference, context.frame.subject, cycle)
+            yield from _available_minutes_and_closing_actions(
+                conference, context.shared_cycle_state.subject, cycle
+            )
 
 
-def _minutes_and_closing_offers(
+def _available_minutes_and_closing_actions(
     conference: Conference, subject: str, cycle: Cycle
 ) -> Iterator[Offer]:
     name = conference.name
@@ -119,7 +123,7 @@ def _minutes_and_closing_offers(
     yield Offer(b.ConferenceClosed(conference=name), subject, owed=decided)
 
 
-def _counting_board_offers(
+def _available_counting_board_actions(
     conference: Conference, context: EventContext, members: tuple[str, ...]
 ) -> Iterator[Offer]:
     """
@@ -128,7 +132,11 @@ def _counting_board_offers(
     The rulebook sets the board's size. The suggested members are the attending units that are not nominated
     for an office, with the presiding unit last.
     """
-    size = 3 if context.frame.rulebook is None else context.frame.rulebook.voting.board_size
+    size = (
+        3
+        if context.shared_cycle_state.rulebook is None
+        else context.shared_cycle_state.rulebook.voting.board_size
+    )
     office_nominees = {unit for about, unit, _ in context.decisions.nominations if about in OFFICES}
     attending = [unit for unit in members if unit in conference.attending] or members
     available = [unit for unit in attending if unit not in office_nominees]
@@ -141,4 +149,4 @@ def _counting_board_offers(
             for place in range(size)
         )
         elected = b.CountingBoardElected(conference=conference.name, members=board)
-        yield Offer(elected, context.frame.subject, frozenset({"members"}))
+        yield Offer(elected, context.shared_cycle_state.subject, frozenset({"members"}))

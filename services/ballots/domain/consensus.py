@@ -12,7 +12,7 @@ from services.ballots.domain.event_context import (
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.opening import check_no_exclusive_title, voter_roll
 from services.ballots.domain.outcome import current_ranks
-from services.ballots.domain.places import check_not_repeated, check_quota_has_room
+from services.ballots.domain.places import check_nominee_not_already_voted_on, check_quota_has_room
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import TitleV3
@@ -21,7 +21,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle) -> Judgement:
+def judge_award_consensus(data: b.TitleAgreed, context: EventContext, cycle: Cycle) -> Judgement:
     """
     Validate a conference's agreement, without a ballot, to propose units for an award title.
 
@@ -35,9 +35,9 @@ def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle)
     if isinstance(title, Refused):
         return title
     roll = voter_roll(context, cycle)
-    refusal = _check_conference_may_agree(
+    refusal = _check_consensus_allowed(
         data, context, cycle, conference, roll
-    ) or _check_agreed_units(data, title, context)
+    ) or _check_consensus_nominees(data, title, context)
     if refusal is not None:
         return refusal
     ranks = current_ranks(cycle)
@@ -58,7 +58,7 @@ def judge_title_agreed(data: b.TitleAgreed, context: EventContext, cycle: Cycle)
     return Recorded(tuple(Own(recorded, cycle.frame.subject) for recorded in proposals))
 
 
-def _check_conference_may_agree(
+def _check_consensus_allowed(
     data: b.TitleAgreed,
     context: EventContext,
     cycle: Cycle,
@@ -97,7 +97,7 @@ def _check_conference_may_agree(
     return check_current_ranking(conference.accepted or 0, cycle)
 
 
-def _check_agreed_units(
+def _check_consensus_nominees(
     data: b.TitleAgreed, title: TitleV3, context: EventContext
 ) -> Refused | None:
     """
@@ -113,7 +113,7 @@ def _check_agreed_units(
             check_candidate(context, unit, data.title)
             or check_eligibility(unit, data.title, context)
             or check_no_exclusive_title(unit, title, context)
-            or check_not_repeated(unit, data.title, context)
+            or check_nominee_not_already_voted_on(unit, data.title, context)
         )
         if refusal is not None:
             return refusal

@@ -16,7 +16,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def council_approved(vote: CouncilVote, council: Council) -> bool:
+def has_council_approved(vote: CouncilVote, council: Council) -> bool:
     """
     Return whether the council approved an award.
 
@@ -31,7 +31,7 @@ def council_approved(vote: CouncilVote, council: Council) -> bool:
     return tie and council.tie == "chair-decides" and vote.chair_agrees
 
 
-def judge_quota_set(data: b.QuotaSet, context: EventContext) -> Judgement:
+def judge_quota_change(data: b.QuotaSet, context: EventContext) -> Judgement:
     """Validate a title's yearly quota, which cannot be lower than the number of awards already conferred."""
     title = find_title(context, data.title)
     if isinstance(title, Refused):
@@ -48,7 +48,7 @@ def quota_exceeded_refusal(title: str, quota: int, given: int) -> Refused:
     return Refused(Code.QUOTA_EXCEEDED, facts)
 
 
-def judge_council_voted(data: b.CouncilVoted, context: EventContext) -> Judgement:
+def judge_council_vote(data: b.CouncilVoted, context: EventContext) -> Judgement:
     """Validate a council vote, which needs a quorum and qualified dossiers and may be repeated."""
     title = find_title(context, data.title)
     if isinstance(title, Refused):
@@ -58,7 +58,8 @@ def judge_council_voted(data: b.CouncilVoted, context: EventContext) -> Judgemen
     council = context.regulation.council if context.regulation is not None else None
     if council is None:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.REGULATION, "given": context.frame.year}
+            Code.REFERENCE_UNKNOWN,
+            {"what": Fact.REGULATION, "given": context.shared_cycle_state.year},
         )
     return (
         _check_vote_counts(data, council) or _check_dossiers_qualified(data, context) or Recorded()
@@ -67,13 +68,17 @@ def judge_council_voted(data: b.CouncilVoted, context: EventContext) -> Judgemen
 
 def _check_vote_counts(data: b.CouncilVoted, council: Council) -> Refused | None:
     if data.present > council.members:
-        return _arithmetic_refusal("present", "present <= members", council.members, data.present)
+        return _inconsistent_counts_refusal(
+            "present", "present <= members", council.members, data.present
+        )
     if not council.quorum.reached(data.present, council.members):
         needed = council.quorum.needed(council.members)
         return Refused(Code.NO_QUORUM, {"present": data.present, "needed": needed})
     for unit, votes in sorted(data.votes.items()):
         if votes > data.present:
-            return _arithmetic_refusal("votes", f"{unit}: votes <= present", data.present, votes)
+            return _inconsistent_counts_refusal(
+                "votes", f"{unit}: votes <= present", data.present, votes
+            )
     unknown_units = sorted(set(data.chair_agrees) - set(data.votes))
     if unknown_units:
         return Refused(
@@ -82,7 +87,7 @@ def _check_vote_counts(data: b.CouncilVoted, council: Council) -> Refused | None
     return None
 
 
-def _arithmetic_refusal(rule: str, detail: str, expected: int, given: int) -> Refused:
+def _inconsistent_counts_refusal(rule: str, detail: str, expected: int, given: int) -> Refused:
     facts = {"rule": rule, "detail": detail, "expected": expected, "given": given}
     return Refused(Code.COUNT_ARITHMETIC, facts)
 

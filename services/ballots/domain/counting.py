@@ -17,7 +17,7 @@ BoardEvent = (
 )
 
 
-def judge_board_event(
+def judge_counting_board_event(
     data: BoardEvent, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
@@ -39,7 +39,7 @@ def judge_board_event(
         return Refused(Code.ROLE_REQUIRED, {"required": [Fact.COUNTING_BOARD], "held": []})
     match data:
         case b.SlipsIssued():
-            return _judge_slips_issued(data, ballot, conference)
+            return _judge_ballot_papers_issued(data, ballot, conference)
         case b.BoxSealed():
             return _judge_box_sealed_or_opened(
                 ballot,
@@ -53,14 +53,16 @@ def judge_board_event(
         case b.CountRecorded():
             return _judge_paper_ballot_count(data, event, ballot, conference)
         case b.CountSigned():
-            return _judge_count_signed(data, context, ballot, cycle, seat)
+            return _judge_count_signature(data, context, ballot, cycle, seat)
         case b.CountDisputed():
             return (
                 _check_board_member_and_count_exist(data, event, ballot, conference) or Recorded()
             )
 
 
-def _judge_slips_issued(data: b.SlipsIssued, ballot: Ballot, conference: Conference) -> Judgement:
+def _judge_ballot_papers_issued(
+    data: b.SlipsIssued, ballot: Ballot, conference: Conference
+) -> Judgement:
     """
     Validate the handing out of paper ballot slips.
 
@@ -75,7 +77,7 @@ def _judge_slips_issued(data: b.SlipsIssued, ballot: Ballot, conference: Confere
         if unit not in ballot.roll or unit not in conference.attending or unit in ballot.written:
             return Refused(Code.NOT_ON_ROLL, {"unit": unit})
     if data.prepared != len(data.issued_to) + data.unused:
-        return arithmetic_refusal(
+        return inconsistent_counts_refusal(
             Fact.P1_PREPARED, len(data.issued_to) + data.unused, data.prepared
         )
     return Recorded()
@@ -114,23 +116,23 @@ def check_count_totals(data: BallotCount, ballot: Ballot, issued: int) -> Refuse
     """
     invalid = sum(data.invalid.values())
     if data.issued != issued:
-        return arithmetic_refusal(Fact.P1_ISSUED, issued, data.issued)
+        return inconsistent_counts_refusal(Fact.P1_ISSUED, issued, data.issued)
     if data.returned > data.issued:
-        return arithmetic_refusal(Fact.P1_RETURNED, data.issued, data.returned)
+        return inconsistent_counts_refusal(Fact.P1_RETURNED, data.issued, data.returned)
     if data.returned != data.valid + invalid:
-        return arithmetic_refusal(Fact.P2_RETURNED, data.valid + invalid, data.returned)
+        return inconsistent_counts_refusal(Fact.P2_RETURNED, data.valid + invalid, data.returned)
     if data.marks.keys() != set(ballot.nominees):
         given = ", ".join(sorted(data.marks))
         return Refused(Code.NOT_A_NOMINEE, {"given": given, "expected": ", ".join(ballot.nominees)})
     for answers in data.marks.values():
         answer_count = answers.yes + answers.no + answers.none
         if ballot.question.form == "agree" and answer_count != data.valid:
-            return arithmetic_refusal(Fact.P3_ANSWERS, data.valid, answer_count)
+            return inconsistent_counts_refusal(Fact.P3_ANSWERS, data.valid, answer_count)
         if answer_count > data.valid:
-            return arithmetic_refusal(Fact.P3_MARKS_OF_NOMINEE, data.valid, answer_count)
+            return inconsistent_counts_refusal(Fact.P3_MARKS_OF_NOMINEE, data.valid, answer_count)
     chosen = sum(answers.yes for answers in data.marks.values())
     if ballot.question.form == "choose" and chosen > data.valid * ballot.places:
-        return arithmetic_refusal(Fact.P3_MARKS, data.valid * ballot.places, chosen)
+        return inconsistent_counts_refusal(Fact.P3_MARKS, data.valid * ballot.places, chosen)
     return None
 
 
@@ -150,7 +152,7 @@ def _check_board_member_and_count_exist(
     return None
 
 
-def _judge_count_signed(
+def _judge_count_signature(
     data: b.CountSigned, context: EventContext, ballot: Ballot, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
@@ -168,7 +170,7 @@ def _judge_count_signed(
     count = ballot.counts[data.count]
     others = [other for number, other in ballot.counts.items() if number != data.count]
     if not any(
-        count_figures(other) == count_figures(count)
+        extract_count_figures(other) == extract_count_figures(count)
         and not set(other.counters) & set(count.counters)
         for other in others
     ):
@@ -182,12 +184,12 @@ def _judge_count_signed(
     return Recorded(conclude_ballot(after, cycle, seat, "counted", count, version=context.version))
 
 
-def count_figures(count: b.CountRecorded) -> tuple[object, ...]:
+def extract_count_figures(count: b.CountRecorded) -> tuple[object, ...]:
     """Return the figures that must match between two counts of the same ballot box."""
     invalid = {reason: number for reason, number in count.invalid.items() if number}
     return count.issued, count.returned, count.valid, invalid, count.marks
 
 
-def arithmetic_refusal(rule: str, expected: int, given: int) -> Refused:
+def inconsistent_counts_refusal(rule: str, expected: int, given: int) -> Refused:
     """Return the refusal for a count that breaks the counting *rule*."""
     return Refused(Code.COUNT_ARITHMETIC, {"rule": rule, "expected": expected, "given": given})

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.counting import count_figures
+from services.ballots.domain.counting import extract_count_figures
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from services.ballots.domain.state import Ballot, Conference, Cycle
 
 
-def counting_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
+def available_counting_actions(cycle: Cycle, unit: str) -> Iterator[Offer]:
     """Yield the actions that *unit* might take in each open paper ballot, if it has a member on the counting board."""
     for ballot in cycle.ballots.values():
         conference = cycle.conferences.get(ballot.conference or "")
@@ -22,10 +22,12 @@ def counting_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
             continue
         board_members = tuple(member.member for member in conference.board if member.unit == unit)
         if board_members:
-            yield from _board_member_offers(ballot, conference, board_members, cycle.frame.subject)
+            yield from _available_board_member_actions(
+                ballot, conference, board_members, cycle.frame.subject
+            )
 
 
-def _board_member_offers(
+def _available_board_member_actions(
     ballot: Ballot, conference: Conference, board_members: tuple[str, ...], subject: str
 ) -> Iterator[Offer]:
     name = ballot.name
@@ -35,7 +37,7 @@ def _board_member_offers(
     yield Offer(b.BoxSealed(ballot=name), subject, owed=True)
     yield Offer(b.BoxOpened(ballot=name), subject, owed=True)
     agreed = _confirmed_counts(ballot)
-    yield _next_count_offer(ballot, board_members[0], subject, owed=not agreed)
+    yield _available_next_count_action(ballot, board_members[0], subject, owed=not agreed)
     signed = {member for signatures in ballot.signed.values() for member in signatures}
     for number in ballot.counts:
         for member in board_members:
@@ -56,14 +58,16 @@ def _confirmed_counts(ballot: Ballot) -> list[int]:
         number
         for number, count in counts.items()
         if any(
-            count_figures(other) == count_figures(count)
+            extract_count_figures(other) == extract_count_figures(count)
             for other_number, other in counts.items()
             if other_number != number
         )
     ]
 
 
-def _next_count_offer(ballot: Ballot, counter: str, subject: str, *, owed: bool) -> Offer:
+def _available_next_count_action(
+    ballot: Ballot, counter: str, subject: str, *, owed: bool
+) -> Offer:
     """
     Return the action that records another count of the paper ballots, with all figures preset to zero.
 

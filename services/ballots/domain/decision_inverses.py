@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from services.ballots.domain.decisions import (
+    AwardProcessState,
     Commendation,
-    Decisions,
     Dossier,
     nomination_key,
     with_council_sessions,
@@ -15,7 +15,9 @@ from thidua.contracts import commendations as c
 from thidua.deciding.frozen import omit, replace
 
 
-def decisions_without_event(decisions: Decisions, item: EventData, year: int) -> Decisions | None:
+def decisions_without_event(
+    decisions: AwardProcessState, item: EventData, year: int
+) -> AwardProcessState | None:
     """
     Return the award process state with the recorded event *item* undone, or ``None`` if no such event is in force.
 
@@ -52,7 +54,7 @@ def decisions_without_event(decisions: Decisions, item: EventData, year: int) ->
             return _undo_dossier_event(decisions, item)
 
 
-def _undo_dossier_event(decisions: Decisions, item: EventData) -> Decisions | None:
+def _undo_dossier_event(decisions: AwardProcessState, item: EventData) -> AwardProcessState | None:
     unit = getattr(item, "unit", "")
     match item, decisions.dossiers.get(unit):
         case b.DossierSubmitted(), Dossier():
@@ -77,8 +79,9 @@ def _undo_dossier_event(decisions: Decisions, item: EventData) -> Decisions | No
 
 
 def _undo_award_decision(
-    decisions: Decisions, item: b.AwardDecided | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded
-) -> Decisions | None:
+    decisions: AwardProcessState,
+    item: b.AwardDecided | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded,
+) -> AwardProcessState | None:
     unit = item.unit
     award = (unit, item.title if isinstance(item, b.AwardRefused) else item.award)
     ended = decisions.ended.get(award)
@@ -100,7 +103,9 @@ def _undo_award_decision(
     return replace(earlier, decided=earlier.decided - {unit})
 
 
-def _undo_commendation_event(decisions: Decisions, item: c.CommendationsEvent) -> Decisions | None:
+def _undo_commendation_event(
+    decisions: AwardProcessState, item: c.CommendationsEvent
+) -> AwardProcessState | None:
     commendation = decisions.commendations.get(item.commendation)
     if commendation is None or commendation.proposed.unit != item.unit:
         return None

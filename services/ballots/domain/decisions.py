@@ -70,7 +70,7 @@ class Commendation:
     award: str | None = None
 
     @property
-    def since(self) -> date:
+    def status_date(self) -> date:
         """The date of the proposal or, once the commendation is granted, of the decision."""
         return self.decided_on or self.proposed_on
 
@@ -81,7 +81,7 @@ class Commendation:
 
 
 @dataclass(frozen=True)
-class Decisions:
+class AwardProcessState:
     """
     The state of one cycle's award process, from nominations to awards.
 
@@ -121,15 +121,15 @@ class Decisions:
             seen.add(award)
         return award, decided_on
 
-    def held(self, unit: str) -> tuple[str, ...]:
+    def titles_held_by(self, unit: str) -> tuple[str, ...]:
         """Return the titles that *unit* has been awarded, plus the national (State-level) titles it is proposed for."""
         pairs = sorted({*self.awards, *self.state_titles})
         return tuple(title for code, title in pairs if code == unit)
 
 
-def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
-    decisions: Decisions, event: Event, year: int
-) -> Decisions:
+def apply_event_to_award_process(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
+    decisions: AwardProcessState, event: Event, year: int
+) -> AwardProcessState:
     """Return *decisions* updated with *event* in the cycle of *year*; unrelated events change nothing."""
     match event.data:
         case b.NominationSubmitted():
@@ -179,9 +179,11 @@ def evolve_decisions(  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
                 _mark_unit_awaiting_notification(replace(decisions, refused=refused), unit), title
             )
         case b.AwardRevoked(unit=unit, award=award):
-            return _end_award(decisions, (unit, award), None)
+            return _revoke_or_downgrade_award(decisions, (unit, award), None)
         case b.AwardDowngraded(unit=unit, award=award, to=to, decided_on=day):
-            return _with_award(_end_award(decisions, (unit, award), to), (unit, to), day)
+            return _with_award(
+                _revoke_or_downgrade_award(decisions, (unit, award), to), (unit, to), day
+            )
         case b.ResultNotified(units=units, notified_on=day):
             notices = {**decisions.notices, day: decisions.notices.get(day, frozenset()) | {*units}}
             return replace(decisions, notified=decisions.notified | {*units}, notices=notices)
@@ -212,7 +214,7 @@ def nomination_key(data: b.NominationSubmitted, year: int) -> tuple[str, str, in
     return data.about, data.nominee, year if data.for_year is None else data.for_year
 
 
-def increment_title_revision(decisions: Decisions, title: str) -> Decisions:
+def increment_title_revision(decisions: AwardProcessState, title: str) -> AwardProcessState:
     """
     Return a copy of *decisions* in which the revision counter of *title* is increased by one.
 
@@ -223,17 +225,19 @@ def increment_title_revision(decisions: Decisions, title: str) -> Decisions:
     return replace(decisions, revisions=revisions)
 
 
-def _with_dossier(decisions: Decisions, unit: str, dossier: Dossier) -> Decisions:
+def _with_dossier(decisions: AwardProcessState, unit: str, dossier: Dossier) -> AwardProcessState:
     return replace(decisions, dossiers={**decisions.dossiers, unit: dossier})
 
 
-def _with_commendation(decisions: Decisions, name: str, commendation: Commendation) -> Decisions:
+def _with_commendation(
+    decisions: AwardProcessState, name: str, commendation: Commendation
+) -> AwardProcessState:
     return replace(decisions, commendations={**decisions.commendations, name: commendation})
 
 
 def with_council_sessions(
-    decisions: Decisions, title: str, sessions: tuple[b.CouncilVoted, ...]
-) -> Decisions:
+    decisions: AwardProcessState, title: str, sessions: tuple[b.CouncilVoted, ...]
+) -> AwardProcessState:
     """
     Return the award process state with a new list of the council's voting sessions on *title*.
 
@@ -252,7 +256,7 @@ def with_council_sessions(
     )
 
 
-def _with_award(decisions: Decisions, award: UnitTitle, day: date) -> Decisions:
+def _with_award(decisions: AwardProcessState, award: UnitTitle, day: date) -> AwardProcessState:
     awards, refused = {**decisions.awards, award: day}, decisions.refused - {award}
     ended = omit(decisions.ended, award)
     return _mark_unit_awaiting_notification(
@@ -260,13 +264,15 @@ def _with_award(decisions: Decisions, award: UnitTitle, day: date) -> Decisions:
     )
 
 
-def _mark_unit_awaiting_notification(decisions: Decisions, unit: str) -> Decisions:
+def _mark_unit_awaiting_notification(decisions: AwardProcessState, unit: str) -> AwardProcessState:
     """Record that the authority has made a decision about *unit* and has not yet notified the unit."""
     decided, notified = decisions.decided | {unit}, decisions.notified - {unit}
     return replace(decisions, decided=decided, notified=notified)
 
 
-def _end_award(decisions: Decisions, award: UnitTitle, replaced_by: str | None) -> Decisions:
+def _revoke_or_downgrade_award(
+    decisions: AwardProcessState, award: UnitTitle, replaced_by: str | None
+) -> AwardProcessState:
     if award not in decisions.awards:
         return decisions
     ended = {**decisions.ended, award: EndedAward(decisions.awards[award], replaced_by)}

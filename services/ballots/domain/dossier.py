@@ -14,7 +14,7 @@ from services.ballots.domain.event_context import (
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Deadline
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.deadlines import late_fault
+from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.working_days import add_working_days, unpublished_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -27,7 +27,7 @@ def judge_dossier_submitted(data: b.DossierSubmitted, context: EventContext) -> 
     Lateness is not checked here, because it depends on the postmark that the authority records.
     """
     for title in data.titles:
-        if (data.unit, title) not in context.cycle.proposed:
+        if (data.unit, title) not in context.cycle.proposed_unit_titles:
             return missing_prerequisites_refusal(data.unit, title, b.ProposalRecorded.word())
     if data.unit in context.decisions.dossiers:
         return Refused(Code.ALREADY_DONE, {"what": Fact.DOSSIER_OF(data.unit)})
@@ -82,7 +82,7 @@ def judge_dossier_completed(data: b.DossierCompleted, context: EventContext) -> 
         return dossier
     if dossier.returned_on is None:
         return state_fault(b.DossierReceived.word(), b.DossierReturned.word())
-    limit = completion_limit(dossier.returned_on, context)
+    limit = dossier_completion_deadline(dossier.returned_on, context)
     if (
         limit is None
         or context.event.correction is not None
@@ -118,7 +118,7 @@ def judge_dossier_appraised(data: b.DossierAppraised, context: EventContext) -> 
     return Recorded()
 
 
-def completion_limit(returned_on: date, context: EventContext) -> date | None:
+def dossier_completion_deadline(returned_on: date, context: EventContext) -> date | None:
     """
     Return the last day on which a unit may complete a dossier that was sent back on *returned_on*.
 
@@ -159,7 +159,7 @@ def judge_cluster_report_submitted(
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_REPORT_OF_RANKING(current)})
     if reported is not None or context.event.correction is not None:
         return Recorded()
-    return late_fault(context.regulation, "cluster_report", context.day) or Recorded()
+    return missed_deadline_refusal(context.regulation, "cluster_report", context.day) or Recorded()
 
 
 def _find_dossier(unit: str, context: EventContext) -> Dossier | Refused:
@@ -179,7 +179,7 @@ def _check_returned_dossier_completed(
 ) -> Refused | None:
     if dossier.returned_on is None:
         return None
-    limit = completion_limit(dossier.returned_on, context)
+    limit = dossier_completion_deadline(dossier.returned_on, context)
     if limit is None or context.day <= limit:
         return state_fault(b.DossierReturned.word(), b.DossierCompleted.word())
     if year := _year_missing_calendar(dossier.returned_on, limit, context):
@@ -216,4 +216,4 @@ def check_submitted_in_time(dossier: Dossier, context: EventContext) -> Refused 
     if deadline is None:
         return None
     day = dossier.postmark if deadline.counts == "sent" else dossier.received_on
-    return late_fault(context.regulation, "dossier", day)
+    return missed_deadline_refusal(context.regulation, "dossier", day)

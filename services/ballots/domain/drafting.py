@@ -59,14 +59,16 @@ def judge_election_drafted(
         or _check_nominees(data, context, cycle)
         or _check_ballot_layout(data, question, context, cycle, seat)
         or _check_trustees(data, context, cycle)
-        or _check_uuid_and_roll(data, context, cycle)
+        or _check_uuid_and_voter_roll(data, context, cycle)
     )
     if refusal is not None:
         return refusal
     if data.keys_of is None:
         return Recorded()
     keys = cycle.elections[data.keys_of].keys
-    return fix_election_parameters(Election(data, context.event.hash, keys), context, cycle, seat)
+    return finalise_election_parameters(
+        Election(data, context.event.hash, keys), context, cycle, seat
+    )
 
 
 def check_publisher_presides(
@@ -92,7 +94,9 @@ def check_publisher_presides(
     return Refused(Code.ROLE_REQUIRED, facts)
 
 
-def opening_from_draft(draft: s.ElectionDrafted, closes: datetime | None = None) -> b.BallotOpened:
+def build_opening_event_from_draft(
+    draft: s.ElectionDrafted, closes: datetime | None = None
+) -> b.BallotOpened:
     """Return the ``BallotOpened`` event data that matches a secret ballot's draft."""
     return b.BallotOpened(
         ballot=draft.ballot,
@@ -106,7 +110,7 @@ def opening_from_draft(draft: s.ElectionDrafted, closes: datetime | None = None)
     )
 
 
-def fix_election_parameters(
+def finalise_election_parameters(
     election: Election, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
@@ -130,7 +134,9 @@ def fix_election_parameters(
                 quorum=rulebook.voting.quorum,
                 rulebook=rulebook.version,
                 roll=sorted(voter_roll(context, cycle)),
-                places=places_to_fill(opening_from_draft(draft), context, cycle, question, seat),
+                places=places_to_fill(
+                    build_opening_event_from_draft(draft), context, cycle, question, seat
+                ),
                 round=_voting_round_number(draft, cycle),
                 names={code: _current_unit_name(code, context) for code in draft.nominees},
             ),
@@ -174,7 +180,9 @@ def _check_ballot_layout(
     """
     if question.form == "choose" and data.form == "each":
         return Refused(Code.MODE_WRONG, {"mode": "each", "needed": "list"})
-    free_places = places_to_fill(opening_from_draft(data), context, cycle, question, seat)
+    free_places = places_to_fill(
+        build_opening_event_from_draft(data), context, cycle, question, seat
+    )
     if free_places < 1:
         return state_fault(Fact.PLACES_LEFT(free_places), b.QuotaSet.word())
     questions = setup.questions_of(data.form, question, data.nominees, free_places)
@@ -238,7 +246,7 @@ def _check_reused_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
     earlier = cycle.elections.get(data.keys_of)
     if earlier is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.SECRET_BALLOT, "given": data.keys_of})
-    if not earlier.keys.complete or earlier.keys.destroyed:
+    if not earlier.keys.is_complete or earlier.keys.destroyed:
         return state_fault(
             Fact.KEYS_INCOMPLETE_OR_DESTROYED(data.keys_of), s.TrusteeCommitted.word()
         )
@@ -247,7 +255,7 @@ def _check_reused_keys(data: s.ElectionDrafted, cycle: Cycle) -> Refused | None:
     return None
 
 
-def _check_uuid_and_roll(
+def _check_uuid_and_voter_roll(
     data: s.ElectionDrafted, context: EventContext, cycle: Cycle
 ) -> Refused | None:
     """Check that the election's UUID is new and the voter roll has the minimum size that keeps votes secret."""

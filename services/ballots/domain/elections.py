@@ -33,7 +33,7 @@ class KeyGenerationState:
     destroyed: frozenset[int] = frozenset()
 
     @property
-    def complete(self) -> bool:
+    def is_complete(self) -> bool:
         """Whether every trustee has confirmed its key."""
         return len(self.confirmed) == len(self.seats)
 
@@ -63,11 +63,11 @@ class Election:
     voided_at: datetime | None = None
 
     @property
-    def voided(self) -> bool:
+    def is_voided(self) -> bool:
         """Whether the election was voided."""
         return self.voided_at is not None
 
-    def holder(self, owner: int) -> Place | None:
+    def find_trustee_position(self, owner: int) -> Place | None:
         """
         Return the position of a trustee within the trustee groups, or ``None`` if there is no such trustee.
 
@@ -76,7 +76,9 @@ class Election:
         return self.keys.seats[owner - 1] if owner <= len(self.keys.seats) else None
 
 
-def evolve_elections(elections: Mapping[str, Election], event: Event) -> Mapping[str, Election]:
+def apply_event_to_elections(
+    elections: Mapping[str, Election], event: Event
+) -> Mapping[str, Election]:
     """Return the elections updated with *event*, or the same object if the event does not affect them."""
     data = event.data
     if isinstance(data, s.ElectionDrafted):

@@ -17,7 +17,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Rule
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.frozen import omit, replace
@@ -109,23 +109,23 @@ class EligibilityFacts:
         """The version of the latest ranking, if there is one."""
         return None if self.ranking is None else self.ranking.version
 
-    def row(self, unit: str, title: str) -> b.Eligibility | None:
+    def latest_eligibility(self, unit: str, title: str) -> b.Eligibility | None:
         """Return the last recorded eligibility of *unit* for *title*, or ``None`` if there is none."""
         rows = self.determined.rows if self.determined is not None else ()
         return next((row for row in rows if (row.unit, row.title) == (unit, title)), None)
 
-    def eligible(self, unit: str, title: str) -> bool:
+    def is_eligible(self, unit: str, title: str) -> bool:
         """Return whether *unit* was last determined to be eligible for *title*."""
-        row = self.row(unit, title)
+        row = self.latest_eligibility(unit, title)
         return row is not None and row.eligible
 
-    def obstacle(self, unit: str, title: str) -> tuple[str, str] | None:
+    def first_failed_rule(self, unit: str, title: str) -> tuple[str, str] | None:
         """
         Return the first eligibility rule that *unit* fails for *title*, together with the reason.
 
         Return ``None`` if the unit is eligible.
         """
-        row = self.row(unit, title)
+        row = self.latest_eligibility(unit, title)
         if row is None:
             return "ranking", NOT_RANKED
         if row.eligible:
@@ -134,11 +134,11 @@ class EligibilityFacts:
         return failed.rule, failed.fact
 
 
-def evolve_eligibility(considered: EligibilityFacts, event: Event) -> EligibilityFacts:
+def apply_event_to_eligibility(considered: EligibilityFacts, event: Event) -> EligibilityFacts:
     """Return the eligibility facts updated with *event*; unrelated events change nothing."""
     evidence = EligibilityEvidence(event.hash, event.day)
     if isinstance(event.data, Withdrawal):
-        changed = _apply_withdrawal(considered, withdrawn(event.data), evidence)
+        changed = _apply_withdrawal(considered, withdrawn_event_data(event.data), evidence)
     elif event.correction is not None:
         changed = _apply_correction(considered, event.data, evidence)
     else:

@@ -25,7 +25,13 @@ from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Requirements, Rule
 from thidua.deciding import Own, View
 from thidua.deciding.own_events import fits_an_entry
-from thidua.deciding.registry import Frame, Registry, regulation_of, year_members, year_period
+from thidua.deciding.registry import (
+    Frame,
+    Registry,
+    cycle_date_range,
+    regulation_in_force,
+    year_members,
+)
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
@@ -76,7 +82,7 @@ def _new_eligibility_events(
     No events are returned if the result is unchanged.
     """
     last = considered.determined
-    regulation = regulation_of(registry, frame)
+    regulation = regulation_in_force(registry, frame)
     if regulation is None or frame.rulebook is None:
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
@@ -174,7 +180,7 @@ def _evaluate_rules(
     if required.ranking:
         yield _apply_exception(considered, unit, _evaluate_ranking_rule(considered, unit))
     if required.not_suspended:
-        regulation = regulation_of(registry, frame)
+        regulation = regulation_in_force(registry, frame)
         strict = regulation is None or regulation.suspended == "not-considered"
         yield _apply_exception(
             considered, unit, _evaluate_suspension_rule(considered, unit, strict=strict)
@@ -271,7 +277,9 @@ def _evaluate_minimum_age_rule(
     registry: Registry, frame: Frame, unit: str, minimum: int, version: int
 ) -> b.Finding:
     # Before judge version 3, every year ended on 31 December, including school years.
-    last = year_period(registry, frame)[1] if version >= VERSION_3 else date(frame.year, 12, 31)
+    last = (
+        cycle_date_range(registry, frame)[1] if version >= VERSION_3 else date(frame.year, 12, 31)
+    )
     since = registry.units[unit].valid_from
     whole_months = (
         (last.year - since.year) * 12 + last.month + 1 - since.month - (1 if since.day > 1 else 0)

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Final
 
-from services.ballots.domain.decisions import Decisions, UnitTitle
+from services.ballots.domain.decisions import AwardProcessState, UnitTitle
 from services.ballots.domain.eligibility import OFFICES, VERSION_3, EligibilityFacts
 from services.ballots.domain.state import Conference, Cycle, Proposal
 from thidua.contracts import Event, EventData, Role
@@ -27,7 +27,7 @@ from thidua.deciding.registry import (
     heirs,
     local_day,
     more_deputies,
-    regulation_of,
+    regulation_in_force,
     year_members,
 )
 from thidua.refusals import Code
@@ -60,7 +60,7 @@ class EventContext:
     roles: frozenset[Role] = frozenset()
 
     @property
-    def frame(self) -> Frame:
+    def shared_cycle_state(self) -> Frame:
         """The cycle state that all services share, such as its year, officers and rulebook."""
         return self.cycle.frame
 
@@ -70,19 +70,21 @@ class EventContext:
         return self.cycle.considered
 
     @property
-    def decisions(self) -> Decisions:
+    def decisions(self) -> AwardProcessState:
         """Nominations, dossiers and the authority's decisions."""
         return self.cycle.decisions
 
     @property
     def regulation(self) -> u.RegulationIssuedV3 | None:
         """The authority's regulation for the year, if issued."""
-        return regulation_of(self.registry, self.frame)
+        return regulation_in_force(self.registry, self.shared_cycle_state)
 
     @property
     def organisation(self) -> Organisation:
         """The cluster's organisational settings for the year."""
-        return self.registry.organised(self.frame.cluster, self.frame.year)
+        return self.registry.organised(
+            self.shared_cycle_state.cluster, self.shared_cycle_state.year
+        )
 
     @property
     def titles(self) -> Mapping[str, TitleV3]:
@@ -102,17 +104,17 @@ class EventContext:
 
         From version 3 of the decision rules, membership is determined for the cycle's year.
         """
-        return active_members(self.registry, self.frame, self.day, self.version)
+        return active_members(self.registry, self.shared_cycle_state, self.day, self.version)
 
-    def members_of(self, year: int | None) -> tuple[str, ...]:
+    def members_in_year(self, year: int | None) -> tuple[str, ...]:
         """
         Return the cluster's member units for *year*.
 
         Only this year and the next are distinguished: any other value gives this year's members.
         """
-        if year != self.frame.year + 1:
+        if year != self.shared_cycle_state.year + 1:
             return self.members
-        frame = Frame(next_year(self.frame.subject, self.frame.year + 1))
+        frame = Frame(next_year(self.shared_cycle_state.subject, self.shared_cycle_state.year + 1))
         return active_members(self.registry, frame, self.day, self.version)
 
     @property
@@ -129,11 +131,11 @@ class EventContext:
     def units_competing_for_title(self, title: str) -> frozenset[str]:
         """Return the units that are currently proposed for *title* or are still competing for it in a ballot."""
         proposed = {unit for unit, code in self.active_proposals if code == title}
-        return self.cycle.competing_for(title) | proposed
+        return self.cycle.units_competing_for(title) | proposed
 
     def required_documents(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
         """Return the documents that the authority requires in a dossier for *titles*; empty if it has set no list."""
-        requirements = self.registry.papers.get(self.frame.year)
+        requirements = self.registry.papers.get(self.shared_cycle_state.year)
         papers = requirements.papers if requirements is not None else ()
         return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})
 
@@ -235,7 +237,7 @@ class OfficeOccupancy:
     seats: int = 1
 
     @property
-    def free(self) -> int:
+    def vacant_seats(self) -> int:
         """The number of vacant seats in the office."""
         return self.seats - len(self.held)
 
@@ -245,7 +247,7 @@ class OfficeOccupancy:
 
         The argument *places* is the number of officers to elect. Return ``None`` if enough seats are vacant.
         """
-        return self.held[0] if self.held and self.free < places else None
+        return self.held[0] if self.held and self.vacant_seats < places else None
 
 
 def office_occupancy(
@@ -282,7 +284,7 @@ def find_title(context: EventContext, code: str, *, state_level: bool = False) -
 def check_past_date(context: EventContext, day: date) -> Refused | None:
     """Refuse a date that is in the future or too long before the cluster's year."""
     if day <= context.day:
-        return stale_fault(day, context.frame.year, context.version)
+        return stale_fault(day, context.shared_cycle_state.year, context.version)
     return Refused(
         Code.DATE_INVALID, {"given": str(day), "expected": Fact.DAY_OR_EARLIER(context.day)}
     )
@@ -302,7 +304,9 @@ def check_candidate(
         return check_membership(context, unit)
     if about in OFFICES:
         return check_membership(context, unit, for_year)
-    ranked = year_members(context.registry, context.frame, context.day, context.version)
+    ranked = year_members(
+        context.registry, context.shared_cycle_state, context.day, context.version
+    )
     if unit in ranked and heirs(context.registry, unit, context.day):
         return None
     return check_membership(context, unit)
@@ -329,9 +333,13 @@ def check_membership(context: EventContext, unit: str, year: int | None = None) 
     if not registered.exists(context.day) and registered.into:
         facts = {"given": unit, "into": ", ".join(registered.into), "date": str(registered.ended)}
         return Refused(Code.UNIT_MERGED, facts)
-    if unit in context.members_of(year):
+    if unit in context.members_in_year(year):
         return None
-    facts = {"unit": unit, "cycle": context.frame.subject, "year": str(year or context.frame.year)}
+    facts = {
+        "unit": unit,
+        "cycle": context.shared_cycle_state.subject,
+        "year": str(year or context.shared_cycle_state.year),
+    }
     return Refused(Code.NOT_MEMBER, facts)
 
 

@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final, get_args
 
-from services.ballots.domain.decisions import evolve_decisions
-from services.ballots.domain.elections import evolve_elections
+from services.ballots.domain.decisions import apply_event_to_award_process
+from services.ballots.domain.elections import apply_event_to_elections
 from services.ballots.domain.eligibility import ELIGIBILITY_EVENT_TYPES as OF_ELIGIBILITY
-from services.ballots.domain.eligibility import evolve_eligibility
+from services.ballots.domain.eligibility import apply_event_to_eligibility
 from services.ballots.domain.inverses import cycle_without_event
-from services.ballots.domain.state import Ballot, Conference, Consent, Cycle, Proposal
+from services.ballots.domain.state import AwardConsensus, Ballot, Conference, Cycle, Proposal
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 
@@ -33,7 +33,7 @@ _Reapplied = (
 """The events that add to the state instead of overwriting it, so that a correction must first undo the original."""
 
 
-def evolve(cycle: Cycle, event: Event) -> Cycle:
+def evolve_cycle_state(cycle: Cycle, event: Event) -> Cycle:
     """Return the state of *cycle* after applying *event*."""
     if isinstance(event.data, _NonSecretVote):
         return cycle.with_ballot(
@@ -42,17 +42,19 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     frame = evolve_frame(cycle.frame, event)
     if event.subject != cycle.frame.subject:
         return cycle if frame is cycle.frame else replace(cycle, frame=frame)
-    if isinstance(event.data, b.BallotEventWithdrawn) and (item := withdrawn(event.data)):
+    if isinstance(event.data, b.BallotEventWithdrawn) and (
+        item := withdrawn_event_data(event.data)
+    ):
         return replace(cycle_without_event(cycle, item) or cycle, frame=frame)
     if event.correction is not None and isinstance(event.data, _Reapplied):
         cycle = cycle_without_event(cycle, event.data) or cycle
-    considered = evolve_eligibility(cycle.considered, event)
-    decisions = evolve_decisions(cycle.decisions, event, frame.year)
+    considered = apply_event_to_eligibility(cycle.considered, event)
+    decisions = apply_event_to_award_process(cycle.decisions, event, frame.year)
     if not (
         frame is cycle.frame and considered is cycle.considered and decisions is cycle.decisions
     ):
         cycle = replace(cycle, frame=frame, considered=considered, decisions=decisions)
-    elections = evolve_elections(cycle.elections, event)
+    elections = apply_event_to_elections(cycle.elections, event)
     if elections is not cycle.elections:
         cycle = replace(cycle, elections=elections)
     return _apply_conference_event(_apply_ballot_event(cycle, event), event)
@@ -107,7 +109,7 @@ def _apply_conference_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: PLR09
         case b.RankingApproved(ranking=ranking, conference=approved_at):
             return replace(cycle, approved=ranking, approved_at=approved_at)
         case b.TitleAgreed(ballot=ballot, conference=name, title=title):
-            consent = Consent(name, title, cycle.considered.ranking_version)
+            consent = AwardConsensus(name, title, cycle.considered.ranking_version)
             return replace(cycle, consents={**cycle.consents, ballot: consent})
         case b.ProposalRecorded(title=title, unit=unit, order=order, ballot=ballot):
             proposal = Proposal(title, unit, order, ballot)

@@ -19,8 +19,8 @@ from services.ballots.domain import (
     officers,
 )
 from services.ballots.domain.conference import judge_conference_event, judge_ranking_approved
-from services.ballots.domain.consensus import judge_title_agreed
-from services.ballots.domain.counting import judge_board_event
+from services.ballots.domain.consensus import judge_award_consensus
+from services.ballots.domain.counting import judge_counting_board_event
 from services.ballots.domain.drafting import judge_election_drafted
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.eligibility_rules import due_eligibility_events
@@ -30,8 +30,8 @@ from services.ballots.domain.event_context import (
     build_event_context,
     office_occupancy,
 )
-from services.ballots.domain.evolve import STATE_EVENT_TYPES, evolve
-from services.ballots.domain.offers import offers
+from services.ballots.domain.evolve import STATE_EVENT_TYPES, evolve_cycle_state
+from services.ballots.domain.offers import available_actions
 from services.ballots.domain.opening import judge_ballot_opened
 from services.ballots.domain.outcome import conclude_ballot
 from services.ballots.domain.recorded_votes import judge_vote_recorded
@@ -47,22 +47,22 @@ from services.ballots.domain.secret_voting import (
     judge_tracker_checked,
     open_election,
 )
-from services.ballots.domain.show_of_hands import judge_hands_recorded
+from services.ballots.domain.show_of_hands import judge_show_of_hands
 from services.ballots.domain.state import Ballot, Cycle, initial_cycle
 from services.ballots.domain.ties import judge_tie_decided
 from services.ballots.domain.trustees import judge_trustee_event
 from services.ballots.domain.voting import (
+    judge_absentee_written_vote,
     judge_ballot_extended,
     judge_ballot_voided,
     judge_vote_cast,
-    judge_written_opinion,
 )
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import secret_ballots as s
 from thidua.contracts.base import OwnEvent, next_year
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import (
     Judge,
     Judgement,
@@ -75,7 +75,7 @@ from thidua.deciding import (
     role_required,
 )
 from thidua.deciding._recording import with_recording
-from thidua.deciding.corrections import check_remedy
+from thidua.deciding.corrections import check_correction_allowed
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import Registry, heirs, local_day, roles_held
@@ -100,13 +100,13 @@ _UNIT_DOSSIER_EVENTS: Final = b.DossierSubmitted | b.DossierCompleted
 """The dossier events that a unit publishes on its own behalf."""
 
 
-def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
+def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     """
     Decide whether to record or refuse an event.
 
     Every event gets one of these two results, whatever the state of the cluster's year.
     """
-    if refusal := check_remedy(event):
+    if refusal := check_correction_allowed(event):
         return refusal
     frame = view.cycle(event.subject).frame
     if not frame.opened:
@@ -129,14 +129,22 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
 
 def _target_event_data(event: Event) -> EventData | None:
     """Return the data of the event that a withdrawal refers to; for any other event, return its own data."""
-    return withdrawn(event.data) if isinstance(event.data, b.BallotEventWithdrawn) else event.data
+    return (
+        withdrawn_event_data(event.data)
+        if isinstance(event.data, b.BallotEventWithdrawn)
+        else event.data
+    )
 
 
 def _apply_rule(context: EventContext, view: View[Cycle]) -> Judgement:
-    def rule(state: EventContext) -> Judgement:
+    def run_rule(state: EventContext) -> Judgement:
         return _dispatch_to_rule(state.event, state, state.cycle, view)
 
-    return rule(context) if context.event.correction is None else judge_correction(context, rule)
+    return (
+        run_rule(context)
+        if context.event.correction is None
+        else judge_correction(context, run_rule)
+    )
 
 
 def _check_publisher(context: EventContext) -> Refused | None:
@@ -148,7 +156,7 @@ def _check_publisher(context: EventContext) -> Refused | None:
     """
     event, roles, registry = context.event, context.roles, context.registry
     if refusal := merged_fault(event, registry, context.day) or role_fault(
-        event, roles, context.frame.year
+        event, roles, context.shared_cycle_state.year
     ):
         return refusal
     unit = getattr(event.data, "unit", None)
@@ -257,7 +265,7 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
             seat = _office_occupancy(
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
-            return judge_board_event(data, context, cycle, seat)
+            return judge_counting_board_event(data, context, cycle, seat)
         case b.BallotOpened():
             seat = _office_occupancy(view, event.subject, data, context.day)
             opened = judge_ballot_opened(data, context, cycle, seat)
@@ -275,29 +283,29 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
             seat = _office_occupancy(view, event.subject, data, context.day)
             return judge_vote_recorded(data, context, cycle, seat)
         case b.HandsRecorded():
-            return judge_hands_recorded(data, context, cycle)
+            return judge_show_of_hands(data, context, cycle)
         case b.WrittenOpinionReceived():
             seat = _office_occupancy(
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
-            return judge_written_opinion(data, context, cycle, seat)
+            return judge_absentee_written_vote(data, context, cycle, seat)
         case b.TieDecided():
             seat = _office_occupancy(
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
             return judge_tie_decided(data, context, cycle, seat)
         case b.TitleAgreed():
-            return judge_title_agreed(data, context, cycle)
+            return judge_award_consensus(data, context, cycle)
         case b.RankingApproved():
             return judge_ranking_approved(data, context, cycle)
         case b.NominationSubmitted():
             return nominations.judge_nomination_submitted(data, context)
         case b.OfficerCarriedOver():
-            return officers.judge_officer_carried_over(data, context)
+            return officers.judge_incumbent_officer_registration(data, context)
         case b.OfficerRecognised():
             return officers.judge_officer_recognised(data, context)
         case b.RecognitionRefused():
-            return officers.judge_recognition_refused(data, context)
+            return officers.judge_officer_recognition_refusal(data, context)
         case b.ClusterReportSubmitted():
             return dossier.judge_cluster_report_submitted(data, context)
         case b.DossierSubmitted():
@@ -311,27 +319,27 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
         case b.DossierAppraised():
             return dossier.judge_dossier_appraised(data, context)
         case b.QuotaSet():
-            return council.judge_quota_set(data, context)
+            return council.judge_quota_change(data, context)
         case b.CouncilVoted():
-            return council.judge_council_voted(data, context)
+            return council.judge_council_vote(data, context)
         case b.StateTitleProposed():
-            return awards.judge_state_title_proposed(data, context)
+            return awards.judge_national_title_proposal(data, context)
         case b.AwardDecided():
-            return awards.judge_award_decided(data, context)
+            return awards.judge_award_decision(data, context)
         case b.AwardRefused():
-            return awards.judge_award_refused(data, context)
+            return awards.judge_award_refusal(data, context)
         case b.AwardRevoked():
             return awards.judge_award_revoked(data, context)
         case b.AwardDowngraded():
             return awards.judge_award_downgraded(data, context)
         case b.ResultNotified():
-            return awards.judge_result_notified(data, context)
+            return awards.judge_result_notification(data, context)
         case c.CommendationProposed():
             return commendations.judge_commendation_proposed(data, context)
         case c.CommendationDecided():
             return commendations.judge_commendation_decided(data, context)
         case c.CommendationRefused():
-            return commendations.judge_commendation_refused(data, context)
+            return commendations.judge_commendation_refusal(data, context)
         case c.CommendationRevoked():
             return commendations.judge_commendation_revoked(data, context)
         case _:
@@ -355,7 +363,7 @@ def _office_occupancy(
     return office_occupancy(ballot.about, year, view.registry(subject), day, view.version)
 
 
-def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
+def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
     """
     Return the events that the service must now generate itself.
 
@@ -372,7 +380,7 @@ def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
     return due_eligibility_events(view, subject)
 
 
-def alarm(view: View[Cycle], subject: str) -> datetime | None:
+def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
     """Return the next time at which a ballot closes, or at which a secret ballot's decryption deadline passes."""
     cycle = view.cycle(subject)
     ends = (_expiry_time(ballot, cycle) for ballot in cycle.ballots.values())
@@ -410,12 +418,12 @@ JUDGE: Final = with_recording(
         "ballots",
         NEWEST,
         initial_cycle,
-        judge,
-        evolve,
-        due,
-        alarm,
+        judge_event,
+        evolve_cycle_state,
+        due_derived_events,
+        next_timer_deadline,
         STATE_EVENT_TYPES,
-        offers,
+        available_actions,
         is_year_closed,
     )
 )

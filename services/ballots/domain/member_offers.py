@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.conference_offers import conference_presided_by_unit
-from services.ballots.domain.dossier import completion_limit
+from services.ballots.domain.dossier import dossier_completion_deadline
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import office_occupancy
 from thidua.contracts import ballots as b
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 _PLACEHOLDER_DOCUMENTS: Final = (b.Document(kind="to-trinh", name=TEXT, sha256=HASH),)
 
 
-def member_offers(
+def available_member_actions(
     context: EventContext, cycle: Cycle, unit: str, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
     """
@@ -37,16 +37,16 @@ def member_offers(
 
     The argument *years* lists the years for which officers may be elected.
     """
-    yield from _nomination_offers(context, cycle, unit, years)
+    yield from _available_nomination_actions(context, cycle, unit, years)
     for title in context.titles.values():
         if title.state_level:
             proposed = b.StateTitleProposed(unit=unit, title=title.code, basis=TEXT)
-            yield Offer(proposed, context.frame.subject, frozenset({"basis"}))
-    yield from _dossier_offers(context, unit)
-    yield from _commendation_offers(context, unit)
+            yield Offer(proposed, context.shared_cycle_state.subject, frozenset({"basis"}))
+    yield from _available_dossier_actions(context, unit)
+    yield from _available_commendation_actions(context, unit)
 
 
-def _nomination_offers(
+def _available_nomination_actions(
     context: EventContext, cycle: Cycle, unit: str, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
     """
@@ -55,14 +55,14 @@ def _nomination_offers(
     The suggested nominee is *unit* itself if it qualifies, or else the first unit that does. The presiding
     unit is required to make the first nomination for an office, because nobody can be elected without one.
     """
-    subject, input_fields = context.frame.subject, frozenset({"nominee", "reason"})
+    subject, input_fields = context.shared_cycle_state.subject, frozenset({"nominee", "reason"})
     members = context.members
     nominations = context.decisions.nominations
     units = sorted(members, key=lambda code: (code != unit, code))
     determined = context.eligibility_facts.determined
     rows = () if determined is None else determined.rows
     eligible = {(row.unit, row.title) for row in rows if row.eligible}
-    year = context.frame.year
+    year = context.shared_cycle_state.year
     for title in context.titles:
         candidates = (candidate for candidate in units if (candidate, title) in eligible)
         nominee = next(
@@ -84,11 +84,13 @@ def _nomination_offers(
                 for about, candidate, for_year in nominations
                 if about != office and for_year == frame.year
             }
-            possible = sorted(context.members_of(frame.year), key=lambda code: (code != unit, code))
+            possible = sorted(
+                context.members_in_year(frame.year), key=lambda code: (code != unit, code)
+            )
             candidates = (
                 candidate
                 for candidate in sorted(possible, key=nominated_elsewhere.__contains__)
-                if candidate not in context.cycle.boards
+                if candidate not in context.cycle.counting_board_units
                 and candidate not in seat.barred | {*seat.held}
             )
             nominee = next(
@@ -109,9 +111,9 @@ def _nomination_offers(
                 yield Offer(nominated, subject, input_fields, owed=presides and first)
 
 
-def _commendation_offers(context: EventContext, unit: str) -> Iterator[Offer]:
+def _available_commendation_actions(context: EventContext, unit: str) -> Iterator[Offer]:
     """Yield the actions with which a unit proposes a new ad hoc commendation or resubmits one of its earlier proposals."""
-    subject, commendations = context.frame.subject, context.decisions.commendations
+    subject, commendations = context.shared_cycle_state.subject, context.decisions.commendations
     input_fields = frozenset(c.CommendationProposed.model_fields) - {"unit", "commendation"}
     # Suggest a commendation rather than a title, because titles are won by competing throughout the year.
     preferred_titles = sorted(
@@ -130,13 +132,13 @@ def _commendation_offers(context: EventContext, unit: str) -> Iterator[Offer]:
             yield Offer(item.proposed, subject, input_fields)
 
 
-def _dossier_offers(context: EventContext, unit: str) -> Iterator[Offer]:
+def _available_dossier_actions(context: EventContext, unit: str) -> Iterator[Offer]:
     """
     Yield the actions with which *unit* submits or completes an award dossier.
 
     The dossier is its own, or that of a proposed unit that has merged into it.
     """
-    subject, regulation = context.frame.subject, context.regulation
+    subject, regulation = context.shared_cycle_state.subject, context.regulation
     until = None if regulation is None else regulation.deadlines.dossier
     titles: dict[str, list[str]] = {}
     for proposed_unit, title in context.active_proposals:
@@ -156,7 +158,7 @@ def _dossier_offers(context: EventContext, unit: str) -> Iterator[Offer]:
         yield Offer(sent, subject, frozenset({"documents"}), until, owed=True)
         dossier = context.decisions.dossiers.get(proposed_unit)
         if dossier is not None and dossier.returned_on is not None:
-            limit = completion_limit(dossier.returned_on, context)
+            limit = dossier_completion_deadline(dossier.returned_on, context)
             last = None if limit is None else Deadline(date=limit, kind="at-latest")
             missing = tuple(paper for paper in papers if paper.kind not in dossier.kinds)
             completed = b.DossierCompleted(

@@ -20,7 +20,7 @@ def judge_nomination_submitted(data: b.NominationSubmitted, context: EventContex
     """Validate a nomination: any member may nominate any member, including itself, but duplicates are refused."""
     if refusal := check_candidate(context, data.nominee, data.about, data.for_year):
         return refusal
-    if nomination_key(data, context.frame.year) in context.decisions.nominations:
+    if nomination_key(data, context.shared_cycle_state.year) in context.decisions.nominations:
         return Refused(
             Code.ALREADY_DONE, {"what": Fact.NOMINATION_FOR_OFFICE(data.about, data.nominee)}
         )
@@ -34,7 +34,7 @@ def judge_nomination_submitted(data: b.NominationSubmitted, context: EventContex
 
 def check_eligibility(nominee: str, title: str, context: EventContext) -> Refused | None:
     """Refuse a nominee that is ineligible for *title*, citing the failed rule and the reason."""
-    obstacle = context.eligibility_facts.obstacle(nominee, title)
+    obstacle = context.eligibility_facts.first_failed_rule(nominee, title)
     if obstacle is None:
         return None
     rule, fact = obstacle
@@ -45,7 +45,7 @@ def _check_title_nomination(data: b.NominationSubmitted, context: EventContext) 
     title = find_title(context, data.about)
     if isinstance(title, Refused):
         return title
-    year = context.frame.year
+    year = context.shared_cycle_state.year
     if data.for_year not in {None, year}:
         return Refused(Code.DATE_INVALID, {"given": str(data.for_year), "expected": str(year)})
     return check_recipient_kind(title, "unit") or check_eligibility(
@@ -59,13 +59,13 @@ def _check_office_nomination(data: b.NominationSubmitted, context: EventContext)
 
     The term of office must be this year or next year. The nominee must not be on a board that counts ballots.
     """
-    year = context.frame.year
+    year = context.shared_cycle_state.year
     if data.for_year not in {year, year + 1}:
         given = "" if data.for_year is None else str(data.for_year)
         return Refused(
             Code.DATE_INVALID, {"given": given, "expected": Fact.YEAR_OR_NEXT(year, year + 1)}
         )
-    if data.nominee in context.cycle.boards:
+    if data.nominee in context.cycle.counting_board_units:
         facts = {"needed": Fact.NOMINEES_OFF_THE_BOARD, "given": data.nominee}
         return Refused(Code.BOARD_INVALID, facts)
     return None

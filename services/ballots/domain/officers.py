@@ -15,7 +15,9 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_officer_carried_over(data: b.OfficerCarriedOver, context: EventContext) -> Judgement:
+def judge_incumbent_officer_registration(
+    data: b.OfficerCarriedOver, context: EventContext
+) -> Judgement:
     """
     Validate the authority's appointment of a chair or deputy without a ballot; the office must be vacant.
 
@@ -26,9 +28,9 @@ def judge_officer_carried_over(data: b.OfficerCarriedOver, context: EventContext
     """
     officer = _office_holder(data.office, context)
     seat = office_occupancy(
-        data.office, context.frame, context.registry, context.day, context.version
+        data.office, context.shared_cycle_state, context.registry, context.day, context.version
     )
-    joins = bool(seat.held) and seat.free > 0 and data.unit not in seat.held
+    joins = bool(seat.held) and seat.vacant_seats > 0 and data.unit not in seat.held
     if officer is not None and not joins and not _has_vacated_office(officer, context):
         return Refused(Code.ALREADY_DONE, {"what": Fact.OFFICE_OF_UNIT(data.office, officer.unit)})
     return (
@@ -56,7 +58,9 @@ def judge_officer_recognised(data: b.OfficerRecognised, context: EventContext) -
     )
 
 
-def judge_recognition_refused(data: b.RecognitionRefused, context: EventContext) -> Judgement:
+def judge_officer_recognition_refusal(
+    data: b.RecognitionRefused, context: EventContext
+) -> Judgement:
     """Validate the authority's refusal to recognise a newly elected officer, after which the members vote again."""
     officer = _find_officer(data.office, data.unit, context)
     if isinstance(officer, Refused):
@@ -69,7 +73,9 @@ def judge_recognition_refused(data: b.RecognitionRefused, context: EventContext)
 
 
 def _office_holder(office: b.Office, context: EventContext) -> Officer | None:
-    return context.frame.chair if office == "chair" else context.frame.deputy
+    return (
+        context.shared_cycle_state.chair if office == "chair" else context.shared_cycle_state.deputy
+    )
 
 
 def _has_vacated_office(officer: Officer, context: EventContext) -> bool:
@@ -84,9 +90,11 @@ def _find_officer(office: b.Office, unit: str, context: EventContext) -> Officer
     """Return the officer record of *unit* for *office*, or a refusal if the unit does not hold that office."""
     officer = _office_holder(office, context)
     if office == "deputy" and unit in more_deputies(
-        context.registry, context.frame, context.day, context.version
+        context.registry, context.shared_cycle_state, context.day, context.version
     ):
-        officer = next(deputy for deputy in context.frame.further if deputy.unit == unit)
+        officer = next(
+            deputy for deputy in context.shared_cycle_state.further if deputy.unit == unit
+        )
     if officer is None:
         elected = b.ChairElected if office == "chair" else b.DeputyElected
         return state_fault(Fact.NO_OFFICER(office), elected.word())
@@ -102,7 +110,7 @@ def _check_not_in_other_office(
     other: b.Office = "deputy" if office == "chair" else "chair"
     holder = _office_holder(other, context)
     further = (
-        more_deputies(context.registry, context.frame, context.day, context.version)
+        more_deputies(context.registry, context.shared_cycle_state, context.day, context.version)
         if other == "deputy"
         else ()
     )

@@ -20,10 +20,10 @@ from services.ballots.domain.event_context import (
 )
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.places import (
-    check_not_repeated,
+    check_nominee_not_already_voted_on,
     check_quota_has_room,
+    count_awards_proposed_or_reserved,
     next_round_nominees,
-    taken_places,
 )
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Role
@@ -84,7 +84,7 @@ def judge_ballot_opened(
         places=places_to_fill(data, context, cycle, question, seat),
         round=ordered.round if ordered is not None else 1,
     )
-    return Recorded((Own(frozen, context.frame.subject),))
+    return Recorded((Own(frozen, context.shared_cycle_state.subject),))
 
 
 def voter_roll(context: EventContext, cycle: Cycle) -> frozenset[str]:
@@ -151,7 +151,7 @@ def _check_voting_round(
         if ballot.question_key == question_key and ballot.state != "voided"
     ]
     followed = {ballot.previous for ballot in same_question}
-    if any(ballot.running for ballot in same_question):
+    if any(ballot.is_in_progress for ballot in same_question):
         return state_fault(Fact.BEING_VOTED_ON(data.about), b.BallotClosed.word())
     if data.previous is not None:
         previous = cycle.ballots.get(data.previous)
@@ -181,9 +181,12 @@ def _check_voting_round(
 def _check_office_vacant(
     data: b.BallotOpened, context: EventContext, seat: OfficeOccupancy
 ) -> Refused | None:
-    if data.for_year not in {context.frame.year, context.frame.year + 1}:
+    if data.for_year not in {context.shared_cycle_state.year, context.shared_cycle_state.year + 1}:
         return _invalid_year_refusal(
-            data, Fact.YEAR_AND_NEXT(context.frame.year, context.frame.year + 1)
+            data,
+            Fact.YEAR_AND_NEXT(
+                context.shared_cycle_state.year, context.shared_cycle_state.year + 1
+            ),
         )
     holder = seat.blocking_holder()
     if holder is None:
@@ -207,8 +210,8 @@ def _check_nominees(
     title = find_title(context, data.about)
     if isinstance(title, Refused):
         return title
-    if data.for_year not in {None, context.frame.year}:
-        return _invalid_year_refusal(data, f"{context.frame.year}")
+    if data.for_year not in {None, context.shared_cycle_state.year}:
+        return _invalid_year_refusal(data, f"{context.shared_cycle_state.year}")
     if refusal := check_recipient_kind(title, "unit") or check_scoring_closed(cycle):
         return refusal
     ranking = cycle.considered.ranking
@@ -221,7 +224,11 @@ def _check_nominees(
         refusal = (
             check_eligibility(nominee, data.about, context)
             or check_no_exclusive_title(nominee, title, context)
-            or (check_not_repeated(nominee, data.about, context) if is_new_question else None)
+            or (
+                check_nominee_not_already_voted_on(nominee, data.about, context)
+                if is_new_question
+                else None
+            )
         )
         if refusal is not None:
             return refusal
@@ -240,7 +247,7 @@ def _check_award_still_available(
         return None
     if refusal := check_quota_has_room(data.about, 1, context, data.previous):
         return refusal
-    taken = taken_places(data.about, context, data.previous)
+    taken = count_awards_proposed_or_reserved(data.about, context, data.previous)
     if question.places is None or taken < question.places:
         return None
     return quota_exceeded_refusal(data.about, question.places, taken + 1)
@@ -282,7 +289,7 @@ def _check_office_nominees(
     data: b.BallotOpened, cycle: Cycle, seat: OfficeOccupancy
 ) -> Refused | None:
     for nominee in data.nominees:
-        if nominee in cycle.boards:
+        if nominee in cycle.counting_board_units:
             return Refused(
                 Code.BOARD_INVALID, {"fault": Fact.NOMINEE_ON_THE_BOARD, "given": nominee}
             )
@@ -312,7 +319,10 @@ def places_to_fill(
     previous = cycle.ballots.get(data.previous or "")
     ordered = previous.ordered if previous is not None else None
     if context.is_version_3 and data.about not in OFFICES:
-        quota, taken = context.quota(data.about), taken_places(data.about, context, data.previous)
+        quota, taken = (
+            context.quota(data.about),
+            count_awards_proposed_or_reserved(data.about, context, data.previous),
+        )
         free = [len(data.nominees) if ordered is None else ordered.places]
         if quota is not None:
             free.append(quota - taken - context.count_commendations(data.about))
@@ -322,7 +332,7 @@ def places_to_fill(
     if ordered is not None:
         return ordered.places
     if data.about in OFFICES:
-        return max(1, min(question.places or 1, seat.free))
+        return max(1, min(question.places or 1, seat.vacant_seats))
     title = context.titles[data.about]
     limits = [
         len(data.nominees),

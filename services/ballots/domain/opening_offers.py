@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import check_candidate, office_occupancy
 from services.ballots.domain.places import (
-    check_not_repeated,
+    check_nominee_not_already_voted_on,
     next_round_nominees,
 )
 from thidua.contracts import ballots as b
@@ -32,7 +32,7 @@ closing time.
 """
 
 
-def opening_offers(
+def available_opening_actions(
     context: EventContext, cycle: Cycle, conference: str | None, years: tuple[Frame, ...]
 ) -> Iterator[Offer]:
     """
@@ -43,23 +43,25 @@ def opening_offers(
     followed = {other.previous for other in cycle.ballots.values() if other.state != "voided"}
     for ballot in cycle.ballots.values():
         if ballot.state == "open":
-            yield from _extend_and_void_offers(ballot, context)
+            yield from _available_extend_and_void_actions(ballot, context)
         if ballot.tied is not None and ballot.settled is None:
             chosen = ballot.tied.among[: ballot.tied.places]
             decided = b.TieDecided(
                 ballot=ballot.name, conference=conference, chosen=chosen, reason=TEXT
             )
             input_fields = frozenset({"chosen", "reason"})
-            yield Offer(decided, context.frame.subject, input_fields, owed=True)
+            yield Offer(decided, context.shared_cycle_state.subject, input_fields, owed=True)
         if ballot.name not in followed and (among := next_round_nominees(ballot, context)):
-            yield _roll_call_offer(
+            yield _available_roll_call_action(
                 context, cycle, conference, ballot.about, among, ballot.for_year, ballot
             )
-    rulebook, nominations = context.frame.rulebook, context.decisions.nominations
+    rulebook, nominations = context.shared_cycle_state.rulebook, context.decisions.nominations
     for question in () if rulebook is None else rulebook.voting.questions:
         if question.about not in OFFICES:
             if nominees := _title_nominees(question.about, context):
-                opened = _roll_call_offer(context, cycle, conference, question.about, nominees)
+                opened = _available_roll_call_action(
+                    context, cycle, conference, question.about, nominees
+                )
                 # A further ballot for places that stayed free is possible, but never required.
                 held = any(x.about == question.about and x.outcome for x in cycle.ballots.values())
                 agreed = context.is_version_3 and any(
@@ -75,7 +77,7 @@ def opening_offers(
                 question.about, frame.year, seat.barred | {*seat.held}, context
             )
             if seat.blocking_holder() is None and nominees:
-                opened = _roll_call_offer(
+                opened = _available_roll_call_action(
                     context, cycle, conference, question.about, nominees, frame.year
                 )
                 # Opening an election is not required until a unit has been nominated.
@@ -83,7 +85,9 @@ def opening_offers(
                 yield replace(opened, owed=opened.owed and named)
 
 
-def consent_offers(context: EventContext, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
+def available_consensus_actions(
+    context: EventContext, cycle: Cycle, conference: str | None
+) -> Iterator[Offer]:
     """
     Yield the actions that propose eligible units for titles awarded by consensus instead of a ballot.
 
@@ -91,7 +95,7 @@ def consent_offers(context: EventContext, cycle: Cycle, conference: str | None) 
     """
     if conference is None:
         return
-    proposed = cycle.proposed
+    proposed = cycle.proposed_unit_titles
     used_names = {*cycle.ballots, *cycle.elections, *cycle.consents}
     for title in context.organisation.by_consent:
         eligible = tuple(
@@ -101,10 +105,12 @@ def consent_offers(context: EventContext, cycle: Cycle, conference: str | None) 
             name = free_name("thong-nhat", used_names)
             agreed = b.TitleAgreed(conference=conference, ballot=name, title=title, units=eligible)
             first = all(item != title for _, item in proposed)
-            yield Offer(agreed, context.frame.subject, frozenset({"units"}), owed=first)
+            yield Offer(
+                agreed, context.shared_cycle_state.subject, frozenset({"units"}), owed=first
+            )
 
 
-def _roll_call_offer(
+def _available_roll_call_action(
     context: EventContext,
     cycle: Cycle,
     conference: str | None,
@@ -130,7 +136,7 @@ def _roll_call_offer(
     )
     input_fields = {"mode", "closes"} if previous is not None else {"mode", "closes", "nominees"}
     owed = conference is not None or previous is not None
-    return Offer(opened, context.frame.subject, frozenset(input_fields), owed=owed)
+    return Offer(opened, context.shared_cycle_state.subject, frozenset(input_fields), owed=owed)
 
 
 def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:
@@ -149,7 +155,7 @@ def _title_nominees(title: str, context: EventContext) -> tuple[str, ...]:
         for unit in eligible
         if unit not in excluded
         and not check_candidate(context, unit, title)
-        and not (context.is_version_3 and check_not_repeated(unit, title, context))
+        and not (context.is_version_3 and check_nominee_not_already_voted_on(unit, title, context))
     ]
     nominated = {unit for about, unit, _ in context.decisions.nominations if about == title}
     return tuple(unit for unit in eligible if unit in nominated) or tuple(eligible)
@@ -159,14 +165,18 @@ def _office_nominees(
     office: str, year: int, barred: frozenset[str], context: EventContext
 ) -> tuple[str, ...]:
     """Return the eligible units nominated for *office*, or all eligible members if none is nominated."""
-    members = context.members_of(year)
-    eligible = [unit for unit in members if unit not in barred and unit not in context.cycle.boards]
+    members = context.members_in_year(year)
+    eligible = [
+        unit
+        for unit in members
+        if unit not in barred and unit not in context.cycle.counting_board_units
+    ]
     nominated = [unit for unit in eligible if (office, unit, year) in context.decisions.nominations]
     return tuple(nominated or eligible)
 
 
-def _extend_and_void_offers(ballot: Ballot, context: EventContext) -> Iterator[Offer]:
-    subject = context.frame.subject
+def _available_extend_and_void_actions(ballot: Ballot, context: EventContext) -> Iterator[Offer]:
+    subject = context.shared_cycle_state.subject
     if ballot.closes is not None:
         extended = b.BallotExtended(ballot=ballot.name, closes=ballot.closes + _DAY, reason=TEXT)
         yield Offer(extended, subject, frozenset({"closes", "reason"}), ballot.closes)

@@ -36,21 +36,21 @@ class BallotOutcome:
     equal: tuple[str, ...] = ()
 
 
-class Ranks(dict[str, int]):
+class RanksByUnit(dict[str, int]):
     """A mapping from unit code to rank in which all unranked units share the last place."""
 
     def __missing__(self, unit: str) -> int:
         return len(self) + 1
 
 
-def current_ranks(cycle: Cycle) -> Ranks:
+def current_ranks(cycle: Cycle) -> RanksByUnit:
     """Return each unit's rank in the cycle's current ranking."""
     ranking = cycle.considered.ranking
-    return Ranks(ranking.ranks if ranking is not None else {})
+    return RanksByUnit(ranking.ranks if ranking is not None else {})
 
 
 def compute_outcome(
-    ballot: Ballot, votes: Mapping[str, int], base: int, ranks: Ranks, *, version: int
+    ballot: Ballot, votes: Mapping[str, int], base: int, ranks: RanksByUnit, *, version: int
 ) -> BallotOutcome:
     """
     Compute a ballot's outcome from the number of votes for each nominee.
@@ -59,11 +59,11 @@ def compute_outcome(
     decision rules, unit codes only affect the order of lists and never break a tie.
     """
 
-    def order(unit: str) -> tuple[int, int, str]:
+    def nominee_sort_key(unit: str) -> tuple[int, int, str]:
         return -votes[unit], ranks[unit], unit
 
     share = ballot.question.threshold
-    ordered = sorted(votes, key=order)
+    ordered = sorted(votes, key=nominee_sort_key)
     if ballot.tie:
         # All of them reached the threshold in the previous round, but from judge version 3 one vote is needed.
         reached = tuple(unit for unit in ordered if votes[unit] or version < VERSION_3)
@@ -90,7 +90,7 @@ def _select_winners(
     reached: tuple[str, ...],
     votes: Mapping[str, int],
     ballot: Ballot,
-    ranks: Ranks,
+    ranks: RanksByUnit,
     *,
     rounds_remain: bool,
     version: int,
@@ -211,7 +211,7 @@ def _build_outcome_events(
     events += winner_events(
         ballot,
         cycle,
-        _assign_positions_to_winners(outcome.passed, votes, ranks, version),
+        _number_winners_in_order(outcome.passed, votes, ranks, version),
         votes,
         running,
     )
@@ -245,8 +245,8 @@ def _final_tie_breaker(ballot: Ballot, cycle: Cycle) -> Literal["conference", "l
     return "conference" if "conference" in last else None
 
 
-def _assign_positions_to_winners(
-    passed: Sequence[str], votes: Mapping[str, int], ranks: Ranks, version: int
+def _number_winners_in_order(
+    passed: Sequence[str], votes: Mapping[str, int], ranks: RanksByUnit, version: int
 ) -> list[tuple[int, str]]:
     """
     Return (position, unit) for each winner of a ballot.

@@ -25,17 +25,19 @@ def next_round_nominees(ballot: Ballot | None, context: EventContext) -> tuple[s
     if ballot is None or ordered is None or context.version == 1:
         return () if ordered is None else ordered.among
     if ballot.about in OFFICES:
-        members = context.members_of(ballot.for_year)
+        members = context.members_in_year(ballot.for_year)
         return tuple(unit for unit in ordered.among if unit in members)
     return tuple(
         unit
         for unit in ordered.among
         if heirs(context.registry, unit, context.day)
-        and context.eligibility_facts.obstacle(unit, ballot.about) is None
+        and context.eligibility_facts.first_failed_rule(unit, ballot.about) is None
     )
 
 
-def taken_places(title: str, context: EventContext, continued: str | None = None) -> int:
+def count_awards_proposed_or_reserved(
+    title: str, context: EventContext, continued: str | None = None
+) -> int:
     """
     Count the awards of *title* that are already proposed or reserved by an unfinished ballot.
 
@@ -55,12 +57,12 @@ def taken_places(title: str, context: EventContext, continued: str | None = None
 
 
 def _count_awards_reserved_by_ballot(ballot: Ballot, context: EventContext) -> int:
-    if ballot.running:
+    if ballot.is_in_progress:
         return ballot.places
     if ballot.ordered is not None and next_round_nominees(ballot, context):
         return ballot.ordered.places
     is_eligible = any(
-        context.eligibility_facts.eligible(unit, ballot.about) for unit in ballot.equal
+        context.eligibility_facts.is_eligible(unit, ballot.about) for unit in ballot.tied_nominees
     )
     return ballot.tied.places if ballot.tied and ballot.tied.left_to and is_eligible else 0
 
@@ -74,11 +76,17 @@ def check_quota_has_room(
     The argument *wanted* is the number of additional proposals.
     """
     quota = context.quota(title)
-    total = wanted + taken_places(title, context, continued) + context.count_commendations(title)
+    total = (
+        wanted
+        + count_awards_proposed_or_reserved(title, context, continued)
+        + context.count_commendations(title)
+    )
     return None if quota is None or total <= quota else quota_exceeded_refusal(title, quota, total)
 
 
-def check_not_repeated(unit: str, title: str, context: EventContext) -> Refused | None:
+def check_nominee_not_already_voted_on(
+    unit: str, title: str, context: EventContext
+) -> Refused | None:
     """
     Refuse a nominee that is already proposed for *title*, or that was already voted on for it.
 
@@ -86,7 +94,7 @@ def check_not_repeated(unit: str, title: str, context: EventContext) -> Refused 
     the cluster from repeating a vote until it likes the result.
     """
     cycle = context.cycle
-    if (unit, title) in cycle.proposed:
+    if (unit, title) in cycle.proposed_unit_titles:
         what = Fact.EVENT_OF_TITLE(b.ProposalRecorded.word(), title, unit)
         return Refused(Code.ALREADY_DONE, {"what": what})
     facts = (context.eligibility_facts.ranking_version, context.decisions.revisions.get(title, 0))

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.counting import arithmetic_refusal, check_count_totals
-from services.ballots.domain.evolve import evolve
+from services.ballots.domain.counting import check_count_totals, inconsistent_counts_refusal
+from services.ballots.domain.evolve import evolve_cycle_state
 from services.ballots.domain.opening import judge_ballot_opened
 from services.ballots.domain.outcome import conclude_ballot
 from thidua.contracts import ballots as b
@@ -43,7 +43,7 @@ def judge_vote_recorded(
         return judgement
     opening = (Own(opened, cycle.frame.subject), *judgement.follows)
     for derived in opening:
-        cycle = evolve(cycle, context.event._replace(data=derived.data))
+        cycle = evolve_cycle_state(cycle, context.event._replace(data=derived.data))
     ballot = cycle.ballots[data.ballot]
     voters = ballot.roll & cycle.conferences[data.conference].attending
     refusal = (
@@ -64,16 +64,16 @@ def _check_method(data: b.VoteRecorded, ballot: Ballot, cycle: Cycle) -> Refused
     if data.about not in cycle.frame.rulebooks[ballot.rulebook].by_hands:
         return state_fault(Fact.NOT_BY_HANDS(data.about), Fact.PAPER)
     if data.valid != data.issued:
-        return arithmetic_refusal(Fact.HANDS_ALL_VALID, data.issued, data.valid)
+        return inconsistent_counts_refusal(Fact.HANDS_ALL_VALID, data.issued, data.valid)
     return None
 
 
 def _check_voters(data: b.VoteRecorded, ballot: Ballot, voters: frozenset[str]) -> Refused | None:
     """Refuse more votes than the attending *voters* could have cast."""
     if data.issued > len(voters):
-        return arithmetic_refusal(Fact.P1_ATTENDING, len(voters), data.issued)
+        return inconsistent_counts_refusal(Fact.P1_ATTENDING, len(voters), data.issued)
     if not ballot.rules.self_vote:
         for nominee, answers in data.marks.items():
             if answers.yes > (others := len(voters - {nominee})):
-                return arithmetic_refusal(Fact.P3_OWN_VOTE, others, answers.yes)
+                return inconsistent_counts_refusal(Fact.P3_OWN_VOTE, others, answers.yes)
     return None

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final, cast
 
-from services.ballots.domain.award_basis import check_awards_keep_their_basis
+from services.ballots.domain.award_basis import check_existing_awards_remain_valid
 from services.ballots.domain.decisions import Dossier, nomination_key
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
@@ -18,7 +18,7 @@ from services.ballots.domain.event_context import (
     check_past_date,
     dependent_event_refusal,
 )
-from services.ballots.domain.evolve import evolve, is_written_opinion_counted
+from services.ballots.domain.evolve import evolve_cycle_state, is_written_opinion_counted
 from services.ballots.domain.inverses import cycle_without_event
 from services.ballots.domain.places import check_quota_has_room
 from services.ballots.domain.state import Ballot, Conference, Cycle
@@ -27,9 +27,9 @@ from thidua.contracts import EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import secret_ballots as s
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
-from thidua.deciding.corrections import check_withdrawer, unknown_item
+from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
@@ -54,25 +54,26 @@ def judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Jud
     Withdrawing a ballot also derives the events that void it if it is running, or that remove the officers it
     elected.
     """
-    item = cast("EventData", withdrawn(data))
+    item = cast("EventData", withdrawn_event_data(data))
     if not _is_inherited_dossier(item, context) and (
-        refusal := check_withdrawer(context.event, item, context.roles)
+        refusal := check_publisher_may_withdraw(context.event, item, context.roles)
     ):
         return refusal
     if isinstance(item, _OfficerStep):
         return _check_officer_event_changeable(item, context, withdrawing=True) or Recorded()
     after = cycle_without_event(context.cycle, item)
     if after is None:
-        return unknown_item(item)
+        return unknown_item_refusal(item)
     refusal = (
         _check_responsible_publisher(item, context)
         or _check_event_changeable(item, context)
         or _check_no_dependent_event(item, context.cycle)
         or _check_proposal_can_be_reinstated(item, context)
-        or check_awards_keep_their_basis(context, replace(context, cycle=after))
+        or check_existing_awards_remain_valid(context, replace(context, cycle=after))
     )
     derived = (
-        Own(event, context.frame.subject) for event in _annulment_events(item, data, context.cycle)
+        Own(event, context.shared_cycle_state.subject)
+        for event in _annulment_events(item, data, context.cycle)
     )
     return refusal or Recorded(tuple(derived))
 
@@ -90,7 +91,7 @@ def judge_correction(context: EventContext, rule: Callable[[EventContext], Judge
         return refusal or check_past_date(context, day) or Recorded()
     before = cycle_without_event(context.cycle, item)
     if before is None:
-        return unknown_item(item)
+        return unknown_item_refusal(item)
     if refusal := _check_responsible_publisher(item, context) or _check_event_changeable(
         item, context
     ):
@@ -98,8 +99,8 @@ def judge_correction(context: EventContext, rule: Callable[[EventContext], Judge
     judgement = rule(replace(context, cycle=before))
     if isinstance(judgement, Refused):
         return judgement
-    after = replace(context, cycle=evolve(context.cycle, context.event))
-    return check_awards_keep_their_basis(context, after) or judgement
+    after = replace(context, cycle=evolve_cycle_state(context.cycle, context.event))
+    return check_existing_awards_remain_valid(context, after) or judgement
 
 
 def _is_inherited_dossier(item: EventData, context: EventContext) -> bool:
@@ -117,11 +118,15 @@ def _check_officer_event_changeable(
     The original event must still be in force. A rejection cannot be withdrawn once the office has been filled
     again.
     """
-    steps = [officer for office, officer in context.frame.appointments if office == item.office]
+    steps = [
+        officer
+        for office, officer in context.shared_cycle_state.appointments
+        if office == item.office
+    ]
     step = (item.unit, _OFFICER_STATUS[type(item)])
     matches = [index for index, held in enumerate(steps) if (held.unit, held.status) == step]
     if not matches:
-        return unknown_item(item)
+        return unknown_item_refusal(item)
     if withdrawing and isinstance(item, b.RecognitionRefused):
         later = {officer.status for officer in steps[matches[-1] :]}
         if "elected" in later:
@@ -142,7 +147,9 @@ def _check_responsible_publisher(item: EventData, context: EventContext) -> Refu
     is_officer = bool(context.roles & _OFFICER_ROLES)
     owners: set[str]
     if isinstance(item, b.NominationSubmitted) and not is_officer:
-        owners = {cycle.decisions.nominations[nomination_key(item, context.frame.year)]}
+        owners = {
+            cycle.decisions.nominations[nomination_key(item, context.shared_cycle_state.year)]
+        }
     elif isinstance(item, b.WrittenOpinionReceived) and ballot is not None:
         if is_officer and ballot.opinion_senders[item.member] != item.member:
             return None
@@ -291,7 +298,7 @@ def _find_dependent_conference_event(
     steps: dict[type[EventData], object] = {}
     match item:
         case b.ConferenceConvened():
-            drafts = (election for election in cycle.elections.values() if not election.voided)
+            drafts = (election for election in cycle.elections.values() if not election.is_voided)
             steps[b.ConferenceOpened] = conference.state != "convened"
             steps[s.ElectionDrafted] = any(draft.draft.conference == name for draft in drafts)
         case b.ConferenceOpened():

@@ -53,7 +53,7 @@ def decryption_deadline(ballot: Ballot, election: Election) -> datetime | None:
 
     Return ``None`` if the ballot is not waiting to be decrypted.
     """
-    if not ballot.running or ballot.state != "closed" or ballot.closed_at is None:
+    if not ballot.is_in_progress or ballot.state != "closed" or ballot.closed_at is None:
         return None
     return ballot.closed_at + timedelta(hours=election.draft.decrypt_hours)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.drafting import opening_from_draft
+from services.ballots.domain.drafting import build_opening_event_from_draft
 from services.ballots.domain.eligibility import OFFICES
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.offers import Offer, free_name
@@ -22,18 +22,20 @@ _PLACEHOLDER_UUID: Final = "1" * 14
 """A placeholder for the random UUID of a new election."""
 
 
-def secret_offers(context: EventContext, cycle: Cycle, conference: str | None) -> Iterator[Offer]:
+def available_secret_ballot_actions(
+    context: EventContext, cycle: Cycle, conference: str | None
+) -> Iterator[Offer]:
     """
     Yield the actions with which the unit that presides over *conference* drafts and opens secret ballots.
 
     If there is no conference, the actions are those of a cluster officer.
     """
-    subject = context.frame.subject
+    subject = context.shared_cycle_state.subject
     for name, election in cycle.elections.items():
         if name not in cycle.ballots and election.fixed is not None:
-            opened = opening_from_draft(election.draft, context.event.rx + _DAY)
+            opened = build_opening_event_from_draft(election.draft, context.event.rx + _DAY)
             yield Offer(opened, subject, frozenset({"closes"}), owed=True)
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     members = context.members
     if rulebook is None or len(members) < _MEMBER_TRUSTEE_COUNT:
         return
@@ -43,7 +45,7 @@ def secret_offers(context: EventContext, cycle: Cycle, conference: str | None) -
         conference=conference,
         about=question.about,
         nominees=members[:1],
-        for_year=context.frame.year + 1 if question.about in OFFICES else None,
+        for_year=context.shared_cycle_state.year + 1 if question.about in OFFICES else None,
         uuid=_PLACEHOLDER_UUID,
         form="list" if question.form == "choose" else "each",
         trustees=_default_trustee_groups(context.registry.authority, members),

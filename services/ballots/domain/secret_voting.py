@@ -10,7 +10,7 @@ from services.ballots.domain.crypto_records import (
     invalid_ballot_refusal,
     verified_vote_credential,
 )
-from services.ballots.domain.drafting import opening_from_draft
+from services.ballots.domain.drafting import build_opening_event_from_draft
 from services.ballots.domain.elections import Election
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.secret_count import close_secret_ballot
@@ -40,7 +40,7 @@ def judge_credential_registered(
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
-    if election.voided:
+    if election.is_voided:
         return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID})
     if election.opened is not None:
         return state_fault(s.ElectionOpened.word(), s.ElectionDrafted.word())
@@ -80,12 +80,12 @@ def open_election(
     if frozen is None:
         return opened
     election = cycle.elections.get(data.ballot)
-    if election is None or election.voided:
+    if election is None or election.is_voided:
         return state_fault(Fact.NO_DRAFT_OF(data.ballot), s.ElectionDrafted.word())
     fixed = election.fixed
     if fixed is None:
         return state_fault(Fact.KEYS_INCOMPLETE, s.TrusteeKeyConfirmed.word())
-    drafted = opening_from_draft(election.draft, data.closes)
+    drafted = build_opening_event_from_draft(election.draft, data.closes)
     for name in type(data).model_fields:
         if getattr(drafted, name) != getattr(data, name):
             facts = {"path": f"/data/{name}", "expected": str(getattr(drafted, name))}
@@ -101,7 +101,7 @@ def open_election(
         return state_fault(Fact.KEY_SHARE_DESTROYED, s.ElectionDrafted.word())
     if refusal := _check_unchanged_since_draft(fixed, frozen):
         return refusal
-    credentials = _credentials_on_roll(election, frozenset(frozen.roll))
+    credentials = _credentials_of_eligible_voters(election, frozenset(frozen.roll))
     if len(credentials) < election.draft.min_ballots:
         quorum_facts = {"present": len(credentials), "needed": election.draft.min_ballots}
         return Refused(Code.NO_QUORUM, quorum_facts)
@@ -112,7 +112,7 @@ def open_election(
         registered=len(credentials),
         timestamp=int(context.event.rx.timestamp()),
     )
-    subject = context.frame.subject
+    subject = context.shared_cycle_state.subject
     return Recorded((Own(frozen, subject), Own(election_opened, subject)))
 
 
@@ -152,7 +152,7 @@ def judge_secret_vote_cast(
         return Recorded()
     votes = {**election.votes, unit: (data,)}
     after = replace(ballot, votes={**ballot.votes, unit: {}})
-    if not _credentials_on_roll(election, ballot.roll).keys() <= votes.keys():
+    if not _credentials_of_eligible_voters(election, ballot.roll).keys() <= votes.keys():
         return Recorded()
     return Recorded(close_secret_ballot(after, replace(election, votes=votes), cycle, "all-voted"))
 
@@ -207,5 +207,5 @@ def _check_unchanged_since_draft(fixed: s.ElectionFixed, frozen: b.RollFrozen) -
     return None
 
 
-def _credentials_on_roll(election: Election, roll: frozenset[str]) -> dict[str, str]:
+def _credentials_of_eligible_voters(election: Election, roll: frozenset[str]) -> dict[str, str]:
     return {unit: credential for unit, credential in election.credentials.items() if unit in roll}

@@ -6,14 +6,18 @@ from collections import Counter
 
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.state import Ballot, Cycle
-from services.ballots.domain.voting import check_marks, check_roll_call_open, find_presided_ballot
+from services.ballots.domain.voting import (
+    check_roll_call_open,
+    check_vote_choices,
+    find_presided_ballot,
+)
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_hands_recorded(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
+def judge_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
     """
     Validate a recorded show of hands by the usual voting rules.
 
@@ -66,7 +70,7 @@ def _check_raised_hands(data: b.HandsRecorded, ballot: Ballot) -> Refused | None
         if refusal := _check_no_duplicates(hands):
             return refusal
     for voter, marks in data.votes().items():
-        if refusal := check_marks(marks, voter, ballot):
+        if refusal := check_vote_choices(marks, voter, ballot):
             return Refused(refusal.code, {**refusal.facts, "voter": voter})
     return None
 

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Literal
 
-from services.ballots.domain.decisions import Decisions, UnitTitle
+from services.ballots.domain.decisions import AwardProcessState, UnitTitle
 from services.ballots.domain.elections import Election
 from services.ballots.domain.eligibility import OFFICES, EligibilityFacts
 from thidua.contracts import ballots as b
@@ -94,13 +94,13 @@ class Ballot:
         return self.rules.quorum.needed(len(self.roll))
 
     @property
-    def running(self) -> bool:
+    def is_in_progress(self) -> bool:
         """Whether the ballot is in progress: open, or closed and waiting for trustees to decrypt the tally."""
         counting = self.mode == "secret" and self.state == "closed" and self.outcome is None
         return self.state == "open" or counting
 
     @property
-    def equal(self) -> tuple[str, ...]:
+    def tied_nominees(self) -> tuple[str, ...]:
         """The nominees that remain tied because they have the same number of votes and the same rank."""
         return self.tied.among if self.tied is not None and self.settled is None else ()
 
@@ -125,7 +125,7 @@ class Proposal:
 
 
 @dataclass(frozen=True)
-class Consent:
+class AwardConsensus:
     """
     A conference's agreement on a title by consensus, without a ballot.
 
@@ -149,14 +149,14 @@ class Cycle:
 
     frame: Frame
     considered: EligibilityFacts = field(default_factory=EligibilityFacts)
-    decisions: Decisions = field(default_factory=Decisions)
+    decisions: AwardProcessState = field(default_factory=AwardProcessState)
     conferences: Mapping[str, Conference] = field(default_factory=dict)
     ballots: Mapping[str, Ballot] = field(default_factory=dict)
     elections: Mapping[str, Election] = field(default_factory=dict)
     proposals: tuple[Proposal, ...] = ()
     approved: int | None = None
     approved_at: str | None = None
-    consents: Mapping[str, Consent] = field(default_factory=dict)
+    consents: Mapping[str, AwardConsensus] = field(default_factory=dict)
 
     def with_ballot(self, ballot: Ballot) -> Cycle:
         """Return this state with *ballot* added or replaced."""
@@ -167,25 +167,25 @@ class Cycle:
         return replace(self, conferences={**self.conferences, conference.name: conference})
 
     @property
-    def proposed(self) -> frozenset[UnitTitle]:
+    def proposed_unit_titles(self) -> frozenset[UnitTitle]:
         """The (unit, title) pairs of all award proposals."""
         return frozenset((proposal.unit, proposal.title) for proposal in self.proposals)
 
-    def competing_for(self, title: str) -> frozenset[str]:
+    def units_competing_for(self, title: str) -> frozenset[str]:
         """Return the units that compete for *title* in a running ballot, pending round or unresolved tie."""
         title_ballots = [ballot for ballot in self.ballots.values() if ballot.about == title]
         followed = {ballot.previous for ballot in title_ballots if ballot.state != "voided"}
         units: set[str] = set()
         for ballot in title_ballots:
-            if ballot.running:
+            if ballot.is_in_progress:
                 units.update(ballot.nominees)
             elif ballot.ordered is not None and ballot.name not in followed:
                 units.update(ballot.ordered.among)
-            units.update(ballot.equal)
+            units.update(ballot.tied_nominees)
         return frozenset(units)
 
     @property
-    def boards(self) -> frozenset[str]:
+    def counting_board_units(self) -> frozenset[str]:
         """The units that have a member on the ballot-counting board of a conference that is not yet closed."""
         return frozenset(
             member.unit

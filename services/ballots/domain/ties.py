@@ -16,7 +16,7 @@ from services.ballots.domain.event_context import (
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.opening import voter_roll
 from services.ballots.domain.outcome import winner_events
-from services.ballots.domain.places import check_not_repeated, check_quota_has_room
+from services.ballots.domain.places import check_nominee_not_already_voted_on, check_quota_has_room
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -116,7 +116,9 @@ def _check_quorum(data: b.TieDecided, ballot: Ballot, context: EventContext) -> 
     present = context.cycle.conferences[data.conference].attending & roll
     needed = ballot.rules.quorum.needed(len(roll))
     presiding = context.event.unit
-    is_party = any(presiding in heirs(context.registry, unit, context.day) for unit in ballot.equal)
+    is_party = any(
+        presiding in heirs(context.registry, unit, context.day) for unit in ballot.tied_nominees
+    )
     if is_party and present <= {presiding}:
         needed = max(needed, len(present) + 1)
     if len(present) >= needed:
@@ -170,10 +172,14 @@ def _check_title_eligibility(
         return None
     refusals = [check_eligibility(unit, ballot.about, context) for unit in data.chosen]
     if context.is_version_3:
-        proposed = [unit for unit in data.chosen if (unit, ballot.about) in context.cycle.proposed]
+        proposed = [
+            unit
+            for unit in data.chosen
+            if (unit, ballot.about) in context.cycle.proposed_unit_titles
+        ]
         refusals += [
             check_scoring_closed(context.cycle),
-            *(check_not_repeated(unit, ballot.about, context) for unit in proposed),
+            *(check_nominee_not_already_voted_on(unit, ballot.about, context) for unit in proposed),
             check_quota_has_room(ballot.about, len(data.chosen), context, ballot.name),
         ]
     return next((refusal for refusal in refusals if refusal is not None), None)

@@ -15,7 +15,7 @@ from services.ballots.domain.crypto_records import (
     parse_election,
     verified_trustees,
 )
-from services.ballots.domain.drafting import fix_election_parameters
+from services.ballots.domain.drafting import finalise_election_parameters
 from services.ballots.domain.elections import Election
 from services.ballots.domain.event_context import EventContext, OfficeOccupancy
 from services.ballots.domain.secret_count import decrypt_result, has_enough_decryptions
@@ -49,13 +49,13 @@ def judge_trustee_event(
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
-    place = election.holder(data.owner)
+    place = election.find_trustee_position(data.owner)
     if place is None or place.source != context.event.source:
         holder = Fact.TRUSTEE_NUMBER(data.owner) if place is None else place.source
         return Refused(Code.ROLE_REQUIRED, {"required": [holder], "held": [context.event.source]})
     if isinstance(data, s.KeyShareDestroyed):
         return _judge_key_share_destruction(data, context, cycle, election)
-    if election.voided:
+    if election.is_voided:
         return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID})
     try:
         match data:
@@ -118,8 +118,8 @@ def _judge_key_generation(
         case s.TrusteeKeyConfirmed():
             check_confirmed(GROUP, place, _peer_public_keys(place, election), data)
             complete = replace(keys, confirmed={**keys.confirmed, data.owner: data})
-            if complete.complete:
-                return fix_election_parameters(
+            if complete.is_complete:
+                return finalise_election_parameters(
                     replace(election, keys=complete), context, cycle, seat
                 )
     return Recorded()
@@ -212,7 +212,7 @@ def _complaint_period_start(name: str, election: Election, cycle: Cycle) -> date
     ballot = cycle.ballots.get(name)
     if ballot is None:
         return election.voided_at
-    if ballot.running:
+    if ballot.is_in_progress:
         return None
     conference = cycle.conferences.get(ballot.conference or "")
     return ballot.closed_at if conference is None else conference.minuted_at

@@ -50,7 +50,7 @@ def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycl
     """
     election = cycle.elections.get(data.ballot)
     if election is not None:
-        if election.voided or election.result is not None:
+        if election.is_voided or election.result is not None:
             return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID_COUNTED})
         opened = cycle.ballots.get(data.ballot)
         return (
@@ -105,7 +105,7 @@ def judge_vote_cast(
     conference = cycle.conferences.get(ballot.conference or "")
     if unit not in ballot.roll or (conference is not None and unit not in conference.attending):
         return Refused(Code.NOT_ON_ROLL, {"unit": unit})
-    if refusal := check_marks(data.marks, unit, ballot):
+    if refusal := check_vote_choices(data.marks, unit, ballot):
         return refusal
     if isinstance(data, b.VoteCorrected):
         if unit not in ballot.votes:
@@ -118,7 +118,7 @@ def judge_vote_cast(
     return Recorded()
 
 
-def judge_written_opinion(
+def judge_absentee_written_vote(
     data: b.WrittenOpinionReceived, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """Validate an absent member's written opinion; a late opinion is recorded but not counted."""
@@ -140,7 +140,7 @@ def judge_written_opinion(
         return state_fault(Fact.UNIT_ATTENDS(data.member), Fact.ABSENT)
     if data.member in {*ballot.written, *ballot.votes, *(ballot.issued or ())}:
         return Refused(Code.ALREADY_COUNTED, {"unit": data.member})
-    if refusal := check_marks(data.marks, data.member, ballot):
+    if refusal := check_vote_choices(data.marks, data.member, ballot):
         return refusal
     if (
         is_written_opinion_counted(ballot)
@@ -161,7 +161,7 @@ def check_roll_call_open(ballot: Ballot, context: EventContext) -> Refused | Non
     return None
 
 
-def check_marks(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
+def check_vote_choices(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | None:
     """
     Check the choices marked in a vote.
 

@@ -20,21 +20,21 @@ _PLACEHOLDER_DIGEST: Final = "A" * 43
 _PLACEHOLDER_PROOF: Final = s.Proof(challenge="0", response="0")
 
 
-def voting_offers(context: EventContext, cycle: Cycle, unit: str) -> Iterator[Offer]:
+def available_voting_actions(context: EventContext, cycle: Cycle, unit: str) -> Iterator[Offer]:
     """Yield the candidate voting actions of *unit* in every drafted, open or counted ballot."""
-    subject = context.frame.subject
+    subject = context.shared_cycle_state.subject
     for ballot in cycle.ballots.values():
         if ballot.state == "open" and ballot.name not in cycle.elections:
-            yield from _roll_call_offers(ballot, subject, unit)
-            yield from _show_of_hands_offers(ballot, cycle, subject, unit)
-            yield from _written_opinion_offers(ballot, cycle, subject, unit)
+            yield from _available_roll_call_actions(ballot, subject, unit)
+            yield from _available_show_of_hands_actions(ballot, cycle, subject, unit)
+            yield from _available_written_opinion_actions(ballot, cycle, subject, unit)
     for election in cycle.elections.values():
-        yield from _secret_ballot_offers(
+        yield from _available_secret_ballot_actions(
             election, cycle.ballots.get(election.draft.ballot), subject, unit
         )
 
 
-def _roll_call_offers(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer]:
+def _available_roll_call_actions(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer]:
     """Yield actions to cast or correct a roll-call vote, prefilled with the unit's current vote."""
     current_vote = ballot.votes.get(unit)
     marks = _build_blank_vote(ballot) | (current_vote or {})
@@ -44,7 +44,9 @@ def _roll_call_offers(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer
     yield Offer(corrected, subject, frozenset({"marks", "reason"}), ballot.closes)
 
 
-def _show_of_hands_offers(ballot: Ballot, cycle: Cycle, subject: str, unit: str) -> Iterator[Offer]:
+def _available_show_of_hands_actions(
+    ballot: Ballot, cycle: Cycle, subject: str, unit: str
+) -> Iterator[Offer]:
     """Yield the presiding unit's action to record a show of hands, prefilled with the current record."""
     conference = cycle.conferences.get(ballot.conference or "")
     if conference is None or conference.presiding != unit:
@@ -53,15 +55,17 @@ def _show_of_hands_offers(ballot: Ballot, cycle: Cycle, subject: str, unit: str)
         recorded = b.HandsRecorded(
             ballot=ballot.name,
             voters=tuple(sorted(voters)),
-            yes=_hand_voters_by_nominee(ballot, "yes"),
-            no=_hand_voters_by_nominee(ballot, "no"),
+            yes=_show_of_hands_voters_by_nominee(ballot, "yes"),
+            no=_show_of_hands_voters_by_nominee(ballot, "no"),
             reason=TEXT if ballot.by_hand else None,
         )
         input_fields = {"voters", "yes", "no", *(("reason",) if ballot.by_hand else ())}
         yield Offer(recorded, subject, frozenset(input_fields), ballot.closes)
 
 
-def _hand_voters_by_nominee(ballot: Ballot, answer: b.Answer) -> dict[str, tuple[str, ...]]:
+def _show_of_hands_voters_by_nominee(
+    ballot: Ballot, answer: b.Answer
+) -> dict[str, tuple[str, ...]]:
     voters = sorted(ballot.by_hand)
     return {
         nominee: tuple(unit for unit in voters if ballot.votes[unit].get(nominee) == answer)
@@ -69,7 +73,7 @@ def _hand_voters_by_nominee(ballot: Ballot, answer: b.Answer) -> dict[str, tuple
     }
 
 
-def _written_opinion_offers(
+def _available_written_opinion_actions(
     ballot: Ballot, cycle: Cycle, subject: str, unit: str
 ) -> Iterator[Offer]:
     """
@@ -92,7 +96,7 @@ def _build_blank_vote(ballot: Ballot) -> b.Marks:
     return dict.fromkeys(ballot.nominees, "none")
 
 
-def _secret_ballot_offers(
+def _available_secret_ballot_actions(
     election: Election, ballot: Ballot | None, subject: str, unit: str
 ) -> Iterator[Offer]:
     """

@@ -14,7 +14,7 @@ from services.ballots.page.setup import (
     VoteStatus,
 )
 from thidua.clock import local_day
-from thidua.deciding.registry import Frame, regulation_of
+from thidua.deciding.registry import Frame, regulation_in_force
 from thidua.deciding.state import registry_of
 from thidua.voting.group import BELENIOS_2048
 from thidua.voting.rounds import trustees_of
@@ -57,7 +57,7 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
         subject=subject,
         ballot=name,
         matter=_question_labels(registry, subject, election.draft.about),
-        state="closed" if election.voided else _ballot_status_for_page(ballot),
+        state="closed" if election.is_voided else _ballot_status_for_page(ballot),
         clock=clock,
         closes=None if ballot is None else ballot.closes,
         repeat=parameters["x_revote"],
@@ -76,7 +76,7 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
             for unit in units
         ],
         keys={
-            unit: _active_signing_keys(fold.registry(registry.home_of(unit)), unit)
+            unit: _active_signing_keys(fold.registry(registry.home_authority(unit)), unit)
             for unit in units
         },
     )
@@ -92,7 +92,7 @@ def find_running_ballots(fold: Folded[Cycle]) -> list[RunningBallot]:
         if not fold.cycle(subject).frame.closed
         for registry in [fold.registry(registry_of(subject))]
         for name, election in fold.cycle(subject).elections.items()
-        if election.fixed is not None and not election.voided
+        if election.fixed is not None and not election.is_voided
         if (state := _ballot_status_for_page(fold.cycle(subject).ballots.get(name))) != "closed"
     ]
 
@@ -118,7 +118,7 @@ def _find_vote_by_tracking_code(election: Election, tracker: str) -> BallotBoxVo
         for vote in votes:
             if vote.tracker == tracker:
                 state_if_valid: VoteStatus = "counts" if vote is votes[-1] else "replaced"
-                state: VoteStatus = "void" if election.voided else state_if_valid
+                state: VoteStatus = "void" if election.is_voided else state_if_valid
                 checked = tracker in election.checked
                 return BallotBoxVote(unit, vote.sequence, state, checked, vote.vote)
     return None
@@ -136,7 +136,7 @@ def _question_labels(registry: Registry, subject: str, about: str) -> tuple[str,
     if about in _OFFICE_LABELS:
         vietnamese, english = _OFFICE_LABELS[about]
         return registry.terms(cluster, int(year)).say(vietnamese), english
-    regulation = regulation_of(registry, Frame(subject))
+    regulation = regulation_in_force(registry, Frame(subject))
     titles = regulation.titles if regulation else ()
     names = ((title.name_vi, title.name_en) for title in titles if title.code == about)
     return next(names, (about, about))

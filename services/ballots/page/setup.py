@@ -37,7 +37,7 @@ class RunningBallot:
     matter: tuple[str, str]
     state: Literal["registering", "open"]
 
-    def document(self) -> dict[str, Any]:
+    def to_json_dict(self) -> dict[str, Any]:
         """Return the JSON object that the voting page reads."""
         return {
             "subject": self.subject,
@@ -70,7 +70,7 @@ class VoteLookup:
     position: int
     vote: BallotBoxVote | None
 
-    def document(self) -> dict[str, Any]:
+    def to_json_dict(self) -> dict[str, Any]:
         """Return the JSON object that the voting page reads."""
         return asdict(self)
 
@@ -99,7 +99,7 @@ class BallotSetup:
     keys: Mapping[str, Sequence[Key]]
     """The active signing keys of each unit on the voter roll."""
 
-    def document(self, *, origin: str, sandbox: bool, door_url: str) -> dict[str, Any]:
+    def to_json_dict(self, *, origin: str, sandbox: bool, door_url: str) -> dict[str, Any]:
         """Return the JSON object that the voting page reads."""
         return {
             "version": VERSION,

@@ -112,17 +112,17 @@ def _static_file_endpoint(name: str, content: bytes, headers: Mapping[str, str])
 def _ballot_setup_endpoint(
     find: SetupFinder, headers: Mapping[str, str], respond: ResponseRunner
 ) -> ASGIApp:
-    def setup(scope: Scope) -> AsgiResponse:
+    def serve_ballot_setup(scope: Scope) -> AsgiResponse:
         subject, ballot = _query_parameter(scope, "nam"), _query_parameter(scope, "phieu")
         return _json_or_not_found(find(subject, ballot), subject, ballot, headers)
 
-    return _wrap_get_handler(setup, headers, respond)
+    return _wrap_get_handler(serve_ballot_setup, headers, respond)
 
 
 def _vote_lookup_endpoint(
     find_vote: VoteFinder, headers: Mapping[str, str], respond: ResponseRunner
 ) -> ASGIApp:
-    def box(scope: Scope) -> AsgiResponse:
+    def serve_vote_lookup(scope: Scope) -> AsgiResponse:
         subject, ballot, tracker = (
             _query_parameter(scope, name) for name in ("nam", "phieu", "ma")
         )
@@ -130,7 +130,7 @@ def _vote_lookup_endpoint(
             return _invalid_tracker_response(tracker, headers)
         return _json_or_not_found(find_vote(subject, ballot, tracker), subject, ballot, headers)
 
-    return _wrap_get_handler(box, headers, respond)
+    return _wrap_get_handler(serve_vote_lookup, headers, respond)
 
 
 def _ballot_list_endpoint(running: BallotLister, headers: Mapping[str, str]) -> ASGIApp:
@@ -140,7 +140,7 @@ def _ballot_list_endpoint(running: BallotLister, headers: Mapping[str, str]) -> 
 
 
 def _qr_code_endpoint(headers: Mapping[str, str]) -> ASGIApp:
-    def qr(scope: Scope) -> AsgiResponse:
+    def serve_qr_code(scope: Scope) -> AsgiResponse:
         tracker = _query_parameter(scope, "ma")
         if not _TRACKER.fullmatch(tracker):
             return _invalid_tracker_response(tracker, headers)
@@ -152,7 +152,7 @@ def _qr_code_endpoint(headers: Mapping[str, str]) -> ASGIApp:
         )
         return AsgiResponse(svg.getvalue(), 200, {**headers, "content-type": _MEDIA_TYPES[".svg"]})
 
-    return _wrap_get_handler(qr, headers)
+    return _wrap_get_handler(serve_qr_code, headers)
 
 
 def _json_or_not_found(
@@ -180,7 +180,7 @@ def _wrap_get_handler(
     Exceptions propagate, so that the server logs them.
     """
 
-    async def get(scope: Scope, receive: Receive, send: Send) -> None:
+    async def handle_get_request(scope: Scope, receive: Receive, send: Send) -> None:
         if scope["method"] in _METHODS:
             response = await respond(partial(answer, scope))
         else:
@@ -189,7 +189,7 @@ def _wrap_get_handler(
             response = _json_response(405, refusal, {**headers, "allow": ", ".join(_METHODS)})
         await response(scope, receive, send)
 
-    return get
+    return handle_get_request
 
 
 def _json_response(

@@ -110,7 +110,7 @@ class EvidenceAnnouncer:
         ]
         if not todo:
             return
-        kid = self._registered_kid()
+        kid = self._registered_key_id()
         if kid is None:
             if not self._warned_no_key:
                 log.warning("evidence_key_unregistered", owner=SOURCE)
@@ -156,7 +156,7 @@ class EvidenceAnnouncer:
                 # Its announcement may be on its way to the log.
                 return False
             if use.key in self.recorded and (use.key, use.at_ms) not in self._tombstones:
-                kid = self._registered_kid()
+                kid = self._registered_key_id()
                 data = EvidenceDeleted(
                     unit=use.unit, sha256=use.sha256, uploaded=from_ms(use.at_ms)
                 )
@@ -187,7 +187,7 @@ class EvidenceAnnouncer:
         attempt = str(self._attempts.get(use.key, 0))
         return await self._publish(data, use, kid, ("evidence", *use.key, attempt))
 
-    async def announce_next_verdict(self, uses: list[FileUsage]) -> None:
+    async def announce_next_signature_check(self, uses: list[FileUsage]) -> None:
         """
         Validate the signatures of one recorded PDF, and publish the result unless the log already has it.
 
@@ -198,17 +198,19 @@ class EvidenceAnnouncer:
         if self._recheck is None and self._request.is_pending():
             pdfs = [use for use in uses if use.kind == "pdf" and use.key in self.recorded]
             self._recheck = (pdfs if is_recordable else [], RecheckResult(recordable=is_recordable))
-        kid = self._registered_kid()
+        kid = self._registered_key_id()
         if is_recordable and kid is not None:
             summarised = next((use for use in uses if use.key in self._summarised), None)
             if summarised is not None:
-                if await self._announce_verdict(summarised, kid) != "retry":
+                if await self._announce_signature_check(summarised, kid) != "retry":
                     self._summarised.discard(summarised.key)
             elif self._recheck is not None and self._recheck[0]:
                 remaining, result = self._recheck
                 # The file may have been deleted since the request.
                 is_stored = remaining[-1] in uses
-                outcome = await self._announce_verdict(remaining[-1], kid) if is_stored else None
+                outcome = (
+                    await self._announce_signature_check(remaining[-1], kid) if is_stored else None
+                )
                 if outcome != "retry":
                     remaining.pop()
                 result.checked += outcome in {"same", "changed"}
@@ -218,7 +220,7 @@ class EvidenceAnnouncer:
             self._request.finish(self._recheck[1])
             self._recheck = None
 
-    async def _announce_verdict(
+    async def _announce_signature_check(
         self, use: FileUsage, kid: str
     ) -> Literal["same", "changed", "skipped", "retry"]:
         with _try_signing_lock(self._lock) as acquired:
@@ -292,16 +294,16 @@ class EvidenceAnnouncer:
                 log.info("evidence_not_admitted", code=str(rejection.code))
                 return False
             self._sent = event_hash
-        await receipts.wait([event_hash], WAIT_SECONDS)
-        is_logged = event_hash in await self._door.reading.find([event_hash])
-        answered = is_logged or receipts.unlogged_answer(event_hash) is not None
+        await receipts.wait_for_outcomes([event_hash], WAIT_SECONDS)
+        is_logged = event_hash in await self._door.reading.find_positions([event_hash])
+        answered = is_logged or receipts.find_unlogged_response(event_hash) is not None
         if answered or await self._door.log.pending("units") == 0:
             self._sent = None
         return is_logged
 
-    def _registered_kid(self) -> str | None:
+    def _registered_key_id(self) -> str | None:
         spki = self._key.verifying_key.spki
-        for key in self._door.receipts.keys_of(SOURCE):
+        for key in self._door.receipts.list_owner_keys(SOURCE):
             if key.spki == spki and key.status == "active":
                 return key.kid
         return None
@@ -316,7 +318,7 @@ class EvidenceAnnouncer:
         until = self._door.receipts.position
         while self._position < until:
             page = await self._door.log.read(self._position, min(PAGE, until - self._position))
-            keys = self._door.receipts.keys_of(SOURCE)
+            keys = self._door.receipts.list_owner_keys(SOURCE)
             prefixes = tuple(f"{header_of(key.alg, key.kid)}.".encode() for key in keys)
             for entry in page:
                 if entry.jws is not None and entry.jws.startswith(prefixes):
@@ -325,7 +327,7 @@ class EvidenceAnnouncer:
                     self.cited.apply_entry(entry)
                 self._position = entry.position
 
-    def _apply_verdict(self, entry: Entry, subject: str, data: dict[str, Any]) -> None:
+    def _apply_signature_check(self, entry: Entry, subject: str, data: dict[str, Any]) -> None:
         key = (subject, data["unit"], data["sha256"])
         self._summarised.discard(key)
         self._verdict_events[key] = self._verdict_events.get(key, 0) + 1
@@ -345,7 +347,7 @@ class EvidenceAnnouncer:
     def _apply_entry(self, entry: Entry) -> None:
         payload: dict[str, Any] = json.loads(parse_jws(entry.jws or b"").payload)
         if payload["type"] == EvidenceChecked.TYPE:
-            self._apply_verdict(entry, payload["subject"], payload["data"])
+            self._apply_signature_check(entry, payload["subject"], payload["data"])
         if payload["type"] == EvidenceDeleted.TYPE:
             self._apply_tombstone(entry, payload["subject"], payload["data"])
         if event_of(payload["type"]) is not EvidenceStoredV2:

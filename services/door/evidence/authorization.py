@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.door.admission import NotAdmittedError
-from services.door.statements import verify_statement
+from services.door.statements import verify_signed_request
 from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement, name_fault
 from thidua.clock import WallClock, from_ms, local_day
 from thidua.contracts.units import EvidenceDeleted
-from thidua.deciding.registry import Frame, year_period
+from thidua.deciding.registry import Frame, cycle_date_range
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Fact
@@ -37,7 +37,9 @@ class EvidenceAuthorizer:
         A unit may upload its own files for a cycle (year) of its cluster. An authority may upload files for
         the cycles that it runs.
         """
-        statement, key = await verify_statement(self._door, self._clock, header, UploadStatement)
+        statement, key = await verify_signed_request(
+            self._door, self._clock, header, UploadStatement
+        )
         owner = key.owner
         is_authority = owner == f"/authorities/{statement.subject.partition('/')[0]}"
         if owner != f"/{'authorities' if is_authority else 'units'}/{statement.unit}":
@@ -70,7 +72,9 @@ class EvidenceAuthorizer:
         The file's owner may download it. Once a recorded event cites it, so may the other members of the
         owner's cluster and the cluster's authority.
         """
-        statement, key = await verify_statement(self._door, self._clock, header, DownloadStatement)
+        statement, key = await verify_signed_request(
+            self._door, self._clock, header, DownloadStatement
+        )
         if statement.hash != sha256:
             facts: dict[str, object] = {
                 "path": "Authorization/hash",
@@ -84,7 +88,7 @@ class EvidenceAuthorizer:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
         _, kind, code = key.owner.split("/")
         for use in uses:
-            if key.owner == _owner_of(use):
+            if key.owner == _owner_source_uri(use):
                 return
             if not self._announcer.cited.is_cited(use):
                 continue
@@ -98,7 +102,9 @@ class EvidenceAuthorizer:
         self, header: str | None, sha256: str, uses: Sequence[FileUsage]
     ) -> list[FileUsage]:
         """Return the requester's uploads of a file that no event cites; raise an error if there are none."""
-        statement, key = await verify_statement(self._door, self._clock, header, RequestStatement)
+        statement, key = await verify_signed_request(
+            self._door, self._clock, header, RequestStatement
+        )
         expected = f"DELETE /v1/evidence/{sha256}"
         if statement.request != expected:
             facts: dict[str, object] = {
@@ -108,7 +114,7 @@ class EvidenceAuthorizer:
             }
             raise NotAdmittedError(Code.REQUEST_INVALID, facts)
         await self._announcer.read_new_entries()
-        own = [use for use in uses if key.owner == _owner_of(use)]
+        own = [use for use in uses if key.owner == _owner_source_uri(use)]
         if not own:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
         uncited = [use for use in own if not self._announcer.cited.is_cited(use)]
@@ -123,10 +129,10 @@ class EvidenceAuthorizer:
         now_ms = self._door.receipts.clock_ms if self._door.sandbox else self._clock.now_ms()
         if registry is None:
             return False
-        days = (local_day(from_ms(now_ms)), year_period(registry, Frame(subject))[1])
+        days = (local_day(from_ms(now_ms)), cycle_date_range(registry, Frame(subject))[1])
         return any(unit in registry.members(cluster, day) for day in days)
 
 
-def _owner_of(use: FileUsage) -> str:
+def _owner_source_uri(use: FileUsage) -> str:
     is_authority = use.unit == use.subject.partition("/")[0]
     return f"/{'authorities' if is_authority else 'units'}/{use.unit}"

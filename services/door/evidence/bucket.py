@@ -69,13 +69,13 @@ class BucketStore:
             if not self._files.exists(bucket):
                 raise StoreUnavailableError(f"there is no bucket {bucket}")
             paths: Iterable[str] = self._files.find(f"{self._root}/uses")
-            return sorted(FileUsage.read(self._files.cat_file(path)) for path in paths)
+            return sorted(FileUsage.from_json(self._files.cat_file(path)) for path in paths)
 
     def delete(self, use: FileUsage) -> None:
         """Delete a usage record, and the content unless another record needs it."""
         with _translate_errors():
             paths: Iterable[str] = self._files.find(f"{self._root}/uses/{use.sha256}")
-            records = [FileUsage.read(self._files.cat_file(path)) for path in paths]
+            records = [FileUsage.from_json(self._files.cat_file(path)) for path in paths]
             # The content goes first: after a crash, the remaining record causes another attempt.
             if records == [use]:
                 with suppress(FileNotFoundError):

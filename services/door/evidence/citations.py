@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from thidua.contracts._citations import citations
+from thidua.contracts._citations import cited_files_by_owner
 from thidua.deciding.log_index import recorded_event
 from thidua.signing import payload_of
 
@@ -27,7 +27,9 @@ class CitedFiles:
         """Note the files that a log entry cites."""
         if entry.is_recorded and _MAY_CITE.search(payload_of(entry.jws or b"")):
             event = recorded_event(entry)
-            for key in citations(event.data, event.source, event.onbehalfof, event.document):
+            for key in cited_files_by_owner(
+                event.data, event.source, event.onbehalfof, event.document
+            ):
                 self._subjects.setdefault(key, set()).add(event.subject)
 
     def is_cited(self, use: FileUsage) -> bool:

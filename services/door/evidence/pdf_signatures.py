@@ -84,14 +84,14 @@ def validate_signatures(
         return
     for signature, result in zip(signatures, results, strict=True):
         with _ignoring_malformed_input():
-            result.update(_validate(signature, signatures, moment, trust_pem))
+            result.update(_validate_signature(signature, signatures, moment, trust_pem))
         yield results + unchecked
     changed_fields = cache(partial(_changed_fields, reader))
     # The last signature has the fewest revisions after it.
     for signature, result in reversed(list(zip(signatures, results, strict=True))):
         if result["validity"] == "valid":
             with _ignoring_malformed_input():
-                result["changes"] = _later_changes(signature, changed_fields)
+                result["changes"] = _classify_changes_after_signing(signature, changed_fields)
             yield results + unchecked
 
 
@@ -130,7 +130,7 @@ def _find_signatures(reader: PdfFileReader) -> tuple[list[EmbeddedPdfSignature],
     return sorted(signatures, key=lambda signature: signature.signed_revision), unchecked
 
 
-def _validate(
+def _validate_signature(
     signature: EmbeddedPdfSignature,
     in_file: Sequence[EmbeddedPdfSignature],
     moment: datetime,
@@ -191,7 +191,7 @@ def _installed_certificates(pem: bytes) -> tuple[list[Certificate], list[Certifi
     return roots, intermediates
 
 
-def _later_changes(
+def _classify_changes_after_signing(
     signature: EmbeddedPdfSignature, changed_fields: Callable[[int], set[str] | None]
 ) -> str:
     coverage = signature.evaluate_signature_coverage()

@@ -84,7 +84,7 @@ def evidence_routes(door: Door, settings: EvidenceSettings) -> APIRouter:
         spool, settings.open_store(folder), create_scanner(settings.evidence_scan)
     )
     signatures = SignatureReader(worker.store, spool.folder, settings.trusted_roots_file)
-    announcer = EvidenceAnnouncer(door, settings.required_key, folder, signatures)
+    announcer = EvidenceAnnouncer(door, settings.required_signing_key, folder, signatures)
     door.metrics.watch_disk({"evidence": folder})
     door.metrics.watch_evidence(lambda: worker.fault is not None, lambda: len(spool.list_uploads()))
     uploads = UploadHandler(settings, worker, announcer)
@@ -101,19 +101,19 @@ def _background_tasks(
 ) -> Callable[[Any], Any]:
     """Return a lifespan handler that scans, stores and announces completed uploads in the background."""
 
-    async def store() -> None:
+    async def store_completed_uploads() -> None:
         await asyncio.to_thread(worker.process_uploads, clock.now_ms())
 
-    async def announce() -> None:
+    async def announce_stored_files() -> None:
         await announcer.read_new_entries()
         for use in [*worker.uses.values()]:
             if announcer.must_be_deleted(use):
                 await announcer.delete(use, worker.delete)
         uses = sorted(worker.uses.values())
         await announcer.announce_new_files(uses)
-        await announcer.announce_next_verdict(uses)
+        await announcer.announce_next_signature_check(uses)
 
-    async def repeat(step: Callable[[], Coroutine[Any, Any, None]]) -> None:
+    async def repeat_forever(step: Callable[[], Coroutine[Any, Any, None]]) -> None:
         while True:
             try:
                 await step()
@@ -126,7 +126,10 @@ def _background_tasks(
 
     @asynccontextmanager
     async def lifespan(_app: object) -> AsyncIterator[None]:
-        tasks = [asyncio.create_task(repeat(step)) for step in (store, announce)]
+        tasks = [
+            asyncio.create_task(repeat_forever(step))
+            for step in (store_completed_uploads, announce_stored_files)
+        ]
         try:
             yield
         finally:
@@ -251,7 +254,7 @@ def _file_routes(
         """Return 200 if a clean file with this hash is stored and 404 otherwise, without revealing its owner."""
         return Response(status_code=200 if worker.usage_records_for(sha256) else 404)
 
-    async def uses_for(sha256: str, authorization: str | None) -> list[FileUsage]:
+    async def authorized_usage_records(sha256: str, authorization: str | None) -> list[FileUsage]:
         """Return a file's usage records after checking that the requester may download it."""
         uses = worker.usage_records_for(sha256)
         await authorizer.authorize_download(authorization, sha256, uses)
@@ -260,20 +263,20 @@ def _file_routes(
     @routes.get("/{sha256}/signatures", summary="Chữ ký số trong tệp / its digital signatures")
     async def signed(sha256: Hash, authorization: Authorization = None) -> Response:
         """Return the validity and signer of each signature in a PDF. Requires permission to download the file."""
-        uses = await uses_for(sha256, authorization)
+        uses = await authorized_usage_records(sha256, authorization)
         async with signature_lock:
             results = await asyncio.to_thread(signatures.read_signatures, uses[0])
         if results is None:
             raise busy_error()
         headers = {"cache-control": "private, no-store"}
         return JSONResponse(
-            {"signatures": [signature.document() for signature in results]}, headers=headers
+            {"signatures": [signature.to_json_dict() for signature in results]}, headers=headers
         )
 
     @routes.get("/{sha256}", summary="Tải một tệp / fetch a file", response_class=StreamingResponse)
     async def fetch(sha256: Hash, authorization: Authorization = None) -> Response:
         """Download a file as a member or the authority of its cluster. The transfer of a corrupt file is aborted."""
-        uses = await uses_for(sha256, authorization)
+        uses = await authorized_usage_records(sha256, authorization)
         headers = {
             "content-length": str(uses[0].size),
             "content-disposition": f'attachment; filename="{sha256[:16]}.{uses[0].extension}"',

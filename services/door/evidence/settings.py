@@ -71,7 +71,7 @@ class EvidenceSettings(Settings):
         return tuple(self.evidence_types.split(","))
 
     @property
-    def key(self) -> SigningKey | None:
+    def parsed_signing_key(self) -> SigningKey | None:
         """The gateway's signing key, if one is configured. Raises :class:`SettingsError` if it is malformed."""
         if self.signing_key is None:
             return None
@@ -81,13 +81,13 @@ class EvidenceSettings(Settings):
             raise SettingsError("THIDUA_SIGNING_KEY", str(error)) from None
 
     @property
-    def required_key(self) -> SigningKey:
+    def required_signing_key(self) -> SigningKey:
         """The key that signs the evidence store's events. Raises :class:`SettingsError` if none is configured."""
-        if self.key is None:
+        if self.parsed_signing_key is None:
             raise SettingsError(
                 "THIDUA_SIGNING_KEY", "the evidence store needs a key to sign its events"
             )
-        return self.key
+        return self.parsed_signing_key
 
     def open_store(self, folder: Path) -> EvidenceStore:
         """Return the evidence store: the bucket if one is configured, otherwise *folder*."""

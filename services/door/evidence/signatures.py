@@ -38,7 +38,7 @@ class Signature(NamedTuple):
     issuer: str = ""
     signed: str | None = None
 
-    def document(self) -> dict[str, Any]:
+    def to_json_dict(self) -> dict[str, Any]:
         """Return the signature as JSON data."""
         return {
             "state": self.check.state,
@@ -46,7 +46,7 @@ class Signature(NamedTuple):
             "issuer": self.issuer,
             "signed": self.signed,
             **self.check.model_dump(),
-            "findings": self.check.findings,
+            "findings": self.check.finding_codes,
         }
 
 
@@ -100,10 +100,10 @@ class SignatureReader:
         except ParserFailedError as error:
             log.warning("signatures_unreadable", error=str(error))
             return _UNREADABLE
-        return tuple(map(_signature, results))
+        return tuple(map(_signature_from_fields, results))
 
 
-def _signature(fields: dict[str, Any]) -> Signature:
+def _signature_from_fields(fields: dict[str, Any]) -> Signature:
     check = {name: value for name, value in fields.items() if name in SignatureCheck.model_fields}
     names = {name: value for name, value in fields.items() if name not in check}
     return Signature(SignatureCheck(**check), **names)

@@ -158,7 +158,7 @@ class Spool:
         """Open an upload's partial file for appending."""
         return self._upload_path(upload.id, "part").open("ab", buffering=0)
 
-    def sync(self, part: BinaryIO) -> None:
+    def fsync_partial_file(self, part: BinaryIO) -> None:
         """Flush a partial file to disk."""
         os.fsync(part.fileno())
 

@@ -66,7 +66,7 @@ class StorageWorker:
         """Reload from the evidence store the records of which unit submitted which file."""
         with self._store_lock(fcntl.LOCK_SH):
             for use in self.store.usage_records():
-                self._cache_use(use)
+                self._cache_usage_record(use)
         self._reloaded_ms = now_ms
 
     def usage_records_for(self, sha256: str) -> list[FileUsage]:
@@ -170,11 +170,11 @@ class StorageWorker:
             self.store.put(upload.sha256, path)
             self.store.record_usage(use)
         # In this order, a concurrent request finds the file in at least one of the two places.
-        self._cache_use(use)
+        self._cache_usage_record(use)
         self.spool.delete_upload(upload)
         log.info("evidence_kept", upload=upload.id, bytes=upload.size)
 
-    def _cache_use(self, use: FileUsage) -> None:
+    def _cache_usage_record(self, use: FileUsage) -> None:
         if use.id not in self.uses:
             self.uses[use.id] = use
             self._by_file.setdefault(use.sha256, []).append(use)

@@ -97,7 +97,7 @@ class FileUsage:
         return json.dumps(asdict(self), ensure_ascii=False).encode()
 
     @classmethod
-    def read(cls, raw: bytes) -> FileUsage:
+    def from_json(cls, raw: bytes) -> FileUsage:
         """Parse a record from its stored JSON."""
         return cls(**json.loads(raw))
 
@@ -182,13 +182,14 @@ class FolderStore:
     def usage_records(self) -> list[FileUsage]:
         """Return the records of which unit submitted which file, oldest first."""
         return sorted(
-            FileUsage.read(path.read_bytes()) for path in (self.folder / "uses").glob("*/*.json")
+            FileUsage.from_json(path.read_bytes())
+            for path in (self.folder / "uses").glob("*/*.json")
         )
 
     def delete(self, use: FileUsage) -> None:
         """Delete a usage record, and the content unless another record needs it."""
         path = self.folder / "uses" / use.relative_path
-        records = [FileUsage.read(other.read_bytes()) for other in path.parent.glob("*.json")]
+        records = [FileUsage.from_json(other.read_bytes()) for other in path.parent.glob("*.json")]
         # The content goes first: after a crash, the remaining record causes another attempt.
         content = self._file_path(use.sha256)
         if records == [use] and content.exists():

@@ -161,7 +161,7 @@ class UploadHandler:
                 written = 0
             elif buffer:
                 self._spool.write(part, bytes(buffer))
-            await asyncio.to_thread(self._spool.sync, part)
+            await asyncio.to_thread(self._spool.fsync_partial_file, part)
         if checksum is not None and not written and not checksum.matches(digest.digest()):
             raise NotAdmittedError(Code.UPLOAD_CHECKSUM)
         return written

@@ -24,7 +24,7 @@ REVISED_RULES: Final = 3
 """The judge version from which a pledge can be replaced, and signed by a member that joins later."""
 
 
-def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
+def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
     """
     Return the derived events that are due: continuing, opening or concluding the pledge.
 
@@ -38,12 +38,12 @@ def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
     registry, day = view.registry(subject), local_day(rx)
     if cycle.opened is None:
         before = view.cycle(cycle.frame.before)
-        return _continuation_events(cycle, before, registry, day, view.version) or _opening_events(
-            cycle, before.frame, registry, day, view.version
-        )
+        return _multi_year_continuation_events(
+            cycle, before, registry, day, view.version
+        ) or _opening_events(cycle, before.frame, registry, day, view.version)
     if (
         cycle.concluded
-        or not cycle.answered
+        or not cycle.responded_units
         or units_yet_to_answer(cycle, registry, day, view.version)
     ):
         return ()
@@ -56,17 +56,17 @@ def due(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
     )
 
 
-def alarm(view: View[Cycle], subject: str) -> datetime | None:
+def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
     """
     Return the time at which the pledge will conclude automatically, or ``None`` if it will not.
 
     That happens when the last unit that has neither signed nor declined stops being a member.
     """
     cycle = view.cycle(subject)
-    if cycle.frame.closed or cycle.opened is None or cycle.concluded or not cycle.answered:
+    if cycle.frame.closed or cycle.opened is None or cycle.concluded or not cycle.responded_units:
         return None
     registry = view.registry(subject)
-    waiting = set(cycle.opened.members) - cycle.answered
+    waiting = set(cycle.opened.members) - cycle.responded_units
     last_days = {m.last_day for m in registry.memberships if m.unit in waiting and m.last_day}
     ends = {day + timedelta(days=1) for day in last_days}
     ends |= {unit.ended for unit in registry.units.values() if unit.code in waiting and unit.ended}
@@ -88,7 +88,7 @@ def pledge_members(registry: Registry, frame: Frame, day: date, version: int) ->
     return tuple(unit for unit in members if day < (registry.units[unit].ended or date.max))
 
 
-def _continuation_events(
+def _multi_year_continuation_events(
     cycle: Cycle, before: Cycle, registry: Registry, day: date, version: int
 ) -> tuple[Own, ...]:
     """
@@ -96,9 +96,9 @@ def _continuation_events(
 
     Members that have not signed may still do so.
     """
-    frame, opened, (first, until) = cycle.frame, before.opened, before.term
+    frame, opened, (first, until) = cycle.frame, before.opened, before.pledge_year_range
     members = pledge_members(registry, frame, day, version)
-    if opened is None or until < frame.year or not before.in_force or not members:
+    if opened is None or until < frame.year or not before.is_pledge_in_force or not members:
         return ()
     if cycle.replaced or (version >= REVISED_RULES and not before.signed):
         return ()
@@ -142,7 +142,7 @@ def units_yet_to_answer(
     """
     roll = cycle.opened.members if cycle.opened is not None else ()
     members = pledge_members(registry, cycle.frame, day, version)
-    return frozenset(roll).intersection(members) - cycle.answered
+    return frozenset(roll).intersection(members) - cycle.responded_units
 
 
 def build_concluded_event(

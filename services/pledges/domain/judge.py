@@ -6,14 +6,18 @@ from datetime import datetime
 from typing import Final, assert_never, cast
 
 from services.pledges.domain import movement, pledge, remedies
-from services.pledges.domain.derived_events import alarm, due, pledge_members
-from services.pledges.domain.offers import offers
+from services.pledges.domain.derived_events import (
+    due_derived_events,
+    next_timer_deadline,
+    pledge_members,
+)
+from services.pledges.domain.offers import available_actions
 from services.pledges.domain.state import (
     TRACKED_EVENTS,
     Cycle,
     cycle_with_targets,
     cycle_without_item,
-    evolve,
+    evolve_cycle_state,
     initial_cycle,
 )
 from thidua.contracts import Event
@@ -32,7 +36,7 @@ from thidua.deciding import (
     stale_fault,
 )
 from thidua.deciding._recording import with_recording
-from thidua.deciding.corrections import check_remedy, unknown_item
+from thidua.deciding.corrections import check_correction_allowed, unknown_item_refusal
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import (
     Registry,
@@ -43,13 +47,13 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
+def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     """
     Decide whether to record or refuse *event*.
 
     Every event gets one of these two results, whatever the state of the cluster's year.
     """
-    if refusal := check_remedy(event):
+    if refusal := check_correction_allowed(event):
         return refusal
     registry = view.registry(event.subject)
     data = cast("p.PledgesEvent", event.data)
@@ -69,7 +73,7 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     judgement: Judgement | None = (
         merged_fault(event, registry, day)
         or role_fault(event, roles, cycle.frame.year)
-        or _check_own_unit(event)
+        or _check_publisher_acts_for_own_unit(event)
     )
     if isinstance(data, p.PledgeEventWithdrawn):
         judgement = judgement or remedies.judge_withdrawal(data, event, cycle, roles)
@@ -83,7 +87,7 @@ def _judge_movement_approval(
     data: p.MovementApproved, event: Event, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     if event.correction is not None and data.year not in registry.movements:
-        return unknown_item(data)
+        return unknown_item_refusal(data)
     if event.correction is None and data.year in registry.movements:
         return Refused(Code.ALREADY_DONE, {"what": Fact.MOVEMENT_OF_YEAR(data.year)})
     return (
@@ -99,8 +103,8 @@ def _judge_correction(
     """Validate a correction like a new event of its type, as if the event that it corrects had not been recorded."""
     rest = cycle_without_item(cycle, data)
     if rest is None:
-        return unknown_item(data)
-    if isinstance(data, p.PledgeSent) and data.version == cycle.version:
+        return unknown_item_refusal(data)
+    if isinstance(data, p.PledgeSent) and data.version == cycle.pledge_version:
         # The original was already checked against the deadline and the answers.
         return Recorded()
     judgement = remedies.check_inspection_unused(data, cycle) or _judge_cycle_event(
@@ -128,9 +132,9 @@ def _judge_cycle_event(  # noqa: PLR0911 - one line per event
         case p.TargetResultReportedV2():
             return pledge.judge_target_result(data, cycle, registry, rx, version)
         case p.ExampleReported():
-            return movement.judge_example_reported(data, cycle)
+            return movement.judge_good_practice_report(data, cycle)
         case p.ExampleFollowed() | p.ExampleAdopted():
-            return movement.judge_example_followed(data, cycle)
+            return movement.judge_good_practice_follow_up(data, cycle)
         case p.InspectionPlanned():
             members = pledge_members(registry, cycle.frame, local_day(rx), version)
             return movement.judge_inspection_planned(data, cycle, members)
@@ -144,7 +148,7 @@ def _judge_cycle_event(  # noqa: PLR0911 - one line per event
             assert_never(data)
 
 
-def _check_own_unit(event: Event) -> Refused | None:
+def _check_publisher_acts_for_own_unit(event: Event) -> Refused | None:
     """Refuse an event that a member publishes on behalf of another unit."""
     unit = getattr(event.data, "unit", None)
     if unit is None or unit == event.unit:
@@ -168,12 +172,12 @@ JUDGE: Final = with_recording(
         "pledges",
         NEWEST,
         initial_cycle,
-        judge,
-        evolve,
-        due,
-        alarm,
+        judge_event,
+        evolve_cycle_state,
+        due_derived_events,
+        next_timer_deadline,
         TRACKED_EVENTS,
-        offers,
+        available_actions,
         is_cycle_closed,
     )
 )

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-def judge_example_reported(data: p.ExampleReported, cycle: Cycle) -> Judgement:
+def judge_good_practice_report(data: p.ExampleReported, cycle: Cycle) -> Judgement:
     """Validate a report of a good example (a model practice); only the unit that first reported it may update it."""
     example = cycle.examples.get(data.example)
     if example is not None and example.unit != data.unit:
@@ -22,7 +22,9 @@ def judge_example_reported(data: p.ExampleReported, cycle: Cycle) -> Judgement:
     return Recorded()
 
 
-def judge_example_followed(data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle) -> Judgement:
+def judge_good_practice_follow_up(
+    data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle
+) -> Judgement:
     """
     Validate an event that follows up or adopts a good-practice example reported this year.
 

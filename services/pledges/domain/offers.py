@@ -15,7 +15,7 @@ from services.pledges.domain.state import cycle_with_targets
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import TEXT, Offer, free_name, may_too
-from thidua.deciding.registry import acting_chair, local_day, regulation_of
+from thidua.deciding.registry import acting_chair, local_day, regulation_in_force
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -25,30 +25,32 @@ if TYPE_CHECKING:
     from thidua.deciding import View
 
 
-def offers(view: View[Cycle], subject: str, source: str, rx: datetime) -> Iterator[Offer]:
+def available_actions(
+    view: View[Cycle], subject: str, source: str, rx: datetime
+) -> Iterator[Offer]:
     """Yield the actions that the unit or authority *source* might take in the cycle or registry *subject*."""
     today = local_day(rx)
     if "/" not in subject:
-        yield from _movement_offers(subject, today)
+        yield from _available_movement_actions(subject, today)
         return
     cycle = cycle_with_targets(view, subject)
     if not cycle.frame.opened or cycle.frame.closed or not source.startswith("/units/"):
         return
-    regulation = regulation_of(view.registry(subject), cycle.frame)
+    regulation = regulation_in_force(view.registry(subject), cycle.frame)
     until = None if regulation is None else regulation.deadlines.pledge_sent
     unit = source.removeprefix("/units/")
-    yield from _sign_or_decline_offers(cycle, unit, until)
-    yield from _target_result_offers(cycle, unit, today)
-    yield from _good_practice_example_offers(cycle, unit)
-    yield from _inspection_offers(cycle, unit, today)
+    yield from _available_sign_or_decline_actions(cycle, unit, until)
+    yield from _available_target_result_actions(cycle, unit, today)
+    yield from _available_good_practice_example_actions(cycle, unit)
+    yield from _available_inspection_actions(cycle, unit, today)
     registry, before = view.registry(subject), view.cycle(cycle.frame.before)
     chair = acting_chair(registry, cycle.frame, before.frame, today, view.version)
     members = pledge_members(registry, cycle.frame, today, view.version)
-    chair_offers = _chair_offers(cycle, before, members, until, today)
+    chair_offers = _available_chair_actions(cycle, before, members, until, today)
     yield from chair_offers if unit == chair else may_too(chair_offers)
 
 
-def _movement_offers(authority: str, today: date) -> Iterator[Offer]:
+def _available_movement_actions(authority: str, today: date) -> Iterator[Offer]:
     """Yield the authority's actions that approve the emulation movement for this year and the next."""
     for year in (today.year, today.year + 1):
         approved = p.MovementApproved(
@@ -57,7 +59,9 @@ def _movement_offers(authority: str, today: date) -> Iterator[Offer]:
         yield Offer(approved, authority, frozenset({"theme", "contents", "basis", "decided_on"}))
 
 
-def _sign_or_decline_offers(cycle: Cycle, unit: str, until: Deadline | None) -> Iterator[Offer]:
+def _available_sign_or_decline_actions(
+    cycle: Cycle, unit: str, until: Deadline | None
+) -> Iterator[Offer]:
     """
     Yield the actions that sign or decline the pledge.
 
@@ -72,7 +76,7 @@ def _sign_or_decline_offers(cycle: Cycle, unit: str, until: Deadline | None) -> 
     yield Offer(declined, subject, frozenset({"reason"}), until)
 
 
-def _target_result_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
+def _available_target_result_actions(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
     for target in cycle.targets.values():
         result = p.TargetResultReportedV2(
             unit=unit, target=target.target, value=target.value, as_of=today
@@ -81,7 +85,7 @@ def _target_result_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offe
         yield Offer(result, cycle.frame.subject, input_fields)
 
 
-def _good_practice_example_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
+def _available_good_practice_example_actions(cycle: Cycle, unit: str) -> Iterator[Offer]:
     """Yield the actions that report a new good example, update the unit's own, or adopt another unit's."""
     subject = cycle.frame.subject
     input_fields = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
@@ -98,7 +102,7 @@ def _good_practice_example_offers(cycle: Cycle, unit: str) -> Iterator[Offer]:
         yield Offer(adopted, subject, frozenset({"done", "result", "figures", "evidence"}))
 
 
-def _inspection_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
+def _available_inspection_actions(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
     """
     Yield the actions that record an inspection's result or report that a shortcoming was fixed.
 
@@ -128,7 +132,9 @@ def _inspection_offers(cycle: Cycle, unit: str, today: date) -> Iterator[Offer]:
             yield Offer(fix, subject, frozenset({"done", "evidence"}), until, owed=owed)
 
 
-def _inspection_plan_offers(cycle: Cycle, members: tuple[str, ...], today: date) -> Iterator[Offer]:
+def _available_inspection_plan_actions(
+    cycle: Cycle, members: tuple[str, ...], today: date
+) -> Iterator[Offer]:
     """Yield the action that plans the next inspection, prefilled with one member inspecting another."""
     input_fields = frozenset(p.InspectionPlanned.model_fields) - {"inspection"}
     for lead, other in pairwise(members[:2]):
@@ -146,15 +152,15 @@ def _inspection_plan_offers(cycle: Cycle, members: tuple[str, ...], today: date)
         )
 
 
-def _chair_offers(
+def _available_chair_actions(
     cycle: Cycle, before: Cycle, members: tuple[str, ...], until: Deadline | None, today: date
 ) -> Iterator[Offer]:
     """Yield the chair's actions: launch the movement, draft and submit the pledge, revise targets, plan inspections."""
     subject = cycle.frame.subject
     launched = p.MovementLaunched(theme=TEXT, contents=())
     yield Offer(launched, subject, frozenset({"theme", "contents", "waves", "place"}))
-    yield _draft_offer(cycle, before, members, until)
-    yield from _inspection_plan_offers(cycle, members, today)
+    yield _available_draft_action(cycle, before, members, until)
+    yield from _available_inspection_plan_actions(cycle, members, today)
     for name in cycle.examples:
         followed = p.ExampleFollowed(example=name, stage="noted", note=TEXT)
         yield Offer(followed, subject, frozenset({"stage", "note"}))
@@ -170,7 +176,7 @@ def _chair_offers(
         yield Offer(revised, subject, frozenset({"value", "reason"}))
 
 
-def _draft_offer(
+def _available_draft_action(
     cycle: Cycle, before: Cycle, members: tuple[str, ...], until: Deadline | None
 ) -> Offer:
     """
@@ -180,7 +186,7 @@ def _draft_offer(
     """
     input_fields = frozenset({"theme", "text", "targets", "until"})
     base = cycle.draft or before.draft
-    version = cycle.version + 1
+    version = cycle.pledge_version + 1
     if base is None:
         target = p.TargetV2(
             target="chi-tieu-1", name_vi=TEXT, measure=TEXT, value=Decimal(0), sense="at-least"
@@ -197,4 +203,4 @@ def _draft_offer(
         if cycle.draft is None:
             changed["until"] = None
         draft = base.data.model_copy(update=changed)
-    return Offer(draft, cycle.frame.subject, input_fields, until, owed=cycle.version == 0)
+    return Offer(draft, cycle.frame.subject, input_fields, until, owed=cycle.pledge_version == 0)

@@ -22,12 +22,12 @@ from thidua.deciding import (
     View,
     state_fault,
 )
-from thidua.deciding.deadlines import late_fault
+from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.registry import (
     Frame,
     Registry,
     local_day,
-    regulation_of,
+    regulation_in_force,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -40,7 +40,7 @@ def judge_draft(
     registry, version = view.registry(cycle.frame.subject), view.version
     if cycle.opened is not None and (refusal := _check_pledge_replaceable(cycle, view)):
         return refusal
-    current = cycle.version
+    current = cycle.pledge_version
     if data.version != current + 1:
         return state_fault(Fact.DRAFT_VERSION(current), Fact.PLEDGE_VERSION(current + 1))
     names = [target.target for target in data.targets]
@@ -99,7 +99,7 @@ def judge_signature_or_decline(
         )
     if is_roll_final and data.unit not in opened.members:
         return Refused(Code.NOT_ON_ROLL, {"unit": data.unit})
-    if data.unit in cycle.answered:
+    if data.unit in cycle.responded_units:
         return Refused(Code.SIGNED_ALREADY, {"unit": data.unit})
     if cycle.concluded or units_yet_to_answer(cycle, registry, local_day(rx), version) - {
         data.unit
@@ -131,8 +131,8 @@ def judge_submission(
         return Refused(
             Code.PLEDGE_TEXT_DIFFERS, {"given": data.version, "expected": cycle.opened.version}
         )
-    regulation = regulation_of(registry, cycle.frame)
-    return late_fault(regulation, "pledge_sent", local_day(rx)) or Recorded()
+    regulation = regulation_in_force(registry, cycle.frame)
+    return missed_deadline_refusal(regulation, "pledge_sent", local_day(rx)) or Recorded()
 
 
 def _original_deadline(cycle: Cycle, registry: Registry) -> Deadline | None:
@@ -141,7 +141,7 @@ def _original_deadline(cycle: Cycle, registry: Registry) -> Deadline | None:
 
     An extension must not make the cluster wait longer for its members' signatures.
     """
-    regulation = regulation_of(registry, Frame(cycle.frame.subject))
+    regulation = regulation_in_force(registry, Frame(cycle.frame.subject))
     return None if regulation is None else regulation.deadlines.pledge_sent
 
 
@@ -154,7 +154,7 @@ def _check_pledge_in_force(
     From version 3 of the decision rules, a pledge that is still open for signing counts as in force once its
     submission deadline has passed.
     """
-    if cycle.in_force:
+    if cycle.is_pledge_in_force:
         return None
     deadline = _original_deadline(cycle, registry) if version >= REVISED_RULES else None
     if cycle.opened is not None and deadline is not None and deadline.days_late(local_day(rx)):

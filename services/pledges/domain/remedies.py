@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, cast
 
 from services.pledges.domain.state import Cycle, cycle_without_item
 from thidua.contracts import pledges as p
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.corrections import check_withdrawer, unknown_item
+from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
@@ -23,11 +23,11 @@ def judge_withdrawal(
 
     The event must still be in force. It cannot be withdrawn if the ranking or a later event depends on it.
     """
-    item = cast("EventData", withdrawn(data))
-    if refusal := check_withdrawer(event, item, roles):
+    item = cast("EventData", withdrawn_event_data(data))
+    if refusal := check_publisher_may_withdraw(event, item, roles):
         return refusal
     if cycle_without_item(cycle, item) is None:
-        return unknown_item(item)
+        return unknown_item_refusal(item)
     match item:
         case p.PledgeSigned() | p.PledgeDeclined() | p.ExampleAdopted():
             return check_scoring_open(cycle) or Recorded()

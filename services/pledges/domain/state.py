@@ -12,7 +12,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import omit, replace
@@ -78,19 +78,19 @@ class Cycle:
     scoring_closed: bool = False
 
     @property
-    def in_force(self) -> bool:
+    def is_pledge_in_force(self) -> bool:
         """Whether the pledge is in force: every member has answered, or it was submitted to the authority."""
         return self.concluded or self.sent
 
     @property
-    def version(self) -> int:
+    def pledge_version(self) -> int:
         """The version number of the pledge opened for signing, or of the latest draft if none is open; 0 without a draft."""
         if self.opened is not None:
             return self.opened.version
         return 0 if self.draft is None else self.draft.data.version
 
     @property
-    def term(self) -> tuple[int, int]:
+    def pledge_year_range(self) -> tuple[int, int]:
         """The first and the last year covered by the opened pledge."""
         if isinstance(self.opened, p.PledgeContinued):
             return self.opened.first, self.opened.until
@@ -98,7 +98,7 @@ class Cycle:
         return year, (self.draft.data.until if self.draft is not None else None) or year
 
     @property
-    def answered(self) -> frozenset[str]:
+    def responded_units(self) -> frozenset[str]:
         """The units that have signed or declined the pledge."""
         return frozenset((*self.signed, *self.declined))
 
@@ -128,7 +128,7 @@ def cycle_with_targets(view: View[Cycle], subject: str) -> Cycle:
     return replace(cycle, targets=targets)
 
 
-def evolve(cycle: Cycle, event: Event) -> Cycle:
+def evolve_cycle_state(cycle: Cycle, event: Event) -> Cycle:
     """Return the state of *cycle* after applying the recorded *event*, without validating it again."""
     frame = evolve_frame(cycle.frame, event)
     if frame is not cycle.frame:
@@ -136,7 +136,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     if event.subject != cycle.frame.subject:
         return cycle
     if isinstance(event.data, Withdrawal):
-        item = withdrawn(event.data)
+        item = withdrawn_event_data(event.data)
         return (None if item is None else cycle_without_item(cycle, item)) or cycle
     if event.correction is not None:
         cycle = _undo_corrected_event(cycle, event.data)

@@ -11,48 +11,52 @@ from services.portal.api.responses import Answer
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.progress import Board
-from services.reporting.projections.awards import Awards, awards_of
+from services.reporting.projections.awards import Awards, read_awards
 from services.reporting.projections.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
-    ballots_of,
-    nominations_of,
+    list_ballots,
+    list_nominations,
 )
-from services.reporting.projections.board import board
-from services.reporting.projections.classes import Classes, classes_of
-from services.reporting.projections.commendations import Commendation, commendations_of
-from services.reporting.projections.conferences import Conference, conferences_of
+from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.classes import Classes, read_performance_classes
+from services.reporting.projections.commendations import Commendation, list_commendations
+from services.reporting.projections.conferences import Conference, list_conferences
 from services.reporting.projections.cycles import (
     Cycle,
     Milestone,
     all_cycles,
-    cycle_of,
-    milestones_of,
+    find_cycle,
+    list_milestones,
 )
-from services.reporting.projections.dossiers import Dossier, dossiers_of
-from services.reporting.projections.eligibility import EligibilityResult, eligibility
-from services.reporting.projections.examples import GoodExample, examples_of, filter_examples
-from services.reporting.projections.inspections import Inspection, inspections_of
-from services.reporting.projections.officers import Officers, officers_of
+from services.reporting.projections.dossiers import Dossier, list_dossiers
+from services.reporting.projections.eligibility import EligibilityResult, list_eligibility_results
+from services.reporting.projections.examples import (
+    GoodExample,
+    filter_examples,
+    list_good_practice_examples,
+)
+from services.reporting.projections.inspections import Inspection, list_inspections
+from services.reporting.projections.officers import Officers, read_officers
 from services.reporting.projections.outdated import OutdatedResult, outdated_results
-from services.reporting.projections.pledge_queries import Pledge, pledge
-from services.reporting.projections.ranking import Ranking, ranking
-from services.reporting.projections.records import Record, records_of
-from services.reporting.projections.rules import Rulebook, rulebook
+from services.reporting.projections.pledge_queries import Pledge, find_pledge
+from services.reporting.projections.ranking import Ranking, find_ranking
+from services.reporting.projections.records import Record, read_paper_records
+from services.reporting.projections.rules import Rulebook, find_rulebook
 from services.reporting.projections.score_queries import (
     EvidenceFile,
     Scores,
-    evidence_of,
-    scores,
+    list_evidence_files,
+    read_unit_scores,
 )
 from services.reporting.projections.secret_queries import (
     SecretElection,
     TrackedVote,
     TrusteeShare,
-    key_generation,
-    secret_election,
-    trackers_of,
+    find_secret_election,
+    list_key_generation_messages,
+    list_vote_trackers,
 )
 from services.reporting.projections.tracker_search import (
     MIN_PREFIX_LENGTH,
@@ -60,7 +64,7 @@ from services.reporting.projections.tracker_search import (
     find_tracker,
     parse_tracker_prefix,
 )
-from services.reporting.projections.unit_queries import unit as unit_of
+from services.reporting.projections.unit_queries import find_unit
 from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:
@@ -72,14 +76,14 @@ YEAR: Final = "/{authority}/{cluster}/{year}"
 CycleQuery: TypeAlias = "Callable[[str, Callable[[ReadSnapshot], Any]], Answer[Any]]"
 
 
-def cycle_api(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:
+def build_cycle_router(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:
     """Return the routes under ``/v1/cycles``."""
     routes = APIRouter(prefix="/cycles")
 
-    def ask(cycle: str, question: Callable[[ReadSnapshot], Any]) -> Answer[Any]:
-        with moments.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
-            data, records = question(read), records_of(read, cycle)
+    def query_cycle(cycle: str, question: Callable[[ReadSnapshot], Any]) -> Answer[Any]:
+        with moments.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            data, records = question(read), read_paper_records(read, cycle)
             cited = set(_cited_positions(to_jsonable_python(data))) if records else set()
             return Answer(
                 position=read.position,
@@ -91,12 +95,12 @@ def cycle_api(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:
     @routes.get("", summary="Các năm thi đua / cycles")
     def cycles() -> Answer[list[Cycle]]:
         """List all cycles, newest first."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             return Answer(position=read.position, sandbox=sandbox, data=all_cycles(read))
 
-    _add_overview_routes(routes, ask)
-    _add_score_and_pledge_routes(routes, ask)
-    _add_conference_routes(routes, ask)
+    _add_overview_routes(routes, query_cycle)
+    _add_score_and_pledge_routes(routes, query_cycle)
+    _add_conference_routes(routes, query_cycle)
     return routes
 
 
@@ -116,34 +120,34 @@ def _add_overview_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     @routes.get(YEAR, summary="Một năm thi đua / one cycle")
     def one(cycle: given.Cycle) -> Answer[Cycle]:
         """Return a cycle with the times at which it was opened and closed."""
-        return query_cycle(cycle, lambda read: cycle_of(read, cycle))
+        return query_cycle(cycle, lambda read: find_cycle(read, cycle))
 
     @routes.get(f"{YEAR}/board", summary="Bảng theo dõi / the board")
     def board_of(cycle: given.Cycle) -> Answer[Board]:
         """Return each unit's status per step (done, late, open or missed), and the next steps with their deadlines."""
-        return query_cycle(cycle, lambda read: board(read, cycle))
+        return query_cycle(cycle, lambda read: read_progress_board(read, cycle))
 
     @routes.get(f"{YEAR}/milestones", summary="Các mốc đã qua / milestones")
     def milestones(cycle: given.Cycle) -> Answer[list[Milestone]]:
         """List the milestones that the cluster has reached, in their usual order."""
-        return query_cycle(cycle, lambda read: milestones_of(read, cycle))
+        return query_cycle(cycle, lambda read: list_milestones(read, cycle))
 
     @routes.get(f"{YEAR}/records", summary="Nội dung nhập thay / records from paper")
     def records(cycle: given.Cycle) -> Answer[list[Record]]:
         """List the events that were recorded from paper, with the recorder, the source document and any dispute."""
-        return query_cycle(cycle, lambda read: list(records_of(read, cycle).values()))
+        return query_cycle(cycle, lambda read: list(read_paper_records(read, cycle).values()))
 
     @routes.get(f"{YEAR}/rulebook", summary="Quy chế và bảng điểm / the rulebook")
     def rulebook_of(cycle: given.Cycle, version: given.Version = None) -> Answer[Rulebook | None]:
         """Return the scoring table and voting rules (latest version by default), or null if none is adopted."""
         return query_cycle(
-            cycle, lambda read: _require_version(rulebook(read, cycle, version), version)
+            cycle, lambda read: _require_version(find_rulebook(read, cycle, version), version)
         )
 
     @routes.get(f"{YEAR}/officers", summary="Cụm trưởng, Cụm phó / chair and deputy")
     def officers(cycle: given.Cycle) -> Answer[Officers]:
         """Return the cycle's officers and how each was appointed."""
-        return query_cycle(cycle, lambda read: officers_of(read, cycle))
+        return query_cycle(cycle, lambda read: read_officers(read, cycle))
 
 
 def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
@@ -151,21 +155,21 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
     def ranking_of(cycle: given.Cycle, version: given.Version = None) -> Answer[Ranking | None]:
         """Return each unit's points, adjustments, total and rank with reasons, or null if there is no ranking yet."""
         return query_cycle(
-            cycle, lambda read: _require_version(ranking(read, cycle, version), version)
+            cycle, lambda read: _require_version(find_ranking(read, cycle, version), version)
         )
 
     @routes.get(f"{YEAR}/classes", summary="Xếp loại đơn vị / classes of units")
     def classes(cycle: given.Cycle) -> Answer[Classes | None]:
         """Return each unit's rating class, assigned by points or by decision, or null if the cluster uses no classes."""
-        return query_cycle(cycle, lambda read: classes_of(read, cycle))
+        return query_cycle(cycle, lambda read: read_performance_classes(read, cycle))
 
     @routes.get(f"{YEAR}/scores/{{code}}", summary="Điểm của một đơn vị / a unit's scores")
     def scores_of(cycle: given.Cycle, code: given.Code) -> Answer[Scores]:
         """Return a unit's self-assessed and current points per criterion, with the reasons for changes."""
 
         def query_scores(read: ReadSnapshot) -> Scores:
-            require_found(unit_of(read, code), code)
-            return scores(read, cycle, code)
+            require_found(find_unit(read, code), code)
+            return read_unit_scores(read, cycle, code)
 
         return query_cycle(cycle, query_scores)
 
@@ -174,8 +178,8 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
         """List a unit's evidence files, with whether each is stored and where else it is used."""
 
         def query_evidence_files(read: ReadSnapshot) -> list[EvidenceFile]:
-            require_found(unit_of(read, code), code)
-            return evidence_of(read, cycle, code)
+            require_found(find_unit(read, code), code)
+            return list_evidence_files(read, cycle, code)
 
         return query_cycle(cycle, query_evidence_files)
 
@@ -186,7 +190,7 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
 
         Each target includes its revisions and reported results.
         """
-        return query_cycle(cycle, lambda read: pledge(read, cycle))
+        return query_cycle(cycle, lambda read: find_pledge(read, cycle))
 
     @routes.get(f"{YEAR}/examples", summary="Điển hình tiên tiến / good examples")
     def examples(
@@ -194,35 +198,36 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
     ) -> Answer[list[GoodExample]]:
         """List the good examples, with their place, results, follow-up and the units that adopted them."""
         return query_cycle(
-            cycle, lambda read: filter_examples(examples_of(read, cycle), field, place)
+            cycle,
+            lambda read: filter_examples(list_good_practice_examples(read, cycle), field, place),
         )
 
     @routes.get(f"{YEAR}/inspections", summary="Kiểm tra phong trào / inspections of the movement")
     def inspections(cycle: given.Cycle) -> Answer[list[Inspection]]:
         """List the inspections, with their participants, findings, recommendations and follow-up."""
-        return query_cycle(cycle, lambda read: inspections_of(read, cycle))
+        return query_cycle(cycle, lambda read: list_inspections(read, cycle))
 
 
 def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     @routes.get(f"{YEAR}/conferences", summary="Hội nghị / conferences")
     def conferences(cycle: given.Cycle) -> Answer[list[Conference]]:
         """List the conferences, with their times, attendance, counting board and minutes."""
-        return query_cycle(cycle, lambda read: conferences_of(read, cycle))
+        return query_cycle(cycle, lambda read: list_conferences(read, cycle))
 
     @routes.get(f"{YEAR}/nominations", summary="Giới thiệu / nominations")
     def nominations(cycle: given.Cycle) -> Answer[list[dict[str, Any]]]:
         """List the nominations, with nominee, title or office, and nominator."""
-        return query_cycle(cycle, lambda read: nominations_of(read, cycle))
+        return query_cycle(cycle, lambda read: list_nominations(read, cycle))
 
     @routes.get(f"{YEAR}/eligibility", summary="Điều kiện xét / eligibility")
     def eligibility_of(cycle: given.Cycle) -> Answer[list[EligibilityResult]]:
         """List each unit's eligibility per title, with the rule, fact and event behind every finding."""
-        return query_cycle(cycle, lambda read: eligibility(read, cycle))
+        return query_cycle(cycle, lambda read: list_eligibility_results(read, cycle))
 
     @routes.get(f"{YEAR}/ballots", summary="Bỏ phiếu / ballots")
     def ballots(cycle: given.Cycle) -> Answer[list[Ballot]]:
         """List the ballots, with the numbers of ballot papers, the votes, the threshold and the outcome."""
-        return query_cycle(cycle, lambda read: ballots_of(read, cycle))
+        return query_cycle(cycle, lambda read: list_ballots(read, cycle))
 
     @routes.get(f"{YEAR}/ballots/{{ballot}}", summary="Một cuộc bỏ phiếu / one ballot")
     def ballot_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[BallotDetails]:
@@ -237,7 +242,7 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     def election_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[SecretElection]:
         """Return the data that voter and trustee clients need: fingerprint, exact texts, credentials and progress."""
         return query_cycle(
-            cycle, lambda read: require_found(secret_election(read, cycle, ballot), ballot)
+            cycle, lambda read: require_found(find_secret_election(read, cycle, ballot), ballot)
         )
 
     @routes.get(
@@ -246,7 +251,7 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     def trackers(cycle: given.Cycle, ballot: given.Slug) -> Answer[list[TrackedVote]]:
         """List the tracker (fingerprint) of every encrypted vote in a secret ballot, and whether the vote counts."""
         return query_cycle(
-            cycle, lambda read: require_found(trackers_of(read, cycle, ballot), ballot)
+            cycle, lambda read: require_found(list_vote_trackers(read, cycle, ballot), ballot)
         )
 
     @routes.get(
@@ -273,7 +278,8 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     def keys_of(cycle: given.Cycle, ballot: given.Slug) -> Answer[list[TrusteeShare]]:
         """List the data that each trustee of a secret ballot published in each round of key generation."""
         return query_cycle(
-            cycle, lambda read: require_found(key_generation(read, cycle, ballot), ballot)
+            cycle,
+            lambda read: require_found(list_key_generation_messages(read, cycle, ballot), ballot),
         )
 
     @routes.get(f"{YEAR}/outdated", summary="Kết quả cần xem lại / outdated results")
@@ -284,7 +290,7 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     @routes.get(f"{YEAR}/awards", summary="Đề nghị và khen thưởng / proposals and awards")
     def awards(cycle: given.Cycle) -> Answer[Awards]:
         """Return the award proposals, the decisions and the current reward amounts."""
-        return query_cycle(cycle, lambda read: awards_of(read, cycle))
+        return query_cycle(cycle, lambda read: read_awards(read, cycle))
 
     @routes.get(
         f"{YEAR}/commendations",
@@ -292,12 +298,12 @@ def _add_conference_routes(routes: APIRouter, query_cycle: CycleQuery) -> None:
     )
     def commendations(cycle: given.Cycle) -> Answer[list[Commendation]]:
         """List the ad hoc and thematic commendations proposed, their decisions and how soon they were published."""
-        return query_cycle(cycle, lambda read: commendations_of(read, cycle))
+        return query_cycle(cycle, lambda read: list_commendations(read, cycle))
 
     @routes.get(f"{YEAR}/dossiers", summary="Hồ sơ / dossiers")
     def dossiers(cycle: given.Cycle) -> Answer[list[Dossier]]:
         """List the award dossiers with their processing history, and the units' and the authority's deadlines in working days."""
-        return query_cycle(cycle, lambda read: dossiers_of(read, cycle))
+        return query_cycle(cycle, lambda read: list_dossiers(read, cycle))
 
 
 def _require_version(value: Any, version: int | None) -> Any:

@@ -7,10 +7,10 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter
 
 from services.portal.api.responses import Answer
-from services.portal.documents.counting_minutes import CountingMinutes, counting_minutes
+from services.portal.documents.counting_minutes import CountingMinutes, build_counting_minutes
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.cycles import cycle_of
+from services.reporting.projections.cycles import find_cycle
 
 if TYPE_CHECKING:
     from services.portal.documents.ballot_archives import BallotArchiveCache
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 _YEAR: Final = "{authority}/{cluster}/{year}"
 
 
-def document_api(
+def build_document_router(
     moments: ReadModelProvider, boxes: BallotArchiveCache, *, sandbox: bool
 ) -> APIRouter:
     """Return the route of the draft counting minutes, under ``/cycles``."""
@@ -31,9 +31,9 @@ def document_api(
     )
     def minutes(cycle: given.Cycle, ballot: given.Slug) -> Answer[CountingMinutes]:
         """Return the draft minutes: times, counters, quorum, figures, results and, for a secret ballot, its ballot box."""
-        with moments.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
-            data = require_found(counting_minutes(read, boxes, cycle, ballot), ballot)
+        with moments.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            data = require_found(build_counting_minutes(read, boxes, cycle, ballot), ballot)
             return Answer(position=read.position, sandbox=sandbox, data=data)
 
     return routes

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from services.portal.sealed_entries import SealedEntry, sealed_entry
+from services.portal.sealed_entries import SealedEntry, read_archived_entry_with_proof
 from services.reporting.projections.timeline import TimelineEntry, find_timeline_entry
 from thidua.client.receipts import parse_receipt
 from thidua.errors import RejectError
@@ -71,7 +71,7 @@ def check_receipt(read: ReadSnapshot, archive: SealedLog, text: str) -> CheckedR
     entry = find_timeline_entry(read, event=claim.hash)
     if entry is None:
         return CheckedReceipt("unknown", claim)
-    sealed = sealed_entry(archive, entry.position)
+    sealed = read_archived_entry_with_proof(archive, entry.position)
     moved = claim.position not in (None, entry.position)
     mismatch = sealed is not None and claim.entry_hash not in (None, sealed.entry_hash)
     mismatch = mismatch or claim.tracker not in (None, entry.facts.get("tracker"))

@@ -62,13 +62,15 @@ class Counted(BaseModel):
     said: int
 
 
-def _problem(description: str) -> dict[str, Any]:
+def _openapi_problem_response(description: str) -> dict[str, Any]:
     content = {PROBLEM: {"schema": Problem.model_json_schema()}}
     return {"description": description, "content": content}
 
 
 ERROR_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
-    "4XX": _problem("Không tìm thấy / not found"),
-    503: _problem("Chưa có số liệu / no read models yet; try again after Retry-After"),
+    "4XX": _openapi_problem_response("Không tìm thấy / not found"),
+    503: _openapi_problem_response(
+        "Chưa có số liệu / no read models yet; try again after Retry-After"
+    ),
 }
 """The error responses that any endpoint may return."""

@@ -10,30 +10,29 @@ from fastapi import APIRouter, Depends, FastAPI, Query
 from fastapi.responses import PlainTextResponse, Response
 
 from services.archive.check_results import read_checks, status_indicators
-from services.portal.api.cycle_api import cycle_api
-from services.portal.api.documents import document_api
+from services.portal.api.cycle_api import build_cycle_router
+from services.portal.api.documents import build_document_router
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.api.responses import ERROR_RESPONSES, Answer, Counted, Listed
 from services.portal.history_cache import capture_as_of
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import NotFoundError, require_found
-from services.portal.sealed_entries import sealed_bytes
+from services.portal.sealed_entries import read_archived_entry_bytes
 from services.reporting.fingerprint import is_built_by_this_release
-from services.reporting.outcome import outcome
-from services.reporting.projections.corrections import Replacement, corrections_of
-from services.reporting.projections.cycles import cycle_of
+from services.reporting.outcome import read_cycle_outcome
+from services.reporting.projections.corrections import Replacement, list_corrections
+from services.reporting.projections.cycles import find_cycle
 from services.reporting.projections.keys import RegisteredKey, all_keys
 from services.reporting.projections.officers import Officers, officers_by_year
 from services.reporting.projections.parked import ParkedEntry, parked_entries
-from services.reporting.projections.refused import RefusedEvent, refused_at, refused_events
+from services.reporting.projections.refused import RefusedEvent, find_refused_event, refused_events
 from services.reporting.projections.timeline import (
     TimelineEntry,
     entries_by_outcome,
     find_timeline_entry,
     timeline_entries,
 )
-from services.reporting.projections.unit_queries import Unit, all_clusters, all_units
-from services.reporting.projections.unit_queries import unit as unit_of
+from services.reporting.projections.unit_queries import Unit, all_clusters, all_units, find_unit
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from thidua.tlog.proofs import prove
 
@@ -57,7 +56,10 @@ def add_api(
     _add_log_routes(routes, moments, sandbox=sandbox)
     _add_outcome_routes(routes, moments)
     _add_receipt_route(routes, moments, archive, sandbox=sandbox)
-    years = cycle_api(moments, sandbox=sandbox), document_api(moments, boxes, sandbox=sandbox)
+    years = (
+        build_cycle_router(moments, sandbox=sandbox),
+        build_document_router(moments, boxes, sandbox=sandbox),
+    )
     for router in (*years, routes):
         app.include_router(
             router, prefix="/v1", responses=ERROR_RESPONSES, dependencies=[Depends(capture_as_of)]
@@ -75,22 +77,22 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     @routes.get("/units", summary="Các đơn vị / units")
     def units() -> Answer[list[Unit]]:
         """List every unit ever registered, with its names, changes and memberships."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             by_code = sorted(all_units(read), key=attrgetter("unit"))
             return _wrap_in_envelope(read, by_code, sandbox=sandbox)
 
     @routes.get("/units/{code}", summary="Một đơn vị và lịch sử / one unit with its history")
     def unit(code: given.Code) -> Answer[Unit]:
         """Return a unit's name history, mergers, memberships and delegates."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             return _wrap_in_envelope(
-                read, require_found(unit_of(read, code), code), sandbox=sandbox
+                read, require_found(find_unit(read, code), code), sandbox=sandbox
             )
 
     @routes.get("/clusters", summary="Các cụm thi đua / clusters")
     def clusters() -> Answer[list[dict[str, Any]]]:
         """List all clusters with their names and memberships."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             by_code = sorted(all_clusters(read), key=itemgetter("authority", "cluster"))
             return _wrap_in_envelope(read, by_code, sandbox=sandbox)
 
@@ -100,7 +102,7 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     )
     def officers(authority: given.Code, cluster: given.Code) -> Answer[list[Officers]]:
         """List the chair and deputy of every year, newest first, and how each was appointed."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             known = {(one["authority"], one["cluster"]) for one in all_clusters(read)}
             if (authority, cluster) not in known:
                 raise NotFoundError(f"{authority}/{cluster}")
@@ -111,7 +113,7 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     @routes.get("/keys", summary="Các khóa ký / keys")
     def keys() -> Answer[list[RegisteredKey]]:
         """List every signing key ever registered, with its status and the latest event that it signed for each service."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             return _wrap_in_envelope(read, all_keys(read), sandbox=sandbox)
 
 
@@ -134,7 +136,7 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
     @routes.get("/timeline", summary="Dòng sự kiện / the timeline")
     def timeline(part: given.ListParameters) -> Listed[TimelineEntry]:
         """List descriptions of log entries, newest first, optionally filtered by subject, unit or type."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             data = timeline_entries(
                 read,
                 subject=part.subject,
@@ -148,7 +150,7 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
     @routes.get("/timeline/{position}", summary="Một mục của nhật ký / one entry")
     def entry(position: given.Position) -> Answer[TimelineEntry]:
         """Return the description of the log entry at a position."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             data = require_found(find_timeline_entry(read, position=position), position)
             return _wrap_in_envelope(read, data, sandbox=sandbox)
 
@@ -157,34 +159,34 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
         subject: Annotated[str, Query(pattern=given.SUBJECT, examples=["BVHTTDL/BGPB/2020"])],
     ) -> Answer[list[Replacement]]:
         """List the corrections and withdrawals in a cycle or registry, with the log entries that they replace."""
-        with moments.reading() as read:
-            return _wrap_in_envelope(read, corrections_of(read, subject), sandbox=sandbox)
+        with moments.open_snapshot() as read:
+            return _wrap_in_envelope(read, list_corrections(read, subject), sandbox=sandbox)
 
     @routes.get("/entries", summary="Số mục theo kết quả / entries by outcome")
     def entries() -> Answer[Counted]:
         """Return the numbers of recorded and refused entries."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             return _wrap_in_envelope(read, entries_by_outcome(read), sandbox=sandbox)
 
     @routes.get("/refused", summary="Sự kiện bị từ chối / refused events")
     def refused(part: given.ListParameters) -> Listed[RefusedEvent]:
         """List refused events without their content, newest first, optionally filtered by subject."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             data = refused_events(read, subject=part.subject, most=part.most, before=part.before)
             return build_list_response(read, "/v1/refused", part, data)
 
     @routes.get("/refused/{position}", summary="Một sự kiện bị từ chối / one refused event")
     def refused_one(position: given.Position) -> Answer[RefusedEvent]:
         """Return the reason that an event was refused and what its publisher can do."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             return _wrap_in_envelope(
-                read, require_found(refused_at(read, position), position), sandbox=sandbox
+                read, require_found(find_refused_event(read, position), position), sandbox=sandbox
             )
 
     @routes.get("/parked", summary="Mục để riêng / parked entries")
     def parked() -> Answer[list[ParkedEntry]]:
         """List the entries that could not be applied to the read models, with the reasons."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             return _wrap_in_envelope(read, parked_entries(read), sandbox=sandbox)
 
 
@@ -194,18 +196,18 @@ def _add_outcome_routes(routes: APIRouter, moments: ReadModelProvider) -> None:
         cycle: Annotated[str, Query(pattern=given.CYCLE, examples=["BVHTTDL/BGPB/2020"])],
     ) -> dict[str, Any]:
         """Return a cycle's ranking, ballots, awards and rewards, and the next year's officers and pledge."""
-        with moments.engine() as engine:
+        with moments.open_engine() as engine:
             with read_snapshot(engine) as read:
-                require_found(cycle_of(read, cycle), cycle)
-            return outcome(engine, cycle)
+                require_found(find_cycle(read, cycle), cycle)
+            return read_cycle_outcome(engine, cycle)
 
     @routes.get("/fingerprints", summary="Mã băm số liệu / fingerprints of the read models")
     def fingerprints_now(*, bound_to_log: bool = True) -> dict[str, Any]:
         """Return a SHA-256 hash per read model; ``bound_to_log=false`` excludes positions and event hashes."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             if not is_built_by_this_release(read):
                 raise NoReadModelsError
-            return moments.figures.of(read, bound_to_log=bound_to_log)._asdict()
+            return moments.figures.get_or_compute(read, bound_to_log=bound_to_log)._asdict()
 
 
 def _add_receipt_route(
@@ -216,7 +218,7 @@ def _add_receipt_route(
         hash: Annotated[str, Query(min_length=1, max_length=MAX_RECEIPT_LENGTH)],  # noqa: A002 - the query parameter's name
     ) -> Answer[dict[str, Any]]:
         """Check an event hash, receipt or signed event against the log: ``recorded``, ``refused`` or ``differs``."""
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             checked = check_receipt(read, archive, hash)
             entry = require_found(checked.entry, hash[:80])
             result = {"state": checked.state, "position": entry.position, "hash": entry.hash}
@@ -234,12 +236,12 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
         checkpoint = archive.checkpoint()
         sealed = checkpoint is not None and position <= checkpoint.size
         newest = require_found(checkpoint if sealed else None, position)
-        return PlainTextResponse(prove(archive.files(newest.size), position, newest).text)
+        return PlainTextResponse(prove(archive.tile_folder(newest.size), position, newest).text)
 
     @routes.get("/entries/{position}", summary="Byte của một mục / the bytes of one entry")
     def entry_bytes(position: given.Position) -> Response:
         """Return the exact bytes of an entry, which are hashed as a leaf of the Merkle tree."""
-        raw = require_found(sealed_bytes(archive, position), position)
+        raw = require_found(read_archived_entry_bytes(archive, position), position)
         return Response(raw, media_type="application/json")
 
     @routes.get("/checks", summary="Các lần tự kiểm / the service's own verifications")
@@ -251,7 +253,7 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
     @routes.get("/archive", summary="Kho lưu / the archive")
     def archive_now() -> dict[str, Any]:
         """Return the number of archived log entries and whether the write gate currently allows new events."""
-        gate, checkpoint = archive.gate(), archive.checkpoint()
+        gate, checkpoint = archive.read_gate_state(), archive.checkpoint()
         return {
             "position": checkpoint.size if checkpoint else 0,
             "root": checkpoint.root.hex() if checkpoint else None,

@@ -11,7 +11,7 @@ from fastapi.responses import JSONResponse, RedirectResponse
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.access.guard import problem_response
-from services.access.readers import Directory
+from services.access.readers import KeyDirectory
 from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering.errors import NotFoundError
 from services.portal.rendering.navigation import DECIDED_RESULTS, SIGN_IN
@@ -39,14 +39,14 @@ def access_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{_READ_TOKENS}", pages.read_tokens)
 
     @routes.get(f"{SIGN_IN}/phien")
-    def session() -> Response:
+    def confirm_session() -> Response:
         """Confirm a session. The guard answers instead if it is not valid."""
         return JSONResponse({}, headers=_NO_STORE)
 
     @routes.get(f"{SIGN_IN}/khoa/{{spki}}")
     def registered_key(spki: str) -> Response:
         """Return the registration of one public key, which its holder needs in order to sign a session."""
-        ledger = live.newest()
+        ledger = live.latest_snapshot()
         keys = [
             {"source": key.owner}
             | {name: getattr(key, name) for name in ("kid", "alg", "spki", "use", "status")}
@@ -71,14 +71,14 @@ class PortalGate:
             for language, prefix in (("vi", ""), ("en", "/en"))
         }
 
-    async def directory(self) -> Directory | None:
+    async def load_key_directory(self) -> KeyDirectory | None:
         """Return the registries, or ``None`` while the archive cannot be read."""
         try:
-            ledger = await asyncio.to_thread(self._live.newest)
+            ledger = await asyncio.to_thread(self._live.latest_snapshot)
         except ThiduaError:
             return None
         registries = [ledger.registry(code) for code in ledger.authorities()]
-        return Directory(registries, ledger.now(WallClock().now()))
+        return KeyDirectory(registries, ledger.now(WallClock().now()))
 
     async def render_denial(self, scope: Scope, document: dict[str, Any]) -> Response:
         """Show a browser the sign-in page at the address that it asked for; the home page leads to the results."""
@@ -109,19 +109,21 @@ class _AccessPages(DeskPages):
 
     def sign_in_page(self, *, in_place: bool, has_form: bool) -> Response:
         """Render the sign-in page; *in_place* means that it replaces a page, and *has_form* a submitted form."""
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             context = {"in_place": in_place, "has_form": has_form, "time": None}
-            return self.page("sign_in.html", SIGN_IN, read, self.live.newest(), **context)
+            return self.render_page(
+                "sign_in.html", SIGN_IN, read, self.live.latest_snapshot(), **context
+            )
 
     def read_tokens(self, code: str) -> Response:
         """Render an authority's valid read tokens and the form that issues another."""
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
             ledger, today = request.ledger, local_day(request.now)
             if not request.source.startswith("/authorities/"):
                 raise NotFoundError(code)
             issued = ledger.registry(code).read_tokens
-            return self.page(
+            return self.render_page(
                 "read_tokens.html",
                 f"{ROOT}/{code}/{_READ_TOKENS}",
                 read,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.desk.submissions import submissions_at
+from services.portal.desk.submissions import submissions_at_positions
 from services.reporting.projections.timeline import find_timeline_entry, timeline
 from thidua.contracts import CONTRACTS
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
 
 
-class Question(NamedTuple):
+class AnsweredEventTypes(NamedTuple):
     """The event types that an event answers, and the fields whose values the two share."""
 
     events: tuple[str, ...]
@@ -27,8 +27,8 @@ class Question(NamedTuple):
 
 def _questions_by_answer_type(
     *events: str, to: tuple[str, ...], by: tuple[str, ...]
-) -> dict[str, Question]:
-    return dict.fromkeys(events, Question(to, by))
+) -> dict[str, AnsweredEventTypes]:
+    return dict.fromkeys(events, AnsweredEventTypes(to, by))
 
 
 _DOSSIER: Final = ("dossier-submitted", "dossier-returned", "dossier-completed")
@@ -60,23 +60,25 @@ _CITING_FIELDS: Final = {
 def answered_submissions(live: LiveLedger, request: DeskRequest, task: Task) -> list[Submission]:
     """Return what a task answers, and what that answered in turn, oldest first."""
     subject = task.offer.subject
-    direct = list(_questions_of(live, request, subject, task.offer.data))
+    direct = list(_submissions_answered_by(live, request, subject, task.offer.data))
     earlier = (
         submission
         for question in direct
-        for submission in _questions_of(live, request, subject, question.data)
+        for submission in _submissions_answered_by(live, request, subject, question.data)
     )
     by_position = {submission.entry.position: submission for submission in (*direct, *earlier)}
     return [by_position[position] for position in sorted(by_position)]
 
 
-def _questions_of(
+def _submissions_answered_by(
     live: LiveLedger, request: DeskRequest, subject: str, answer: EventData
 ) -> Iterator[Submission]:
     read, formatter = request.read, request.formatter
     if field := _CITING_FIELDS.get(answer.word()):
         cited = find_timeline_entry(read, event=getattr(answer, field))
-        yield from submissions_at(live, read, formatter, [cited.position] if cited else [])
+        yield from submissions_at_positions(
+            live, read, formatter, [cited.position] if cited else []
+        )
     question = QUESTIONS.get(answer.word())
     if question is None:
         return
@@ -86,7 +88,9 @@ def _questions_of(
     rows = read.values(
         timeline, "position", subject=subject, type=types, outcome="recorded", **unit
     )
-    for submission in submissions_at(live, read, formatter, (position for (position,) in rows)):
+    for submission in submissions_at_positions(
+        live, read, formatter, (position for (position,) in rows)
+    ):
         values = {key: getattr(submission.data, key) for key in wanted}
         if submission.entry.replaced is None and values == wanted:
             yield submission

@@ -13,8 +13,8 @@ from services.portal.desk.batch_review import event_title, render_batch_review
 from services.portal.desk.batches import acceptable_tasks, add_tasks, find_batch
 from services.portal.desk.display_names import task_title
 from services.portal.desk.form_parsing import FieldError, format_input
-from services.portal.desk.form_validation import input_shapes
-from services.portal.desk.forms import FormBuilder, labels
+from services.portal.desk.form_validation import input_field_specs
+from services.portal.desk.forms import FormBuilder, iter_field_labels
 from services.portal.desk.initial_values import initial_input
 from services.portal.desk.request_context import (
     EDIT_FIELD,
@@ -48,7 +48,7 @@ def batch_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLe
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _BatchPages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}{PATH}", pages.form)
+        routes.add_api_route(f"{prefix}{ROOT}{PATH}", pages.show_form)
         routes.add_api_route(f"{prefix}{ROOT}{PATH}", pages.submit, methods=["POST"])
     return routes
 
@@ -56,10 +56,10 @@ def batch_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLe
 class _BatchPages(DeskPages):
     """The batch pages' handlers for one language."""
 
-    def form(self, code: given.Code, group: GroupName) -> Response:
+    def show_form(self, code: given.Code, group: GroupName) -> Response:
         """Render the shared fields and the list of tasks to select from."""
-        with self.moments.reading() as read:
-            context = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            context = self.build_request_context(code, read)
             selected = _find_batch(context, group)
             picked = acceptable_tasks(context.ledger, selected, context.now)
             return self._render_form(
@@ -72,8 +72,8 @@ class _BatchPages(DeskPages):
         return await asyncio.to_thread(self._handle_submission, code, group, typed)
 
     def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
-        with self.moments.reading() as read:
-            context = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            context = self.build_request_context(code, read)
             group, picked = _find_batch(context, name), typed.get(SELECTION_FIELD, ())
             at = submission_time(context, typed)
             if isinstance(at, FieldError):
@@ -91,8 +91,8 @@ class _BatchPages(DeskPages):
                 return self._render_form(context, group, typed, picked, result.faults)
             if result.refused_task is not None and result.refused is not None:
                 refused = {"code": result.refused.code, "facts": result.refused.facts}
-                detail = context.formatter.reason(refused)["detail"]
-                title = task_title(result.refused_task, context.names(result.refused_task))
+                detail = context.formatter.explain_refusal(refused)["detail"]
+                title = task_title(result.refused_task, context.display_names(result.refused_task))
                 fault = FieldError(SELECTION_FIELD, f"{title}: {detail}", f"{title}: {detail}")
                 return self._render_form(context, group, typed, picked, (fault,))
             title = event_title(group.tasks[0].offer.data.TYPE, self.language)
@@ -110,7 +110,7 @@ class _BatchPages(DeskPages):
     ) -> Response:
         english = context.formatter.english
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
-        names = context.names(group.tasks[0])
+        names = context.display_names(group.tasks[0])
         builder = FormBuilder(
             english,
             names.options,
@@ -121,9 +121,9 @@ class _BatchPages(DeskPages):
             names.hidden_fields,
             own=names.use_cluster_terms,
         )
-        fields = builder.fields(input_shapes(group.tasks[0]))
-        field_labels = dict(labels(fields))
-        response = self.page(
+        fields = builder.build_fields(input_field_specs(group.tasks[0]))
+        field_labels = dict(iter_field_labels(fields))
+        response = self.render_page(
             "batch_form.html",
             f"{ROOT}/{context.code}/cung-luc/{group.name}",
             context.read,
@@ -136,9 +136,9 @@ class _BatchPages(DeskPages):
                 (
                     task,
                     # The title of a year's opening names only the year, which all the tasks share.
-                    context.formatter.cycle(task.offer.subject)
-                    if task.event == "cycle-opened"
-                    else task_title(task, context.names(task)).partition(": ")[2],
+                    context.formatter.cycle_name(task.offer.subject)
+                    if task.event_name == "cycle-opened"
+                    else task_title(task, context.display_names(task)).partition(": ")[2],
                     task.name in picked,
                 )
                 for task in group.tasks

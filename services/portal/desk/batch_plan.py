@@ -13,8 +13,8 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.dry_run import run_event
-from services.reporting.projections.corrections import replacements_at
-from services.reporting.projections.timeline import recorded_with_id_prefix
+from services.reporting.projections.corrections import replacements_at_positions
+from services.reporting.projections.timeline import find_events_by_id_prefix
 from thidua.clock import format_instant
 from thidua.contracts import service_of
 from thidua.contracts.envelope import FormError, as_event, read_envelope
@@ -139,7 +139,7 @@ class BatchPlan:
             "source": self._request.source,
             "time": format_instant(self.at),
             "datacontenttype": "application/json",
-            "aud": self.ledger.origin,
+            "aud": self.ledger.log_name,
             "seq": 1,
             "prev": event_hash,
             **envelope,
@@ -170,8 +170,10 @@ class BatchPlan:
         """Return this signer's events of one type from earlier batches, by id without its number."""
         if (subject, wire_type) not in self._earlier:
             read, source = self._request.read, self._request.source
-            rows = recorded_with_id_prefix(read, source, subject, wire_type, _ID_PREFIX)
-            changes = replacements_at(read, [row.position for row in rows]) if rows else []
+            rows = find_events_by_id_prefix(read, source, subject, wire_type, _ID_PREFIX)
+            changes = (
+                replacements_at_positions(read, [row.position for row in rows]) if rows else []
+            )
             replaced = {change.original for change in changes}
             self._earlier[subject, wire_type] = {
                 stem: _EarlierEvent(

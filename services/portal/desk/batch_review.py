@@ -7,9 +7,9 @@ from base64 import b64encode
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.desk.display_names import Names
+from services.portal.desk.display_names import DisplayNames
 from services.portal.desk.field_specs import field_specs
-from services.portal.desk.personal_data import PersonalDataMatch, personal_data_in
+from services.portal.desk.personal_data import PersonalDataMatch, find_personal_data_in_text
 from services.portal.desk.request_context import ROOT
 from thidua.clock import format_instant
 from thidua.contracts import CONTRACTS
@@ -53,17 +53,17 @@ def render_batch_review(
     persons: dict[PersonalDataMatch, None] = {}
     for event in plan.events:
         envelope = event.envelope
-        lookup.note(envelope["subject"], "unit", envelope.get(_UNIT_ATTRIBUTE, ""))
+        lookup.look_up(envelope["subject"], "unit", envelope.get(_UNIT_ATTRIBUTE, ""))
         for spec, text in _iter_text_values(
             field_specs(CONTRACTS[envelope["type"]].data), envelope["data"]
         ):
-            lookup.note(envelope["subject"], _name_kind_of_field(spec), text)
+            lookup.look_up(envelope["subject"], _name_kind_of_field(spec), text)
             if spec.kind in {"line", "text"}:
                 label = request.formatter.t(spec.words.vi, spec.words.en)
-                for found in personal_data_in(text):
+                for found in find_personal_data_in_text(text):
                     persons[PersonalDataMatch(label, found)] = None
     fields = {name: _describe_fields(request, field_specs(CONTRACTS[name].data)) for name in counts}
-    return pages.page(
+    return pages.render_page(
         template,
         f"{ROOT}/{request.code}/{back}",
         request.read,
@@ -164,7 +164,7 @@ class _NameLookup:
         self._request, self._plan = request, plan
         self._choices: dict[tuple[str, str], Mapping[str, str]] = {}
 
-    def note(self, subject: str, vocabulary: str, code: str) -> None:
+    def look_up(self, subject: str, vocabulary: str, code: str) -> None:
         """Look up the name of a subject and of one code used under it."""
         authority, _, cycle = subject.partition("/")
         registry, formatter = self._plan.ledger.registry(authority), self._request.formatter
@@ -178,7 +178,9 @@ class _NameLookup:
             # The read models do not know the units that the batch itself registers.
             name = registry.units[code].names[-1].short_vi
         else:
-            names = Names(self._plan.ledger, self._request.read, formatter, subject, self._plan.at)
+            names = DisplayNames(
+                self._plan.ledger, self._request.read, formatter, subject, self._plan.at
+            )
             if (subject, vocabulary) not in self._choices:
                 self._choices[subject, vocabulary] = names.options(vocabulary)
             name = self._choices[subject, vocabulary].get(code) or names.label(vocabulary, code)

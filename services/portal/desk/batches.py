@@ -57,9 +57,9 @@ def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
     """Return the batches that can be formed from the open *tasks*."""
     batches: dict[str, list[Task]] = {}
     for task in tasks:
-        if task.event in _BATCHABLE_EVENTS:
+        if task.event_name in _BATCHABLE_EVENTS:
             year = task.offer.subject.rpartition("/")[2]
-            batches.setdefault(f"{task.event}.{year}", []).append(task)
+            batches.setdefault(f"{task.event_name}.{year}", []).append(task)
     return tuple(
         Batch(name, tuple(members)) for name, members in batches.items() if len(members) > 1
     )
@@ -106,8 +106,8 @@ def add_tasks(
             return BatchResult(faults=filled.faults)
         # The task is open, so an identical event in the log belongs to an earlier occasion.
         occasion = str(plan.ledger.position)
-        refused = filled.refused or plan.add(
-            filled.event.subject, filled.event.parsed(), occasion=occasion
+        refused = filled.refusal or plan.add(
+            filled.event.subject, filled.event.parse_data(), occasion=occasion
         )
         if refused is not None:
             return BatchResult(refused=refused, refused_task=task)

@@ -8,9 +8,9 @@ from datetime import date, timedelta
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.portal.rendering.paging import ListPage, paginate
-from services.reporting.authority_work import waiting_work
+from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.name_order import name_key
-from services.reporting.projections.board import boards, reached_milestones
+from services.reporting.projections.board import reached_milestones, read_progress_boards
 from services.reporting.projections.cycles import Cycle, cycles
 from services.reporting.projections.units import clusters
 from services.reporting.stages import cycle_stages
@@ -91,7 +91,10 @@ class OverdueCache:
         key = (read.generation, read.position, read.is_earlier, local_day(request.now), subjects)
         cached_key, flags = self._latest
         if key != cached_key:
-            flags = [_has_overdue_step(board) for board in boards(read, subjects, request.now)]
+            flags = [
+                _has_overdue_step(board)
+                for board in read_progress_boards(read, subjects, request.now)
+            ]
             self._latest = key, flags
         return [row for row, is_overdue in zip(rows, flags, strict=True) if is_overdue]
 
@@ -110,7 +113,9 @@ def cluster_overview(
     """Return the overview of a year, by default the current one. Clusters that wait for the authority come first."""
     today, read = local_day(request.now), request.read
     known = [Cycle(*row) for row in read.values(cycles, *Cycle.__slots__, authority=request.code)]
-    work = waiting_work(read, [cycle for cycle in known if cycle.year >= today.year - YEARS])
+    work = count_pending_authority_tasks(
+        read, [cycle for cycle in known if cycle.year >= today.year - YEARS]
+    )
     waiting = Counter(cycle.year for cycle in known if cycle.cycle in work)
     year = year or _default_year(known, waiting, today.year)
     rows = _cluster_rows(request, year, known, work)
@@ -179,7 +184,7 @@ def _matches_state_filter(row: ClusterRow, state: StateFilter) -> bool:
 def _add_progress_to_rows(
     request: DeskRequest, rows: Sequence[ClusterRow]
 ) -> list[ClusterProgress]:
-    found = boards(request.read, [row.cycle for row in rows], request.now)
+    found = read_progress_boards(request.read, [row.cycle for row in rows], request.now)
     results = []
     for row, board in zip(rows, found, strict=True):
         stages = cycle_stages(board, reached_milestones(request.read, row.cycle))

@@ -7,21 +7,21 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.secret_drafts import ELECTION_DRAFTED
 from services.portal.desk.secret_setup import ballot_setups
-from services.reporting.projections.awards import awards_of
+from services.reporting.projections.awards import read_awards
 from services.reporting.projections.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
-    ballots_of,
-    nominations_of,
+    list_ballots,
+    list_nominations,
 )
-from services.reporting.projections.conferences import Conference, conferences_of
-from services.reporting.projections.eligibility import EligibilityResult, eligibility
+from services.reporting.projections.conferences import Conference, list_conferences
+from services.reporting.projections.eligibility import EligibilityResult, list_eligibility_results
 from services.reporting.projections.leadership import ActingOfficers, acting_officers
-from services.reporting.projections.organisations import organisation
-from services.reporting.projections.pledge_queries import Pledge, pledge
-from services.reporting.projections.ranking import ranking
-from services.reporting.projections.rules import rulebook
+from services.reporting.projections.organisations import find_cluster_organisation
+from services.reporting.projections.pledge_queries import Pledge, find_pledge
+from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.rules import find_rulebook
 from thidua.contracts.base import next_year
 from thidua.deciding.registry import heirs
 
@@ -111,27 +111,27 @@ class ConferenceView:
     year: int
 
     @property
-    def attending(self) -> int:
+    def attendee_count(self) -> int:
         """The number of members attending in person or remotely."""
         conference = self.conference
         return 0 if conference is None else len(conference.present) + len(conference.remote)
 
     @property
-    def now(self) -> BallotDetails | None:
+    def current_ballot(self) -> BallotDetails | None:
         """The current ballot: the open one, or else the most recent."""
         ballots = [full for matter in self.matters for full in matter.ballots]
         ballots.sort(key=lambda full: (full.ballot.state == "open", full.ballot.position))
         return ballots[-1] if ballots else None
 
     @property
-    def decided(self) -> list[Ballot]:
+    def decided_ballots(self) -> list[Ballot]:
         """The decided ballots, in log order."""
         ballots = (item.ballot for matter in self.matters for item in matter.ballots)
         return sorted(
             (item for item in ballots if item.state == "decided"), key=lambda item: item.position
         )
 
-    def counting(self, full: BallotDetails) -> list[str]:
+    def units_available_to_count(self, full: BallotDetails) -> list[str]:
         """
         Return the units that can supply someone to do the next count of a paper ballot.
 
@@ -149,12 +149,12 @@ class ConferenceView:
 def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) -> ConferenceView:
     """Return the view of a cycle's latest conference; *members* are the cluster's current units."""
     year = int(cycle.rpartition("/")[2])
-    conferences = conferences_of(read, cycle)
-    rules, ranked = rulebook(read, cycle), ranking(read, cycle)
+    conferences = list_conferences(read, cycle)
+    rules, ranked = find_rulebook(read, cycle), find_ranking(read, cycle)
     voting = None if rules is None else rules.rules.voting
-    verdicts = eligibility(read, cycle)
-    nominations = nominations_of(read, cycle)
-    full = [ballot_details(read, cycle, item.ballot) for item in ballots_of(read, cycle)]
+    verdicts = list_eligibility_results(read, cycle)
+    nominations = list_nominations(read, cycle)
+    full = [ballot_details(read, cycle, item.ballot) for item in list_ballots(read, cycle)]
     ballots = [item for item in full if item is not None and item.ballot.state != "void"]
     prepared = ballot_setups(read, cycle, members)
     matters = []
@@ -192,15 +192,15 @@ def conference_view(read: ReadSnapshot, cycle: str, members: tuple[str, ...]) ->
         None if ranked is None else ranked.version,
         tuple(matters),
         _titles_awarded_by_consensus(read, cycle),
-        pledge(read, next_year(cycle, year + 1)),
+        find_pledge(read, next_year(cycle, year + 1)),
         year,
     )
 
 
 def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, list[str]]:
     authority, cluster, year = cycle.split("/")
-    organised = organisation(read, cluster, int(year), authority)
-    proposed = awards_of(read, cycle).rows
+    organised = find_cluster_organisation(read, cluster, int(year), authority)
+    proposed = read_awards(read, cycle).rows
     return {
         title: [
             award.unit for award in proposed if award.award == title and award.order is not None
@@ -212,7 +212,11 @@ def _titles_awarded_by_consensus(read: ReadSnapshot, cycle: str) -> dict[str, li
 def is_conference_task(task: Task) -> bool:
     """Return whether a task is one that must be done during a cluster's conference."""
     data = task.offer.data
-    return task.event in _STEPS or hasattr(data, "ballot") or task.event == "nomination-submitted"
+    return (
+        task.event_name in _STEPS
+        or hasattr(data, "ballot")
+        or task.event_name == "nomination-submitted"
+    )
 
 
 def group_by_step(
@@ -226,13 +230,13 @@ def group_by_step(
     is_convened = view.conference is not None and view.conference.state != "closed"
     order = list(_STEPS)
     for task in sorted(
-        tasks, key=lambda item: order.index(item.event) if item.event in order else 0
+        tasks, key=lambda item: order.index(item.event_name) if item.event_name in order else 0
     ):
         data = task.offer.data
-        over = task.event in _BEFORE_VOTING and getattr(data, "about", "") in settled
-        if over or (is_convened and task.event == "conference-convened"):
+        over = task.event_name in _BEFORE_VOTING and getattr(data, "about", "") in settled
+        if over or (is_convened and task.event_name == "conference-convened"):
             continue
-        step = _STEPS.get(task.event) or about.get(getattr(data, "ballot", ""))
+        step = _STEPS.get(task.event_name) or about.get(getattr(data, "ballot", ""))
         step = step or getattr(data, "about", None)
         wanted = ahead if step == _NEXT_YEAR else cycle
         if step is not None and task.offer.subject == wanted:
@@ -242,7 +246,7 @@ def group_by_step(
 
 def members_without_keys(ledger: Ledger, authority: str, members: Sequence[str]) -> list[str]:
     """Return the members without an active signing key, which can vote only on paper or by show of hands."""
-    homes = {ledger.registry(authority).home_of(unit) for unit in members}
+    homes = {ledger.registry(authority).home_authority(unit) for unit in members}
     signing = {
         key.owner
         for home in homes
@@ -252,7 +256,9 @@ def members_without_keys(ledger: Ledger, authority: str, members: Sequence[str])
     return [unit for unit in members if f"/units/{unit}" not in signing]
 
 
-def board_successors(registry: Registry, view: ConferenceView, day: date) -> dict[str, str]:
+def counting_board_successors(
+    registry: Registry, view: ConferenceView, day: date
+) -> dict[str, str]:
     """Map each unit that sat on the vote-counting board and has since merged to the unit that replaces it."""
     board = () if view.conference is None else view.conference.board
     successors = {member["unit"]: heirs(registry, member["unit"], day) for member in board}
@@ -280,7 +286,7 @@ def cycle_in_conference(read: ReadSnapshot, subject: str) -> str | None:
     for cycle in (subject, next_year(subject, year - 1)):
         if any(
             conference.state != "closed" or conference.minutes is None
-            for conference in conferences_of(read, cycle)
+            for conference in list_conferences(read, cycle)
         ):
             return cycle
     return None
@@ -305,7 +311,11 @@ def next_required_task(
 
     A task for the open ballot comes first. Otherwise the tasks follow the order of the agenda.
     """
-    open_now = view.now.ballot.about if view.now and view.now.ballot.state == "open" else ""
+    open_now = (
+        view.current_ballot.ballot.about
+        if view.current_ballot and view.current_ballot.ballot.state == "open"
+        else ""
+    )
     matters = (item.about for item in view.matters)
     order = ("opening", "attendance", "scores", *matters, "consent", "pledge", "closing")
     for step in (open_now, *order):

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.portal.desk.conference_pledge import NextPledge
-from services.portal.desk.conference_votes import VoteEntry
+from services.portal.desk.conference_pledge import NextYearPledgeForm
+from services.portal.desk.conference_votes import VoteRecordForm
 from services.portal.desk.form_parsing import parse_local_datetime
-from services.reporting.projections.conferences import conferences_of
+from services.reporting.projections.conferences import list_conferences
 from thidua.clock import LOCAL, parse_instant
 from thidua.contracts import ballots as b
 from thidua.excel.cells import CellFaultError
@@ -23,7 +23,7 @@ _MAX_TEXT: Final = 8000
 _ATTENDANCE: Final = ("present", "remote", "absent")
 
 
-class ConferenceEntry:
+class ConferenceRecordForm:
     """
     The conference form of one cycle.
 
@@ -33,24 +33,24 @@ class ConferenceEntry:
     """
 
     def __init__(self, form: EntryForm) -> None:
-        self.form, year = form, form.year_end
+        self.form, year = form, form.year_end_state
         conference = year.conference
-        self.name = conference.name if conference else year.free_name("hoi-nghi")
+        self.name = conference.name if conference else year.unused_name("hoi-nghi")
         self.has_opened = conference is not None and conference.state in {"open", "closed"}
         presiding = conference.presiding if conference and self.has_opened else None
         officers = (presiding,) if presiding else year.officers
         self.presiders = tuple(unit for unit in officers if form.can_act_for(unit))
-        known = conferences_of(form.request.read, form.cycle)
+        known = list_conferences(form.request.read, form.cycle)
         self.recorded = next((item for item in known if item.conference == self.name), None)
-        self.votes = VoteEntry(form, self.name, self._add_session_event)
-        self.pledge = NextPledge(form)
+        self.votes = VoteRecordForm(form, self.name, self._add_session_event)
+        self.pledge = NextYearPledgeForm(form)
         self.attendance: b.AttendanceRecorded | None = None
         self._prefill_form()
 
     @property
-    def presider(self) -> str:
+    def presiding_unit(self) -> str:
         """The unit whose acts the conference's events are."""
-        chosen = self.form.raw("presiding")
+        chosen = self.form.raw_input("presiding")
         return chosen if chosen in self.presiders else self.presiders[0]
 
     def _prefill_form(self) -> None:
@@ -64,16 +64,16 @@ class ConferenceEntry:
             for status in _ATTENDANCE:
                 for unit in getattr(recorded, status):
                     form.prefill(f"attendance/{unit}", status)
-        for unit in form.year_end.members:
+        for unit in form.year_end_state.members:
             form.prefill(f"attendance/{unit}", "present")
         form.prefill("time", "08:00")
         form.prefill("presiding", *self.presiders[:1])
         form.prefill("closed", "yes")
 
-    def plan(self, *, is_submitted: bool) -> None:
+    def plan_events(self, *, is_submitted: bool) -> None:
         """Plan the missing events of a submitted form, and find the votes that the form must ask for."""
         if is_submitted:
-            self._plan_convening()
+            self._plan_convening_event()
             self._record_attendance()
         self.votes.plan_titles()
         # The outgoing chair can draft next year's pledge only until its successor is elected.
@@ -83,120 +83,126 @@ class ConferenceEntry:
         if is_submitted:
             self._record_proceedings()
 
-    def _plan_convening(self) -> None:
+    def _plan_convening_event(self) -> None:
         form, recorded = self.form, self.recorded
-        form.day, place = form.past_day("day"), form.text("place", required=True)
+        form.day, place = form.parse_past_date("day"), form.parse_text("place", required=True)
         starts = self._read_start()
         if form.day is None or starts is None or place is None:
             return
         form.document_field = "scan"
         cited = f"Biên bản hội nghị ngày {display_date(form.day)}"
-        form.document = form.read("scan", "file") or cited
+        form.document = form.parse_field("scan", "file") or cited
         agenda = tuple(recorded.agenda) if recorded else ()
         convened = b.ConferenceConvened(
             conference=self.name, starts=starts, place=place, agenda=agenda
         )
-        if form.year_end.conference is None:
-            form.add("day", convened, self.presider)
+        if form.year_end_state.conference is None:
+            form.plan_event("day", convened, self.presiding_unit)
         elif recorded and (parse_instant(recorded.starts or ""), recorded.place) != (starts, place):
             reason = "Ghi lại thời gian, địa điểm theo thực tế hội nghị"
-            form.add("day", convened, self.presider, correction=reason)
+            form.plan_event("day", convened, self.presiding_unit, correction=reason)
 
     def _read_start(self) -> datetime | None:
         form = self.form
         if form.day is None:
             return None
         try:
-            return parse_local_datetime(f"{form.raw('time')} {display_date(form.day)}")
+            return parse_local_datetime(f"{form.raw_input('time')} {display_date(form.day)}")
         except CellFaultError:
-            form.reject("time", "Cần giờ bắt đầu, ví dụ 08:00.", "Enter a time such as 08:00.")
+            form.add_field_error(
+                "time", "Cần giờ bắt đầu, ví dụ 08:00.", "Enter a time such as 08:00."
+            )
             return None
 
     def _record_attendance(self) -> None:
-        form, year = self.form, self.form.year_end
+        form, year = self.form, self.form.year_end_state
         present, remote = (
-            tuple(unit for unit in year.members if form.raw(f"attendance/{unit}") == status)
+            tuple(unit for unit in year.members if form.raw_input(f"attendance/{unit}") == status)
             for status in _ATTENDANCE[:2]
         )
         absent = tuple(unit for unit in year.members if unit not in {*present, *remote})
         self.attendance = b.AttendanceRecorded(
             conference=self.name, present=present, remote=remote, absent=absent
         )
-        if self.presider in absent:
+        if self.presiding_unit in absent:
             message = ("Đơn vị chủ trì phải có mặt.", "The presiding unit must attend.")
-            form.reject(f"attendance/{self.presider}", *message)
+            form.add_field_error(f"attendance/{self.presiding_unit}", *message)
         conference, recorded = year.conference, self.recorded
         if (
             conference is None
             or conference.state != "closed"
-            or (year.ranking and year.ranking.version != year.approved_ranking)
+            or (year.ranking and year.ranking.version != year.approved_ranking_version)
             or (recorded and ({*present}, {*remote}) != ({*recorded.present}, {*recorded.remote}))
         ):
             self._plan_opening()
 
     def _plan_opening(self) -> None:
         """Plan what must precede any vote: the opening, the attendance and the acceptance of the ranking."""
-        form, unit = self.form, self.presider
-        conference = form.year_end.conference
+        form, unit = self.form, self.presiding_unit
+        conference = form.year_end_state.conference
         if conference is not None and conference.state == "closed":
             reopening = b.BallotEventWithdrawn(
                 event=b.ConferenceClosed.word(),
                 item={"conference": self.name},
                 reason="Ghi bổ sung nội dung hội nghị",
             )
-            form.add("day", reopening, unit)
+            form.plan_event("day", reopening, unit)
         elif conference is not None and conference.state != "open":
             absence = (
                 None
-                if unit == form.year_end.chair
+                if unit == form.year_end_state.chair
                 else form.formatter.terms.say("Cụm trưởng vắng mặt")
             )
-            form.add("day", b.ConferenceOpened(conference=self.name, chair_absent=absence), unit)
-        year, attendance = form.year_end, self.attendance
+            form.plan_event(
+                "day", b.ConferenceOpened(conference=self.name, chair_absent=absence), unit
+            )
+        year, attendance = form.year_end_state, self.attendance
         if year.conference is None or attendance is None:
             return
         was_remote = set(self.recorded.remote) if self.recorded else set()
         attending = frozenset((*attendance.present, *attendance.remote))
         if (attending, set(attendance.remote)) != (year.conference.attending, was_remote):
-            form.add("attendance", attendance, unit)
+            form.plan_event("attendance", attendance, unit)
         if year.ranking is None or not self.has_quorum:
             return
         version = year.ranking.version
         if year.conference.accepted != version:
-            form.add("day", b.ScoresAccepted(conference=self.name, ranking=version), unit)
-        if year.approved_ranking != version:
-            form.add("day", b.RankingApproved(conference=self.name, ranking=version), unit)
+            form.plan_event("day", b.ScoresAccepted(conference=self.name, ranking=version), unit)
+        if year.approved_ranking_version != version:
+            form.plan_event("day", b.RankingApproved(conference=self.name, ranking=version), unit)
 
     @property
     def quorum(self) -> int:
         """The number of voters that must attend."""
-        rulebook = self.form.plan.ledger.frame(self.form.cycle).rulebook
-        return rulebook.voting.quorum.needed(len(self.form.year_end.voters)) if rulebook else 0
+        rulebook = self.form.plan.ledger.shared_cycle_state(self.form.cycle).rulebook
+        return (
+            rulebook.voting.quorum.needed(len(self.form.year_end_state.voters)) if rulebook else 0
+        )
 
     @property
     def has_quorum(self) -> bool:
         """Whether enough voters attend according to the form."""
         absent = self.attendance.absent if self.attendance else ()
-        return len(self.form.year_end.voters.difference(absent)) >= self.quorum
+        return len(self.form.year_end_state.voters.difference(absent)) >= self.quorum
 
     def _add_session_event(self, field: str, data: EventData) -> bool:
         """Plan an act of the presiding unit that needs an open conference."""
-        conference = self.form.year_end.conference
+        conference = self.form.year_end_state.conference
         if conference is not None and conference.state == "closed":
             self._plan_opening()
-        return self.form.add(field, data, self.presider)
+        return self.form.plan_event(field, data, self.presiding_unit)
 
     def _record_proceedings(self) -> None:
         form, recorded = self.form, self.recorded
         discussion, conclusions = (
-            form.text(name, _MAX_TEXT) for name in ("discussion", "conclusions")
+            form.parse_text(name, _MAX_TEXT) for name in ("discussion", "conclusions")
         )
         before = (recorded.discussion, recorded.conclusions) if recorded else (None, None)
         if (discussion, conclusions) != before:
             proceedings = b.ProceedingsRecorded(
                 conference=self.name, discussion=discussion, conclusions=conclusions
             )
-            form.add("discussion", proceedings, self.presider)
-        conference = form.year_end.conference
+            form.plan_event("discussion", proceedings, self.presiding_unit)
+        conference = form.year_end_state.conference
         if form.is_ticked("closed") and conference is not None and conference.state == "open":
-            form.add("closed", b.ConferenceClosed(conference=self.name), self.presider)
+            form.plan_event("closed", b.ConferenceClosed(conference=self.name), self.presiding_unit)

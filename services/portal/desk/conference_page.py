@@ -8,8 +8,8 @@ from fastapi import APIRouter, Header, Request, Response
 from fastapi.responses import HTMLResponse
 
 from services.portal.desk.conference import (
-    board_successors,
     conference_view,
+    counting_board_successors,
     counts_agree,
     group_by_step,
     members_without_keys,
@@ -22,7 +22,7 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import request_address
 from services.portal.rendering.qr_codes import qr_code
-from services.reporting.projections.cycles import cycle_of
+from services.reporting.projections.cycles import find_cycle
 from thidua.clock import local_day
 
 if TYPE_CHECKING:
@@ -40,7 +40,9 @@ def conference_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveL
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         page = _ConferencePage(moments, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}{_JOIN}/{{authority}}/{{cluster}}/{{year}}", page.join)
+        routes.add_api_route(
+            f"{prefix}{ROOT}{_JOIN}/{{authority}}/{{cluster}}/{{year}}", page.show_join_page
+        )
         routes.add_api_route(f"{prefix}{ROOT}{PATH}", page.show)
     return routes
 
@@ -48,14 +50,14 @@ def conference_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveL
 class _ConferencePage(DeskPages):
     """The conference page's handler for one language."""
 
-    def join(self, cycle: given.Cycle) -> Response:
+    def show_join_page(self, cycle: given.Cycle) -> Response:
         """Render the page behind the projector's QR code, on which a delegate picks their unit."""
-        ledger = self.live.newest()
-        require_found(ledger.frame(cycle).opened or None, cycle)
+        ledger = self.live.latest_snapshot()
+        require_found(ledger.shared_cycle_state(cycle).opened or None, cycle)
         members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             path = f"{ROOT}{_JOIN}/{cycle}"
-            return self.page(
+            return self.render_page(
                 "conference_join.html", path, read, ledger, cycle=cycle, members=members
             )
 
@@ -71,8 +73,8 @@ class _ConferencePage(DeskPages):
 
         Every client polls this page every few seconds.
         """
-        with self.moments.reading() as read:
-            tag = f'"{self.live.newest().position}-{read.position}"'
+        with self.moments.open_snapshot() as read:
+            tag = f'"{self.live.latest_snapshot().position}-{read.position}"'
             headers = {"etag": tag, "cache-control": "no-cache"}
             # A compressing proxy turns the ETag into a weak one.
             if if_none_match is not None and if_none_match.removeprefix("W/") == tag:
@@ -81,8 +83,8 @@ class _ConferencePage(DeskPages):
                 return Response(
                     status_code=304, headers={**headers, "content-security-policy": POLICY}
                 )
-            visit = self.visit(code, read)
-            of_year = require_found(cycle_of(read, cycle), cycle)
+            visit = self.build_request_context(code, read)
+            of_year = require_found(find_cycle(read, cycle), cycle)
             registry, today = visit.ledger.registry(of_year.authority), local_day(visit.now)
             members = tuple(
                 unit
@@ -94,10 +96,10 @@ class _ConferencePage(DeskPages):
             first = next_required_task(tasks_by_step, view)
 
             def with_title(task: Task) -> tuple[Task, str]:
-                return task, task_title(task, visit.names(task))
+                return task, task_title(task, visit.display_names(task))
 
             join = f"{request_address(request).site}{visit.formatter.root}{ROOT}{_JOIN}/{cycle}"
-            response = self.page(
+            response = self.render_page(
                 "conference.html",
                 f"{ROOT}/{code}/hoi-nghi/{cycle}",
                 read,
@@ -112,14 +114,14 @@ class _ConferencePage(DeskPages):
                     of_year.authority,
                     view.led.chair,
                     view.led.deputy,
-                    *visit.ledger.frame(cycle).recording.recorders,
+                    *visit.ledger.shared_cycle_state(cycle).recording.recorders,
                 },
                 qr=qr_code(
                     join, visit.formatter.t("Mã QR của địa chỉ này", "QR code of this address")
                 ),
                 agree=counts_agree,
                 keyless=members_without_keys(visit.ledger, of_year.authority, members),
-                took_over=board_successors(registry, view, local_day(visit.now)),
+                took_over=counting_board_successors(registry, view, local_day(visit.now)),
                 brief=shorten_names({unit: visit.formatter.name(unit) for unit in members}),
                 steps={
                     step: [with_title(step_task) for step_task in step_tasks]
@@ -131,7 +133,7 @@ class _ConferencePage(DeskPages):
                     (
                         step_task
                         for step_task in visit.tasks(visit.now, cycle.partition("/")[0])
-                        if step_task.event == "clock-advanced"
+                        if step_task.event_name == "clock-advanced"
                     ),
                     None,
                 ),

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, Final
 
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
-from services.portal.desk.display_names import Names
+from services.portal.desk.display_names import DisplayNames
 from services.portal.desk.form_parsing import to_form_input
-from services.portal.desk.form_validation import build_event, input_shapes
+from services.portal.desk.form_validation import build_event, input_field_specs
 from services.portal.desk.forms import FormBuilder
 from services.portal.desk.request_context import EDIT_FIELD
 from services.portal.desk.tasks import Task
@@ -25,7 +25,7 @@ _DRAFT_FIELDS: Final = frozenset({"theme", "text", "targets"})
 _MULTI_YEAR_FIELDS: Final = frozenset({"targets/years"})
 
 
-class NextPledge:
+class NextYearPledgeForm:
     """
     Next year's pledge, as far as the signer can record it.
 
@@ -36,11 +36,11 @@ class NextPledge:
     def __init__(self, form: EntryForm) -> None:
         self._form = form
         ledger = form.plan.ledger
-        self.year = ledger.frame(form.cycle).year + 1
+        self.year = ledger.shared_cycle_state(form.cycle).year + 1
         self.cycle = next_year(form.cycle, self.year)
         state = ledger.folds[pledges.JUDGE.service]
         self.is_drafted = pledges.has_pledge(state, self.cycle)
-        self.is_opened = ledger.frame(self.cycle).opened
+        self.is_opened = ledger.shared_cycle_state(self.cycle).opened
         draft = p.PledgeDraftedV2.model_construct(version=1, theme="", text="", targets=())
         self._task = Task("", form.request.source, Offer(draft, self.cycle, _DRAFT_FIELDS), None)
         self.signers = tuple(
@@ -49,29 +49,31 @@ class NextPledge:
             if form.can_act_for(unit, self.cycle)
         )
         self.is_available = (self.is_opened or form.is_authority) and (
-            bool(self.signers) if self.is_drafted else self.drafter is not None
+            bool(self.signers) if self.is_drafted else self.drafting_officer is not None
         )
         if "pledge" not in form.typed:
             form.prefill("signers", *self.signers)
             if current := pledges.latest_draft(state, form.cycle):
                 form.typed |= to_form_input(
-                    input_shapes(self._task), current.model_dump(mode="json")
+                    input_field_specs(self._task), current.model_dump(mode="json")
                 )
             terms = form.formatter.terms
             form.typed["theme"] = (f"Giao ước thi đua năm {terms.year(self.year)}",)
 
     @property
-    def drafter(self) -> str | None:
+    def drafting_officer(self) -> str | None:
         """The officer that may draft the pledge now and for which the signer can act."""
         form = self._form
         state = form.plan.ledger.folds[ballots.JUDGE.service]
-        officers = ballots.YearEnd(state, self.cycle, form.plan.at).officers
+        officers = ballots.YearEndState(state, self.cycle, form.plan.at).officers
         return next((unit for unit in officers if form.can_act_for(unit, self.cycle)), None)
 
     def fields(self) -> tuple[Field, ...]:
         """Return the fields of the draft, prefilled from this year's pledge."""
         form = self._form
-        names = Names(form.plan.ledger, form.request.read, form.formatter, self.cycle, form.plan.at)
+        names = DisplayNames(
+            form.plan.ledger, form.request.read, form.formatter, self.cycle, form.plan.at
+        )
         builder = FormBuilder(
             form.formatter.english,
             names.options,
@@ -81,10 +83,10 @@ class NextPledge:
             form.errors,
             _MULTI_YEAR_FIELDS,
             spare=1,
-            more=form.raw(EDIT_FIELD),
+            more=form.raw_input(EDIT_FIELD),
             own=names.use_cluster_terms,
         )
-        return builder.fields(input_shapes(self._task))
+        return builder.build_fields(input_field_specs(self._task))
 
     def plan_draft(self) -> None:
         """Plan the opening of next year, which only the authority can do, and the pledge's text."""
@@ -92,15 +94,17 @@ class NextPledge:
         if not (self.is_available and form.is_ticked("pledge")):
             return
         if not self.is_opened:
-            form.add("pledge", CycleOpened(), cycle=self.cycle)
-        form.grant("pledge", self._ticked_signers(), self.cycle)
+            form.plan_event("pledge", CycleOpened(), cycle=self.cycle)
+        form.plan_recording_permission("pledge", self._selected_signers(), self.cycle)
         if self.is_drafted:
             return
         result = build_event(self._task, form.typed)
         for error in result.faults:
-            form.reject(*error)
+            form.add_field_error(*error)
         if result.event is not None:
-            form.add("pledge", result.event.parsed(), self.drafter, cycle=self.cycle)
+            form.plan_event(
+                "pledge", result.event.parse_data(), self.drafting_officer, cycle=self.cycle
+            )
 
     def plan_signatures(self) -> None:
         """Plan the signatures. The pledge opens for signing once next year has a chair."""
@@ -108,12 +112,12 @@ class NextPledge:
         if not (self.is_available and form.is_ticked("pledge")):
             return
         state = form.plan.ledger.folds[pledges.JUDGE.service]
-        version = pledges.open_version(state, self.cycle)
+        version = pledges.version_open_for_signing(state, self.cycle)
         waiting = pledges.units_yet_to_sign(state, self.cycle, form.plan.at)
-        units = [unit for unit in self._ticked_signers() if unit in waiting]
+        units = [unit for unit in self._selected_signers() if unit in waiting]
         if version is None:
             if units and not form.errors:
-                form.reject(
+                form.add_field_error(
                     "signers",
                     "Giao ước chỉ ký được khi đã bầu Cụm trưởng năm sau. Hãy ghi kết quả bầu, hoặc bỏ chọn các đơn vị ký.",
                     "The pledge can be signed once next year has a chair. Enter the election, or clear the signatures.",
@@ -121,7 +125,7 @@ class NextPledge:
             return
         for unit in units:
             signed = p.PledgeSigned(unit=unit, version=version, signer_role="Lãnh đạo đơn vị")
-            form.add("signers", signed, unit, cycle=self.cycle)
+            form.plan_event("signers", signed, unit, cycle=self.cycle)
 
-    def _ticked_signers(self) -> list[str]:
+    def _selected_signers(self) -> list[str]:
         return [unit for unit in self.signers if unit in self._form.typed.get("signers", ())]

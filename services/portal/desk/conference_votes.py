@@ -23,7 +23,7 @@ _MIN_REASON: Final = 5
 _OFFICES: Final = get_args(b.Office)
 
 
-class Step(NamedTuple):
+class VotingStep(NamedTuple):
     """
     A vote or a tie decision that the form asks for; its fields start with ``field``.
 
@@ -43,15 +43,15 @@ class Step(NamedTuple):
         return self.vote is None or self.vote.previous is not None
 
 
-class Section(NamedTuple):
+class QuestionSection(NamedTuple):
     """A question: its state ``before`` the form, the form's steps, and its state ``after`` them."""
 
     before: AgendaItem
-    steps: list[Step]
+    steps: list[VotingStep]
     after: AgendaItem
 
 
-class Consent(NamedTuple):
+class ConsensusTitle(NamedTuple):
     """A title that is proposed by consensus, with its candidates."""
 
     field: str
@@ -59,20 +59,20 @@ class Consent(NamedTuple):
     candidates: tuple[Candidate, ...]
 
 
-class VoteEntry:
+class VoteRecordForm:
     """The votes of one conference form. *add* plans an act of the presiding unit and returns whether it was accepted."""
 
     def __init__(
         self, form: EntryForm, conference: str, add: Callable[[str, EventData], bool]
     ) -> None:
         self._form, self._conference, self._add = form, conference, add
-        self.sections: list[Section] = []
-        self.consents: list[Consent] = []
+        self.sections: list[QuestionSection] = []
+        self.consents: list[ConsensusTitle] = []
 
     @property
     def rulebook(self) -> RulebookAdoptedV3 | None:
         """The rulebook after the events planned so far."""
-        return self._form.plan.ledger.frame(self._form.cycle).rulebook
+        return self._form.plan.ledger.shared_cycle_state(self._form.cycle).rulebook
 
     @property
     def has_new_step(self) -> bool:
@@ -95,16 +95,18 @@ class VoteEntry:
 
     def plan_titles(self) -> None:
         """Plan the votes on titles in the rulebook's order, and then the titles that are agreed without a vote."""
-        form, year = self._form, self._form.year_end
+        form, year = self._form, self._form.year_end_state
         if year.ranking is None:
             return
         for question in self._rulebook_questions():
-            if question.about not in (*_OFFICES, *year.consent_titles):
+            if question.about not in (*_OFFICES, *year.consensus_titles):
                 self._plan_question(question)
-        for title in year.consent_titles:
-            consent = Consent(f"consent/{title}", title, form.year_end.candidates(title))
+        for title in year.consensus_titles:
+            consent = ConsensusTitle(
+                f"consent/{title}", title, form.year_end_state.candidates(title)
+            )
             self.consents.append(consent)
-            proposals = form.year_end.proposals
+            proposals = form.year_end_state.proposals
             units = tuple(
                 unit
                 for unit, _ in consent.candidates
@@ -112,7 +114,7 @@ class VoteEntry:
                 and title not in proposals.get(unit, ())
             )
             if units:
-                name = form.year_end.free_name("thong-nhat")
+                name = form.year_end_state.unused_name("thong-nhat")
                 agreed = b.TitleAgreed(
                     conference=self._conference, ballot=name, title=title, units=units
                 )
@@ -124,19 +126,19 @@ class VoteEntry:
             if question.about in _OFFICES:
                 self._plan_question(question)
 
-    def reason(self, candidate: Candidate) -> str:
+    def ineligibility_reason(self, candidate: Candidate) -> str:
         """Return why a unit cannot be voted on, or an empty string if it can."""
         obstacle, formatter = candidate.obstacle, self._form.formatter
         if obstacle is None:
             return ""
         if obstacle.code is Code.EXCLUSIVE_TITLE:
-            title = formatter.title(str(obstacle.facts["holds"]))
+            title = formatter.title_or_office_name(str(obstacle.facts["holds"]))
             return formatter.t(f"Đã được xét “{title}”.", f"Already stands for “{title}”.")
         if obstacle.code is Code.ALREADY_DONE:
             return formatter.t("Đã được đề nghị.", "Already proposed.")
         if obstacle.code is Code.OVERLAP:
             return formatter.t("Đã giữ chức danh khác.", "Already holds the other office.")
-        return self._form.explain(obstacle)
+        return self._form.explain_refusal(obstacle)
 
     def _rulebook_questions(self) -> tuple[Question, ...]:
         return self.rulebook.voting.questions if self.rulebook else ()
@@ -144,12 +146,12 @@ class VoteEntry:
     def _plan_question(self, question: Question) -> None:
         """Plan the steps of a question until one is blank or refused, or the question is decided."""
         form = self._form
-        steps: list[Step] = []
-        before = item = form.year_end.agenda_item(question)
+        steps: list[VotingStep] = []
+        before = item = form.year_end_state.agenda_item(question)
         while item.open_tie or item.next_vote:
             # A step is numbered by the ballots before it, so a draft still fits after some of it was recorded.
             field = f"{'tie' if item.open_tie else 'vote'}/{question.about}/{len(item.ballots)}"
-            step = Step(
+            step = VotingStep(
                 field,
                 item.next_vote,
                 item.open_tie,
@@ -163,10 +165,10 @@ class VoteEntry:
             if event is None or not self._add(field, event):
                 steps.append(step)
                 break
-            item = form.year_end.agenda_item(question)
+            item = form.year_end_state.agenda_item(question)
             result = next(ballot for ballot in item.ballots if ballot.name == event.ballot)
             steps.append(step._replace(result=result))
-        self.sections.append(Section(before, steps, item))
+        self.sections.append(QuestionSection(before, steps, item))
 
     def _read_tie(self, field: str, item: AgendaItem) -> b.TieDecided | None:
         form, ballot = self._form, item.open_tie
@@ -176,10 +178,10 @@ class VoteEntry:
         usual = "Bốc thăm tại hội nghị" if by_lots else "Hội nghị thảo luận và quyết định"
         form.prefill(f"{field}/reason", usual)
         picked = form.typed.get(f"{field}/chosen", ())
-        chosen = tuple(unit for unit in ballot.equal if unit in picked)
-        reason = form.text(f"{field}/reason") or usual
+        chosen = tuple(unit for unit in ballot.tied_nominees if unit in picked)
+        reason = form.parse_text(f"{field}/reason") or usual
         if len(reason) < _MIN_REASON:
-            form.reject(f"{field}/reason", "Hãy nêu rõ hơn.", "Give more detail.")
+            form.add_field_error(f"{field}/reason", "Hãy nêu rõ hơn.", "Give more detail.")
         if not chosen:
             return None
         return b.TieDecided.model_construct(
@@ -192,27 +194,27 @@ class VoteEntry:
         if vote is None or rulebook is None:
             return None
         form.prefill(f"{field}/method", "hands" if about in rulebook.by_hands else "paper")
-        by_hands = form.raw(f"{field}/method") == "hands"
+        by_hands = form.raw_input(f"{field}/method") == "hands"
         if self.has_new_step and item.for_year is None:
             # The unfinished question may still free units for this title.
             return None
-        if not any(form.raw(f"{field}/yes/{unit}") for unit, _ in vote.candidates):
+        if not any(form.raw_input(f"{field}/yes/{unit}") for unit, _ in vote.candidates):
             return None
-        year = form.year_end
+        year = form.year_end_state
         attending = year.conference.attending if year.conference else frozenset()
         issued = self._read_count_or_default(f"{field}/issued", len(year.voters & attending))
         returned = self._read_count_or_default(f"{field}/returned", issued)
-        counts = {why: form.count(f"{field}/invalid/{why}") for why in INVALID_REASONS}
+        counts = {why: form.parse_vote_count(f"{field}/invalid/{why}") for why in INVALID_REASONS}
         invalid = {why: number for why, number in counts.items() if number}
         valid = max(0, returned - sum(invalid.values()))
         marks = self._read_marks(field, vote, valid)
         record, scan = (None, None) if by_hands else self._read_counting_record()
         if by_hands and about not in rulebook.by_hands:
-            self._allow_hands(field, about, rulebook)
+            self._plan_show_of_hands_amendment(field, about, rulebook)
         if form.errors or not marks:
             return None
         return b.VoteRecorded(
-            ballot=year.free_name("phieu"),
+            ballot=year.unused_name("phieu"),
             conference=self._conference,
             about=about,
             method="hands" if by_hands else "paper",
@@ -228,7 +230,7 @@ class VoteEntry:
         )
 
     def _read_count_or_default(self, field: str, default: int) -> int:
-        number = self._form.count(field)
+        number = self._form.parse_vote_count(field)
         return default if number is None else number
 
     def _read_marks(self, field: str, vote: NextVote, valid: int) -> dict[str, b.Answers]:
@@ -236,16 +238,23 @@ class VoteEntry:
         form, marks = self._form, {}
         for candidate in vote.candidates:
             name = f"{field}/yes/{candidate.unit}"
-            yes, no = form.count(name), form.count(f"{field}/no/{candidate.unit}") or 0
+            yes, no = (
+                form.parse_vote_count(name),
+                form.parse_vote_count(f"{field}/no/{candidate.unit}") or 0,
+            )
             if yes is None and (no or vote.previous):
-                form.reject(name, "Cần ghi số phiếu, kể cả 0.", "Enter the votes, even if 0.")
+                form.add_field_error(
+                    name, "Cần ghi số phiếu, kể cả 0.", "Enter the votes, even if 0."
+                )
             if yes is None:
                 continue
             if candidate.obstacle is not None:
-                reason = self.reason(candidate)
-                form.reject(name, f"{reason} Hãy để trống ô này.", f"{reason} Leave this blank.")
-            elif form.year_end.conference is not None and yes + no > valid:
-                form.reject(
+                reason = self.ineligibility_reason(candidate)
+                form.add_field_error(
+                    name, f"{reason} Hãy để trống ô này.", f"{reason} Leave this blank."
+                )
+            elif form.year_end_state.conference is not None and yes + no > valid:
+                form.add_field_error(
                     name,
                     f"{form.formatter.name(candidate.unit)}: chỉ có {valid} phiếu hợp lệ, đã ghi {yes + no}.",
                     f"{form.formatter.name(candidate.unit)}: only {valid} votes are valid, not {yes + no}.",
@@ -255,16 +264,18 @@ class VoteEntry:
 
     def _read_counting_record(self) -> tuple[str | None, str | None]:
         form = self._form
-        record, scan = form.text("record"), form.read("record_scan", "file")
+        record, scan = form.parse_text("record"), form.parse_field("record_scan", "file")
         if record is None and scan is None:
-            form.reject(
+            form.add_field_error(
                 "record",
                 "Khi bỏ phiếu giấy, cần ghi số, ngày của biên bản kiểm phiếu hoặc gửi kèm bản chụp.",
                 "A paper ballot needs the number and date of its counting record, or a scan.",
             )
         return record, scan
 
-    def _allow_hands(self, field: str, about: str, rulebook: RulebookAdoptedV3) -> None:
+    def _plan_show_of_hands_amendment(
+        self, field: str, about: str, rulebook: RulebookAdoptedV3
+    ) -> None:
         """Plan the amendment of the rulebook that the user chose together with the show of hands."""
         if (day := self._form.day) is None:
             return
@@ -279,5 +290,5 @@ class VoteEntry:
         self._add(field, rulebook.model_copy(update=changes))
 
 
-def _is_void(step: Step) -> bool:
+def _is_void(step: VotingStep) -> bool:
     return step.result is not None and step.result.state == "voided"

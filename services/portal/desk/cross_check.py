@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 _TABLE: Final = "findings"
 
 
-class CheckedCriterion(NamedTuple):
+class CrossCheckCriterion(NamedTuple):
     """
     A criterion with what the unit claims for it.
 
@@ -41,13 +41,13 @@ class CheckedCriterion(NamedTuple):
     evidence: tuple[str, ...]
 
 
-class CheckedUnit(NamedTuple):
+class CrossCheckView(NamedTuple):
     """What a checker reads: the unit's reports, the total that it claims, and its criteria in table order."""
 
     unit: str
     reports: list[Submission]
     total: str | None
-    criteria: list[CheckedCriterion]
+    criteria: list[CrossCheckCriterion]
 
 
 def without_blank_findings(task: Task, typed: FormInput) -> FormInput:
@@ -68,7 +68,9 @@ def without_blank_findings(task: Task, typed: FormInput) -> FormInput:
 
 def with_all_criteria(ledger: Ledger, task: Task, typed: FormInput) -> FormInput:
     """Return a cross-check's input with a blank row for each criterion that has none."""
-    rulebook = ledger.frame(task.offer.subject).rulebook if _is_cross_check(task) else None
+    rulebook = (
+        ledger.shared_cycle_state(task.offer.subject).rulebook if _is_cross_check(task) else None
+    )
     if rulebook is None:
         return typed
     result = dict(without_blank_findings(task, typed))
@@ -79,14 +81,14 @@ def with_all_criteria(ledger: Ledger, task: Task, typed: FormInput) -> FormInput
     return result
 
 
-def checked_unit(
+def build_cross_check_view(
     live: LiveLedger, request: DeskRequest, task: Task, typed: FormInput
-) -> CheckedUnit | None:
+) -> CrossCheckView | None:
     """Return what the checker reads beside the input from :func:`with_all_criteria`, or ``None`` for any other task."""
     data, cycle, read = task.offer.data, task.offer.subject, request.read
     if not isinstance(data, CrossCheckRecordedV3):
         return None
-    rulebook = request.ledger.frame(cycle).rulebook
+    rulebook = request.ledger.shared_cycle_state(cycle).rulebook
     if rulebook is None:
         return None
     sheet = read.first(sheets, cycle=cycle, unit=data.unit)
@@ -98,11 +100,11 @@ def checked_unit(
     ]
     codes, criteria = _row_codes(typed), []
     unopened = {group.code: group for group in rulebook.scoring.criteria}
-    for code, line in rulebook.scoring.lines_of(data.unit).items():
+    for code, line in rulebook.scoring.criteria_for_unit(data.unit).items():
         mark = marks.get(code, {})
         cited = (file["sha256"] for file in attached if file["criterion"] == code)
         criteria.append(
-            CheckedCriterion(
+            CrossCheckCriterion(
                 line,
                 tuple(unopened.pop(parent) for parent in parents(code) if parent in unopened),
                 codes.index(code),
@@ -113,7 +115,7 @@ def checked_unit(
             )
         )
     unit_reports = current_reports(live, read, request.formatter, cycle, data.unit)
-    return CheckedUnit(data.unit, unit_reports, sheet["total"] if sheet else None, criteria)
+    return CrossCheckView(data.unit, unit_reports, sheet["total"] if sheet else None, criteria)
 
 
 def _is_cross_check(task: Task) -> bool:

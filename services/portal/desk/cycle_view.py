@@ -10,19 +10,19 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.desk.batches import find_batches
 from services.portal.desk.closing_preview import ClosingPreview, preview_closing
 from services.portal.desk.conference import cycle_in_conference
-from services.portal.desk.display_names import Names, task_title
+from services.portal.desk.display_names import DisplayNames, task_title
 from services.portal.desk.import_cycle_kinds import available_imports
 from services.portal.desk.protests import contestable_scores, point_adjustments
 from services.portal.desk.step_tasks import task_for_step, with_due_steps_required
-from services.portal.desk.tasks import by_urgency
+from services.portal.desk.tasks import sort_by_urgency
 from services.portal.desk.unit_files import unit_files
 from services.reporting.progress import REMINDER_PERIOD
-from services.reporting.projections.board import board, reached_milestones
-from services.reporting.projections.conferences import conferences_of
-from services.reporting.projections.cycles import Cycle, cycle_of
+from services.reporting.projections.board import reached_milestones, read_progress_board
+from services.reporting.projections.conferences import list_conferences
+from services.reporting.projections.cycles import Cycle, find_cycle
 from services.reporting.projections.leadership import ActingOfficers, acting_officers
-from services.reporting.projections.ranking import ranking
-from services.reporting.projections.records import recorders_for
+from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.records import find_recorders_for_unit
 from services.reporting.projections.scores import protests, reports, sheets, teams
 from services.reporting.stages import Stage, cycle_stages
 from thidua.contracts import CONTRACTS
@@ -49,7 +49,7 @@ _OFFICER_EVENTS: Final = frozenset(
 )
 
 
-class Check(NamedTuple):
+class CrossCheckAssignment(NamedTuple):
     """A unit that the user's team checks, with the task that records the findings if it is available."""
 
     row: BoardRow
@@ -65,31 +65,31 @@ class CycleView:
     cycle: str
 
     @cached_property
-    def record(self) -> Cycle:
+    def cycle_row(self) -> Cycle:
         """The cycle's row, or a blank one if the year is not opened and has no elected officers."""
         authority, cluster, year = self.cycle.split("/")
         blank = Cycle(self.cycle, authority, cluster, int(year), None, None, None)
-        return cycle_of(self.request.read, self.cycle) or blank
+        return find_cycle(self.request.read, self.cycle) or blank
 
     @property
     def is_running(self) -> bool:
         """Whether the year is opened and not closed."""
-        return bool(self.record.opened) and not self.record.closed
+        return bool(self.cycle_row.opened) and not self.cycle_row.closed
 
     @property
     def is_authority(self) -> bool:
         """Whether the user is the cycle's authority."""
-        return self.request.source == f"/authorities/{self.record.authority}"
+        return self.request.source == f"/authorities/{self.cycle_row.authority}"
 
     @property
-    def imports(self) -> list[ImportKind]:
+    def available_imports(self) -> list[ImportKind]:
         """The tables that the user can import for this year."""
         return available_imports(self.request, self.cycle)
 
     @cached_property
-    def board(self) -> Board:
+    def progress_board(self) -> Board:
         """The progress of all members."""
-        return board(self.request.read, self.cycle, self.request.now)
+        return read_progress_board(self.request.read, self.cycle, self.request.now)
 
     @cached_property
     def milestones(self) -> dict[str, str]:
@@ -99,12 +99,16 @@ class CycleView:
     @property
     def stages(self) -> list[Stage]:
         """The stages of the year."""
-        return cycle_stages(self.board, self.milestones, closed=bool(self.record.closed))
+        return cycle_stages(
+            self.progress_board, self.milestones, closed=bool(self.cycle_row.closed)
+        )
 
     @cached_property
-    def own_row(self) -> BoardRow | None:
+    def own_progress_row(self) -> BoardRow | None:
         """The user's row of the board, or ``None`` if the user is not a member."""
-        return next((row for row in self.board.rows if row.unit == self.request.code), None)
+        return next(
+            (row for row in self.progress_board.rows if row.unit == self.request.code), None
+        )
 
     @cached_property
     def officers(self) -> ActingOfficers:
@@ -112,40 +116,47 @@ class CycleView:
         return acting_officers(self.request.read, self.cycle)
 
     @cached_property
-    def leads(self) -> bool:
+    def is_officer(self) -> bool:
         """Whether the user is an officer of the cluster in this year."""
-        frame = self.request.ledger.frame(self.cycle)
+        frame = self.request.ledger.shared_cycle_state(self.cycle)
         holders = {officer.unit for officer in (frame.chair, frame.deputy) if officer}
         return not self.is_authority and (
-            any(task.event in _OFFICER_EVENTS for task in self.tasks)
+            any(task.event_name in _OFFICER_EVENTS for task in self.tasks)
             or (not self.is_running and self.request.code in holders)
         )
 
     @property
     def is_recorder(self) -> bool:
         """Whether the user may record for other units in this year, as the cluster's secretary does."""
-        return bool(self.represented)
+        return bool(self.represented_units)
 
     @property
-    def represented(self) -> tuple[str, ...]:
+    def represented_units(self) -> tuple[str, ...]:
         """The units for which the user may record in this year."""
-        return self.request.ledger.frame(self.cycle).recording.units_of(self.request.code)
+        return self.request.ledger.shared_cycle_state(self.cycle).recording.units_granted_to(
+            self.request.code
+        )
 
     @property
     def is_represented(self) -> bool:
         """Whether another may record, or has recorded, on the user's behalf in this year."""
-        code, grants = self.request.code, self.request.ledger.frame(self.cycle).recording.grants
+        code, grants = (
+            self.request.code,
+            self.request.ledger.shared_cycle_state(self.cycle).recording.grants,
+        )
         recorders = {recorder for recorder, unit in grants if unit == code}
-        return bool((recorders | recorders_for(self.request.read, self.cycle, code)) - {code})
+        return bool(
+            (recorders | find_recorders_for_unit(self.request.read, self.cycle, code)) - {code}
+        )
 
     @cached_property
     def tasks(self) -> tuple[Task, ...]:
         """The user's tasks in this cycle, most urgent first."""
         available: Iterable[Task] = self.request.tasks(self.request.now, self.cycle)
-        if self.own_row is not None:
-            available = with_due_steps_required(available, self.own_row)
+        if self.own_progress_row is not None:
+            available = with_due_steps_required(available, self.own_progress_row)
         now = self.request.now
-        return by_urgency(
+        return sort_by_urgency(
             replace(task, is_due=True)
             if task.until and task.until - REMINDER_PERIOD <= now
             else task
@@ -153,52 +164,54 @@ class CycleView:
         )
 
     @property
-    def required(self) -> list[Task]:
+    def required_tasks(self) -> list[Task]:
         """The tasks that the user has to do."""
         return [task for task in self.tasks if task.offer.owed]
 
     @property
-    def optional(self) -> list[Task]:
+    def optional_tasks(self) -> list[Task]:
         """The other available actions, except protests, which are listed beside the points."""
-        contested = {score.task.name for score in self.points}
+        contested = {score.task.name for score in self.contestable_scores}
         contested |= {item["task"].name for item in self.adjustments if item["task"]}
         return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
 
     @property
     def batches(self) -> tuple[Batch, ...]:
         """The groups of required tasks that can be signed together."""
-        return find_batches(self.required)
+        return find_batches(self.required_tasks)
 
-    def title(self, task: Task) -> str:
+    def task_title(self, task: Task) -> str:
         """Return a task's title in the cluster's terminology."""
-        return task_title(task, self.names)
+        return task_title(task, self.display_names)
 
     @cached_property
-    def names(self) -> Names:
+    def display_names(self) -> DisplayNames:
         """The display names of the cycle's criteria, titles and so on."""
         request = self.request
         formatter = request.formatter.for_cycle(self.cycle)
-        names = Names(request.ledger, request.read, formatter, self.cycle, request.now)
+        names = DisplayNames(request.ledger, request.read, formatter, self.cycle, request.now)
         offered = (task.offer.data for task in self.tasks)
         names.load_events({data.event for data in offered if isinstance(data, PaperAttached)})
         return names
 
-    def task_for(self, cell: Cell) -> Task | None:
+    def task_for_own_step(self, cell: Cell) -> Task | None:
         """Return the task that completes one of the user's own steps."""
         return task_for_step(self.tasks, self.request.code, cell)
 
     @cached_property
-    def due(self) -> list[PendingStep]:
+    def due_steps(self) -> list[PendingStep]:
         """The steps that are due or overdue; none unless the year is running."""
-        return [step for step in self.board.next if step.due and self.is_running]
+        return [step for step in self.progress_board.next if step.due and self.is_running]
 
-    def due_of(self, unit: str) -> list[PendingStep]:
+    def due_steps_for_unit(self, unit: str) -> list[PendingStep]:
         """Return the steps of which to remind a unit. Its cross-check is another unit's task."""
-        return [step for step in self.due if unit in step.units and step.step != "cross-check"]
+        return [
+            step for step in self.due_steps if unit in step.units and step.step != "cross-check"
+        ]
 
     def days_overdue(self, until: str) -> int:
         """Return the number of days since a last day."""
-        return (date.fromisoformat(self.board.today) - date.fromisoformat(until)).days
+        return (date.fromisoformat(self.progress_board.today) - date.fromisoformat(until)).days
 
     @cached_property
     def file_counts(self) -> dict[int, int]:
@@ -212,21 +225,21 @@ class CycleView:
         return dict(self.request.read.values(sheets, "unit", "total", cycle=self.cycle))
 
     @property
-    def teams(self) -> list[Row]:
+    def cross_check_teams(self) -> list[Row]:
         """The cross-check teams."""
         return self.request.read.rows(teams, cycle=self.cycle)
 
     @cached_property
-    def checks(self) -> list[Check]:
+    def cross_check_assignments(self) -> list[CrossCheckAssignment]:
         """The units that the user's team checks."""
         code = self.request.code
-        own_teams = (team for team in self.teams if code in team["members"])
+        own_teams = (team for team in self.cross_check_teams if code in team["members"])
         starts = {unit: team["starts"] for team in own_teams for unit in team["checks"]}
         return [
-            Check(
+            CrossCheckAssignment(
                 row, task_for_step(self.tasks, row.unit, row.cell("cross-check")), starts[row.unit]
             )
-            for row in self.board.rows
+            for row in self.progress_board.rows
             if row.unit in starts
         ]
 
@@ -237,7 +250,7 @@ class CycleView:
         return [row for row in rows if row["outcome"] is None]
 
     @cached_property
-    def points(self) -> list[ContestableScore]:
+    def contestable_scores(self) -> list[ContestableScore]:
         """The user's scores that it can still protest."""
         return contestable_scores(self.request.read, self.request.code, self.tasks)
 
@@ -245,19 +258,19 @@ class CycleView:
     def adjustments(self) -> list[dict[str, Any]]:
         """The user's bonus and minus points, while it can protest them or its scores."""
         items = point_adjustments(self.request.read, self.request.code, self.cycle, self.tasks)
-        return items if self.points or any(item["task"] for item in items) else []
+        return items if self.contestable_scores or any(item["task"] for item in items) else []
 
     @cached_property
-    def reopened(self) -> Ranking | None:
+    def reopened_ranking(self) -> Ranking | None:
         """The latest ranking if the authority has reopened scoring after it."""
-        latest = ranking(self.request.read, self.cycle)
+        latest = find_ranking(self.request.read, self.cycle)
         return latest if latest and latest.reopened else None
 
     @cached_property
-    def closing(self) -> ClosingPreview | None:
+    def closing_preview(self) -> ClosingPreview | None:
         """The result of closing the scores now, or ``None`` if that is not the officers' next step."""
-        is_scoring = "ranking" not in self.milestones or self.reopened is not None
-        if not (self.leads and self.is_running and self.self_scores and is_scoring):
+        is_scoring = "ranking" not in self.milestones or self.reopened_ranking is not None
+        if not (self.is_officer and self.is_running and self.self_scores and is_scoring):
             return None
         request = self.request
         return preview_closing(request.ledger, request.source, self.cycle, request.now)
@@ -266,9 +279,9 @@ class CycleView:
     def is_in_conference(self) -> bool:
         """Whether the cycle has a conference that is not closed or, for an officer, that lacks its minutes."""
         read = self.request.read
-        if self.leads:
+        if self.is_officer:
             return cycle_in_conference(read, self.cycle) == self.cycle
-        return any(item.state != "closed" for item in conferences_of(read, self.cycle))
+        return any(item.state != "closed" for item in list_conferences(read, self.cycle))
 
     @property
     def files(self) -> UnitFiles | None:
@@ -276,9 +289,10 @@ class CycleView:
         return unit_files(self.request, self.cycle)
 
 
-def most_urgent(views: Sequence[CycleView]) -> tuple[CycleView, Task] | None:
+def most_urgent_task(views: Sequence[CycleView]) -> tuple[CycleView, Task] | None:
     """Return the most urgent required task in any of the cycles, with its cycle."""
-    ordered = by_urgency(task for view in views for task in view.required)
+    ordered = sort_by_urgency(task for view in views for task in view.required_tasks)
     return next(
-        ((view, ordered[0]) for view in views if ordered and ordered[0] in view.required), None
+        ((view, ordered[0]) for view in views if ordered and ordered[0] in view.required_tasks),
+        None,
     )

@@ -11,7 +11,7 @@ import json
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua.deciding.registry import regulation_of
+from thidua.deciding.registry import regulation_in_force
 from thidua.law import in_force as law
 
 if TYPE_CHECKING:
@@ -27,9 +27,9 @@ def default_regulation(template: str) -> dict[str, Any]:
 
 def default_rulebook(ledger: Ledger, cycle: str) -> dict[str, Any]:
     """Return a first rulebook's data, without its version, date, legal basis and criteria; every vote may be by hands."""
-    frame = ledger.frame(cycle)
+    frame = ledger.shared_cycle_state(cycle)
     registry = ledger.registry(frame.authority)
-    regulation = regulation_of(registry, frame)
+    regulation = regulation_in_force(registry, frame)
     organisation = registry.organised(frame.cluster, frame.year)
     titles = regulation.titles if regulation else ()
     places = {

@@ -6,21 +6,21 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, get_args
 
 from services.portal.desk.criterion_sections import criterion_notes
-from services.portal.desk.remedies import FINAL_RESULTS, remedy_label
+from services.portal.desk.remedies import FINAL_RESULTS, correction_task_label
 from services.portal.desk.resubmission import RESUBMISSION_TITLES, replaced_position
 from services.reporting.name_order import sorted_by_name
-from services.reporting.projections.ballot_queries import ballots_of
-from services.reporting.projections.classes import classes_of
-from services.reporting.projections.commendations import commendations_of
-from services.reporting.projections.conferences import conferences, conferences_of
-from services.reporting.projections.examples import examples_of
-from services.reporting.projections.inspections import inspections_of
-from services.reporting.projections.pledge_queries import pledge
-from services.reporting.projections.ranking import ranking
+from services.reporting.projections.ballot_queries import list_ballots
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.conferences import conferences, list_conferences
+from services.reporting.projections.examples import list_good_practice_examples
+from services.reporting.projections.inspections import list_inspections
+from services.reporting.projections.pledge_queries import find_pledge
+from services.reporting.projections.ranking import find_ranking
 from services.reporting.projections.rules import title_names
-from services.reporting.projections.score_queries import scores
+from services.reporting.projections.score_queries import read_unit_scores
 from services.reporting.projections.scores import protests
-from services.reporting.projections.ties import ties_of
+from services.reporting.projections.ties import read_ties_by_ballot
 from services.reporting.projections.timeline import (
     TimelineEntry,
     find_timeline_entry,
@@ -30,7 +30,7 @@ from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, ProtestResolved, ScoreProtestedV3
-from thidua.deciding.registry import regulation_of
+from thidua.deciding.registry import regulation_in_force
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import PAPERS, field_words
@@ -67,7 +67,7 @@ _DISTINGUISHING_FIELDS: Final = (
 """The fields that distinguish two tasks of the same event type."""
 
 
-class Names:
+class DisplayNames:
     """A lookup of display names for one cycle or one authority's registry."""
 
     def __init__(
@@ -118,7 +118,7 @@ class Names:
                 return {authority: self._formatter.name(authority), **self.units}
             case "document":
                 usual = {kind: name[self._formatter.english] for kind, name in PAPERS.items()}
-                return usual | self.papers
+                return usual | self.dossier_document_names
             case _:
                 return {}
 
@@ -149,7 +149,7 @@ class Names:
     @cached_property
     def _tied_units(self) -> frozenset[str]:
         """The units in an unresolved tie in one of the cycle's ballots."""
-        known = ties_of(self._read, self.cycle).values() if self.cycle else ()
+        known = read_ties_by_ballot(self._read, self.cycle).values() if self.cycle else ()
         return frozenset(unit for tie in known if not tie.chosen for unit in tie.among)
 
     @cached_property
@@ -163,7 +163,7 @@ class Names:
         return title_names(self._read, self.cycle, english=self._formatter.english)
 
     @cached_property
-    def papers(self) -> dict[str, str]:
+    def dossier_document_names(self) -> dict[str, str]:
         """The authority's names for the year's dossier documents, by kind."""
         if self.cycle is None:
             return {}
@@ -174,14 +174,14 @@ class Names:
     @cached_property
     def criteria(self) -> Mapping[str, str]:
         """The names of the scoring criteria, by code."""
-        rulebook = self._ledger.frame(self._subject).rulebook
+        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
         lines = rulebook.scoring.lines.values() if rulebook is not None else ()
         return {line.code: f"{line.code} {line.name_vi}" for line in lines}
 
     @cached_property
     def ballots(self) -> Mapping[str, str]:
         """The title or office that each ballot of the cycle decides, by ballot code."""
-        opened = ballots_of(self._read, self.cycle) if self.cycle else []
+        opened = list_ballots(self._read, self.cycle) if self.cycle else []
         about = self.options("about")
         return {ballot.ballot: about.get(ballot.about, ballot.about) for ballot in opened}
 
@@ -192,7 +192,7 @@ class Names:
 
         The fields for a measured value are hidden if no scoring criterion uses one.
         """
-        rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
+        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
         lines = rulebook.scoring.criteria if rulebook is not None else ()
         return (
             frozenset()
@@ -203,7 +203,9 @@ class Names:
     def heading(self, kind: str, code: str) -> str:
         """Return the heading of a table row; a criterion's heading includes its maximum points."""
         name = self.options(kind).get(code, code)
-        rulebook = self._ledger.frame(self._subject).rulebook if kind == "criterion" else None
+        rulebook = (
+            self._ledger.shared_cycle_state(self._subject).rulebook if kind == "criterion" else None
+        )
         criteria = rulebook.scoring.criteria if rulebook is not None else ()
         line = next((item for item in criteria if item.code == code), None)
         if line is None:
@@ -218,13 +220,13 @@ class Names:
     @cached_property
     def criterion_notes(self) -> Mapping[str, RowNote]:
         """The section and scoring guidance of each criterion, by code."""
-        rulebook = self._ledger.frame(self._subject).rulebook if self.cycle else None
+        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook if self.cycle else None
         criteria = rulebook.scoring.criteria if rulebook is not None else ()
         return criterion_notes(criteria, self._formatter.t("Nhóm", "Group"))
 
-    def adjustment(self, unit: str, code: str) -> str | None:
+    def describe_adjustment(self, unit: str, code: str) -> str | None:
         """Return the kind and points of a unit's bonus or minus, or ``None`` if it has none with this code."""
-        recorded = scores(self._read, self.cycle, unit).adjustments if self.cycle else []
+        recorded = read_unit_scores(self._read, self.cycle, unit).adjustments if self.cycle else []
         found = next((item for item in recorded if item["adjustment"] == code), None)
         if found is None:
             return None
@@ -234,7 +236,7 @@ class Names:
     @cached_property
     def targets(self) -> Mapping[str, str]:
         """The names of the pledge's targets, by code."""
-        cycle_pledge = pledge(self._read, self.cycle) if self.cycle else None
+        cycle_pledge = find_pledge(self._read, self.cycle) if self.cycle else None
         return (
             {}
             if cycle_pledge is None
@@ -244,25 +246,25 @@ class Names:
     @cached_property
     def examples(self) -> Mapping[str, str]:
         """The names of the cycle's reported good examples, by code."""
-        reported = examples_of(self._read, self.cycle) if self.cycle else []
+        reported = list_good_practice_examples(self._read, self.cycle) if self.cycle else []
         return {example.example: example.name_vi for example in reported}
 
     @cached_property
     def classes(self) -> Mapping[str, str]:
         """The names of the cycle's performance classes, which also serve as their codes."""
-        known = classes_of(self._read, self.cycle) if self.cycle else None
+        known = read_performance_classes(self._read, self.cycle) if self.cycle else None
         return {item["name_vi"]: item["name_vi"] for item in known.classes} if known else {}
 
     @cached_property
     def commendations(self) -> Mapping[str, Commendation]:
         """The ad hoc and thematic commendations proposed in the cycle, by code."""
-        proposals = commendations_of(self._read, self.cycle) if self.cycle else []
+        proposals = list_commendations(self._read, self.cycle) if self.cycle else []
         return {proposal.commendation: proposal for proposal in proposals}
 
     @cached_property
     def inspections(self) -> Mapping[tuple[str, str], str]:
         """The place of each inspection and the text of each shortcoming, keyed by inspection and shortcoming code."""
-        known = inspections_of(self._read, self.cycle) if self.cycle else []
+        known = list_inspections(self._read, self.cycle) if self.cycle else []
         places = {(inspection.inspection, ""): inspection.place for inspection in known}
         return places | {
             (inspection.inspection, shortcoming.shortcoming): shortcoming.found
@@ -279,7 +281,7 @@ class Names:
         known = {**self.units, **self.titles, **self.criteria, **self.targets, **self.ballots}
         known |= self.examples
         if self.cycle is not None:
-            for conference in conferences_of(self._read, self.cycle):
+            for conference in list_conferences(self._read, self.cycle):
                 known[conference.conference] = self._formatter.t(
                     "Hội nghị của cụm", "The cluster's conference"
                 )
@@ -287,12 +289,14 @@ class Names:
                     member["member"]: self.units.get(member["unit"], "")
                     for member in conference.board
                 }
-        if "adjustment" in data and (name := self.adjustment(data["unit"], data["adjustment"])):
+        if "adjustment" in data and (
+            name := self.describe_adjustment(data["unit"], data["adjustment"])
+        ):
             known[data["adjustment"]] = name
         if event in {"record-confirmed", "record-disputed", "dispute-answered"}:
-            known[data["record"]] = self.event(data["record"])
+            known[data["record"]] = self.describe_event(data["record"])
         if event == "paper-attached":
-            known[data["event"]] = self.event(data["event"])
+            known[data["event"]] = self.describe_event(data["event"])
         display_names = {text: known[text] for text in _collect_strings(data) if text in known}
         new_code = str(data.get(NEW_CODE_FIELDS.get(event, ""), ""))
         return (
@@ -302,26 +306,26 @@ class Names:
         )
 
     def load_events(self, digests: Collection[str]) -> None:
-        """Look up several of the subject's events at once, before :meth:`event` describes them."""
+        """Look up several of the subject's events at once, before :meth:`event_name` describes them."""
         self._events |= timeline_entries_by_hash(self._read, self._subject, digests)
 
-    def event(self, digest: str) -> str:
+    def describe_event(self, digest: str) -> str:
         """Return the description of the event with this hash, or the hash if the read models do not have it yet."""
         record = self._events.get(digest) or find_timeline_entry(self._read, event=digest)
         if record is None:
             return digest
         return f"{self._formatter.t(record.vi, record.en)} ({self._formatter.timestamp(record.rx)})"
 
-    def context(self, task: Task) -> dict[str, Any]:
+    def form_background_context(self, task: Task) -> dict[str, Any]:
         """Return the background information shown above a task's form."""
         if self.cycle is None:
             return {}
-        if task.event in _PLEDGE_EVENTS:
-            return {"pledge": pledge(self._read, self.cycle)}
+        if task.event_name in _PLEDGE_EVENTS:
+            return {"pledge": find_pledge(self._read, self.cycle)}
         if contested := self._contested_criterion(task):
             unit, criterion = contested
-            lines = scores(self._read, self.cycle, unit).criteria
-            rulebook = self._ledger.frame(self._subject).rulebook
+            lines = read_unit_scores(self._read, self.cycle, unit).criteria
+            rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
             line = rulebook.scoring.lines.get(criterion) if rulebook is not None else None
             return {
                 "score": next((score for score in lines if score.criterion == criterion), None),
@@ -329,23 +333,23 @@ class Names:
             }
         match task.offer.data:
             case b.ScoresAccepted(ranking=version) | b.RankingApproved(ranking=version):
-                return {"ranking": ranking(self._read, self.cycle, version)}
+                return {"ranking": find_ranking(self._read, self.cycle, version)}
             case b.ConferenceOpened(conference=name):
                 return {
                     "convened": self._read.first(conferences, cycle=self.cycle, conference=name)
                 }
             case _:
                 pass
-        if task.event == "hands-recorded":
-            rulebook = self._ledger.frame(self._subject).rulebook
+        if task.event_name == "hands-recorded":
+            rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
             return {
                 "most": self.max_choices(task),
                 "self_vote": rulebook and rulebook.voting.self_vote,
             }
         context: dict[str, Any] = {"most": self.max_choices(task)}
-        if task.event == "commendation-proposed":
-            frame = self._ledger.frame(self._subject)
-            regulation = regulation_of(self._ledger.registry(frame.authority), frame)
+        if task.event_name == "commendation-proposed":
+            frame = self._ledger.shared_cycle_state(self._subject)
+            regulation = regulation_in_force(self._ledger.registry(frame.authority), frame)
             context["recipients"] = {
                 title.code: [holder for holder in get_args(Holder) if title.may_be_held_by(holder)]
                 for title in (regulation.titles if regulation else ())
@@ -363,11 +367,11 @@ class Names:
             case _:
                 return None
 
-    def choices_in(self, task: Task) -> Callable[[str], Mapping[str, str]]:
+    def option_lookup_for_task(self, task: Task) -> Callable[[str], Mapping[str, str]]:
         """
         Return a function that looks up the options for each kind of choice in a task's form.
 
-        The options are those of :meth:`of`, except that a commendation's form lists only the titles allowed
+        The options are those of :meth:`options`, except that a commendation's form lists only the titles allowed
         for it.
         """
         commendation = getattr(task.offer.data, "commendation", None)
@@ -384,9 +388,9 @@ class Names:
         Return ``None`` if voters answer separately for each nominee.
         """
         name = getattr(task.offer.data, "ballot", None)
-        opened = ballots_of(self._read, self.cycle) if self.cycle and name else []
+        opened = list_ballots(self._read, self.cycle) if self.cycle and name else []
         about = next((item for item in opened if item.ballot == name), None)
-        rulebook = self._ledger.frame(self._subject).rulebook
+        rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
         if about is None or rulebook is None:
             return None
         questions = rulebook.voting.questions
@@ -394,19 +398,19 @@ class Names:
         return about.places if by_names else None
 
 
-def task_title(task: Task, names: Names) -> str:
+def task_title(task: Task, names: DisplayNames) -> str:
     """Return a task's display title, which names the action and what it applies to."""
     if task.original is not None:
         kind, t = task.original.data, names._formatter.t
-        label = t(*remedy_label(task))
+        label = t(*correction_task_label(task))
         if not task.is_correction and kind.word() in FINAL_RESULTS:
             return label
         return f"{label}: {t(event_name(kind.TYPE, 'vi'), event_name(kind.TYPE, 'en'))}"
     language = "en" if names._formatter.english else "vi"
     data = task.offer.data
     action = event_name(data.TYPE, language)
-    if task.event in RESUBMISSION_TITLES and replaced_position(names._read, task) is not None:
-        action = RESUBMISSION_TITLES[task.event][names._formatter.english]
+    if task.event_name in RESUBMISSION_TITLES and replaced_position(names._read, task) is not None:
+        action = RESUBMISSION_TITLES[task.event_name][names._formatter.english]
     if language == "vi":
         action = names._formatter.terms.say(action)
     parts = (
@@ -421,7 +425,7 @@ def task_title(task: Task, names: Names) -> str:
     return f"{action[:1].upper()}{action[1:]}" + (f": {details}" if details else "")
 
 
-def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
+def _title_text_for_field(task: Task, names: DisplayNames, member: str) -> str | None:
     """
     Return the text that one event field adds to a task's title.
 
@@ -433,7 +437,7 @@ def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
     if not isinstance(code, str) or code == (task.represented or task.source.rpartition("/")[2]):
         return None
     if member in {"kind", "mode"}:
-        return names.label(field_words(task.event, (member,)).codes, code)
+        return names.label(field_words(task.event_name, (member,)).codes, code)
     if member == "period":
         return names._formatter.terms.period(code)
     if member == "inspection":
@@ -442,15 +446,15 @@ def _title_text_for_field(task: Task, names: Names, member: str) -> str | None:
         commendation = names.commendations.get(code)
         return commendation.name_vi if commendation else None
     if member == "adjustment":
-        return names.adjustment(getattr(task.offer.data, "unit", ""), code)
+        return names.describe_adjustment(getattr(task.offer.data, "unit", ""), code)
     if member == "event":
-        return names.event(code)
+        return names.describe_event(code)
     if member == "ballot":
         # A ballot that is not open yet is identified by its ``about`` field instead.
         return names.ballots.get(code)
     display_name = names.options("about").get(code) or names.options(member).get(code)
     # A new object has no name yet, and its code would mean nothing to the user.
-    return display_name or (None if member == NEW_CODE_FIELDS.get(task.event) else code)
+    return display_name or (None if member == NEW_CODE_FIELDS.get(task.event_name) else code)
 
 
 def _collect_strings(value: Any) -> set[str]:

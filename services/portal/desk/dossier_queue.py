@@ -39,7 +39,7 @@ class WaitingDossier(NamedTuple):
     submitted: str
     last_position: int
 
-    def field(self, name: str) -> str:
+    def form_field_name(self, name: str) -> str:
         """Return the name of one of this dossier's form fields."""
         return f"{self.cycle}/{self.unit}/{name}"
 
@@ -78,14 +78,14 @@ def initial_verdicts(request: DeskRequest, waiting: Sequence[WaitingDossier]) ->
     typed: dict[str, tuple[str, ...]] = {RECEIVED_ON: (display_date(local_day(request.now)),)}
     for dossier in waiting:
         sent_on = local_day(parse_instant(dossier.submitted))
-        typed[dossier.field("postmark")] = (display_date(sent_on),)
-        typed[dossier.field("missing")] = ("\n".join(dossier.lacks),)
+        typed[dossier.form_field_name("postmark")] = (display_date(sent_on),)
+        typed[dossier.form_field_name("missing")] = ("\n".join(dossier.lacks),)
     return typed
 
 
 def qualify_complete_dossiers(waiting: Sequence[WaitingDossier], typed: FormInput) -> FormInput:
     """Return the input with "qualified" chosen for every dossier that lacks nothing and has no verdict yet."""
-    fields = (dossier.field("result") for dossier in waiting if not dossier.lacks)
+    fields = (dossier.form_field_name("result") for dossier in waiting if not dossier.lacks)
     return {**typed, **{name: ("qualified",) for name in fields if typed.get(name) == ("",)}}
 
 
@@ -98,7 +98,7 @@ def add_verdicts(
     ]
     errors: dict[tuple[str, str], list[FieldError]] = {}
     for task, dossier in sorted(
-        steps, key=lambda step: (step[0].event != "dossier-received", step[0].event)
+        steps, key=lambda step: (step[0].event_name != "dossier-received", step[0].event_name)
     ):
         key = (dossier.cycle, dossier.unit)
         if not errors.get(key):
@@ -115,7 +115,7 @@ def dossier_task(request: DeskRequest, cycle: str, data: EventData) -> Task:
 def _dossier_tasks(
     request: DeskRequest, dossier: WaitingDossier, typed: FormInput
 ) -> Iterator[Task]:
-    result, unit = "".join(typed.get(dossier.field("result"), ())), dossier.unit
+    result, unit = "".join(typed.get(dossier.form_field_name("result"), ())), dossier.unit
     today = local_day(request.now)
     if result and dossier.state == "submitted":
         receipt = b.DossierReceived(unit=unit, postmark=today, received_on=today)
@@ -132,17 +132,17 @@ def _add_event(
     plan: BatchPlan, request: DeskRequest, task: Task, dossier: WaitingDossier, typed: FormInput
 ) -> list[FieldError]:
     def form_field(name: str) -> str:
-        return name if name == RECEIVED_ON else dossier.field(name.partition("/")[0])
+        return name if name == RECEIVED_ON else dossier.form_field_name(name.partition("/")[0])
 
     built = build_event(task, {name: typed.get(form_field(name), ()) for name in task.offer.asked})
     if built.event is None:
         return [error._replace(field=form_field(error.field)) for error in built.faults]
     # A dossier can be returned twice for the same reason.
-    refused = plan.add(dossier.cycle, built.event.parsed(), occasion=str(dossier.last_position))
+    refused = plan.add(dossier.cycle, built.event.parse_data(), occasion=str(dossier.last_position))
     if refused is None:
         return []
-    problem = request.formatter.reason(
+    problem = request.formatter.explain_refusal(
         {"code": refused.code, "facts": refused.facts}, dossier.cycle
     )
     message = f"{problem['title']}. {problem['detail']}"
-    return [FieldError(dossier.field("result"), message, message)]
+    return [FieldError(dossier.form_field_name("result"), message, message)]

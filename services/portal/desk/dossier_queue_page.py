@@ -54,7 +54,7 @@ def dossier_queue_pages(
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _QueuePages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{PATH}", pages.form)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{PATH}", pages.show_form)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{PATH}", pages.submit, methods=["POST"])
     return routes
 
@@ -62,7 +62,7 @@ def dossier_queue_pages(
 class _QueuePages(DeskPages):
     """The handlers for one language."""
 
-    def form(self, code: given.Code) -> Response:
+    def show_form(self, code: given.Code) -> Response:
         """Render the waiting dossiers, each with its documents and a choice of verdict."""
         return self._respond(code, None)
 
@@ -72,8 +72,8 @@ class _QueuePages(DeskPages):
         return await asyncio.to_thread(self._respond, code, typed)
 
     def _respond(self, code: str, typed: FormInput | None) -> Response:
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
             require_found(code if code in request.ledger.authorities() else None, code)
             waiting = waiting_dossiers(request)
             if typed is None:
@@ -97,7 +97,7 @@ class _QueuePages(DeskPages):
                 "Hãy chọn kết quả cho ít nhất một hồ sơ.",
                 "Choose a result for at least one dossier.",
             )
-            errors = [FieldError(waiting[0].field("result"), message, message)]
+            errors = [FieldError(waiting[0].form_field_name("result"), message, message)]
         if errors:
             return self._render_form(request, waiting, typed, errors)
         address = f"{request.formatter.root}{ROOT}/{request.code}/{PATH}"
@@ -122,7 +122,7 @@ class _QueuePages(DeskPages):
         values = {**initial_verdicts(request, shown), **typed}
         faults = {error.field: error.en if formatter.english else error.vi for error in errors}
 
-        def field(
+        def build_field(
             name: str, kind: str, label: str, choices: Sequence[tuple[str, str]] = ()
         ) -> Field:
             texts = values.get(name, ())
@@ -135,10 +135,10 @@ class _QueuePages(DeskPages):
             name: dossier.unit
             for dossier in shown
             for name in faults
-            if name.startswith(dossier.field(""))
+            if name.startswith(dossier.form_field_name(""))
         }
         now = format_input("moment", format_instant(request.now))
-        response = self.page(
+        response = self.render_page(
             "dossier_queue.html",
             f"{ROOT}/{request.code}/{PATH}",
             request.read,
@@ -150,7 +150,7 @@ class _QueuePages(DeskPages):
             ),
             waiting=shown,
             total=len(waiting),
-            form_field=field,
+            form_field=build_field,
             qualify_all=_QUALIFY_ALL[0],
             is_again=EDIT_FIELD in typed,
             faults=faults,

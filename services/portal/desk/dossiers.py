@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.dossiers import dossiers_of
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.requirements import missing_required_documents
 
 if TYPE_CHECKING:
@@ -52,13 +52,13 @@ class ProposedUnit(NamedTuple):
     """Documents missing here that most dossiers for the same title contain; used if the authority has no checklist."""
 
     @property
-    def now(self) -> DossierDeadline | None:
+    def next_deadline(self) -> DossierDeadline | None:
         """The dossier's next processing deadline that has not been met."""
         limits = self.dossier.limits if self.dossier else ()
         return next((limit for limit in limits if limit.done is None), None)
 
     @property
-    def lacks(self) -> tuple[DossierDocument, ...]:
+    def missing_documents(self) -> tuple[DossierDocument, ...]:
         """The documents on the authority's checklist that are missing."""
         return tuple(paper for paper in self.papers if paper.sha256 is None)
 
@@ -68,9 +68,9 @@ def proposed_units(
 ) -> tuple[ProposedUnit, ...]:
     """Return a record for each unit proposed for an award, in proposal order."""
     awards: dict[str, list[Award]] = {}
-    for item in awards_of(read, cycle).rows:
+    for item in read_awards(read, cycle).rows:
         awards.setdefault(item.unit, []).append(item)
-    dossiers = {item.unit: item for item in dossiers_of(read, cycle, now)}
+    dossiers = {item.unit: item for item in list_dossiers(read, cycle, now)}
     files = [
         ProposedUnit(
             unit,
@@ -127,7 +127,7 @@ def group_by_section(tasks: Iterable[Task], cycle: str) -> Mapping[str, list[Tas
     """Group a cycle's tasks by section of the officer's page, and dossier tasks by unit."""
     grouped: dict[str, list[Task]] = {}
     for task in tasks:
-        step = SECTION_BY_EVENT.get(task.event) if task.offer.subject == cycle else None
+        step = SECTION_BY_EVENT.get(task.event_name) if task.offer.subject == cycle else None
         if step is not None:
             section = getattr(task.offer.data, "unit", step) if step == "unit" else step
             grouped.setdefault(section, []).append(task)

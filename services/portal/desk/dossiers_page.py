@@ -14,8 +14,8 @@ from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.documents.dossier import MAX_DOSSIER_BYTES, uploaded_files
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.cycles import cycle_of
-from services.reporting.projections.file_signatures import signature_findings_of
+from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.file_signatures import read_signature_findings
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
@@ -40,17 +40,17 @@ class _DossierPages(DeskPages):
 
     def show(self, code: given.Code, cycle: given.Cycle) -> Response:
         """Render each unit's dossier with its available actions, followed by the council, decision and notice steps."""
-        with self.moments.reading() as read:
-            visit = self.visit(code, read)
-            of_year = require_found(cycle_of(read, cycle), cycle)
+        with self.moments.open_snapshot() as read:
+            visit = self.build_request_context(code, read)
+            of_year = require_found(find_cycle(read, cycle), cycle)
             authority, _, year = cycle.split("/")
             open_tasks = (*visit.tasks(visit.now, cycle), *visit.tasks(visit.now, authority))
             steps = {
-                step: [(item, task_title(item, visit.names(item))) for item in step_tasks]
+                step: [(item, task_title(item, visit.display_names(item))) for item in step_tasks]
                 for step, step_tasks in group_by_section(open_tasks, cycle).items()
             }
             required = visit.ledger.registry(authority).papers.get(int(year))
-            return self.page(
+            return self.render_page(
                 "officer.html",
                 f"{ROOT}/{code}/ho-so/{cycle}",
                 read,
@@ -62,13 +62,13 @@ class _DossierPages(DeskPages):
                 files=proposed_units(read, cycle, visit.now, required),
                 required=required,
                 most_bytes=MAX_DOSSIER_BYTES,
-                signatures=signature_findings_of(read, cycle),
+                signatures=read_signature_findings(read, cycle),
                 sent=lambda unit: [item._asdict() for item in uploaded_files(read, cycle, unit)],
                 listing=next(
                     (
                         item
                         for item in open_tasks
-                        if item.event == "dossier-requirements-set"
+                        if item.event_name == "dossier-requirements-set"
                         and dict(item.offer.data)["year"] == int(year)
                     ),
                     None,

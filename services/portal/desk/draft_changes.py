@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pydantic import TypeAdapter, ValidationError
 
 from services.portal.desk.form_parsing import file_names, parse_form, to_form_input
-from services.portal.desk.forms import labels
+from services.portal.desk.forms import iter_field_labels
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -55,7 +55,7 @@ def changed_fields(
     old, new = (
         to_form_input(shapes, parse_form(shapes, values).data) for values in (earlier, typed)
     )
-    field_labels = dict(labels(fields))
+    field_labels = dict(iter_field_labels(fields))
     names = {**display_names, **file_names(earlier), **file_names(typed)}
     return tuple(
         Change(

@@ -10,12 +10,12 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD
 from services.portal.desk.form_parsing import PENDING_FILE_PREFIX, file_names, row_keys
-from services.portal.desk.form_validation import input_shapes
+from services.portal.desk.form_validation import input_field_specs
 from services.portal.desk.initial_values import initial_input
 from services.portal.desk.request_context import EDIT_FIELD, SANDBOX_TIME
 from services.portal.desk.secret_drafts import ELECTION_DRAFTED
 from services.portal.desk.tasks import task_name
-from services.reporting.projections.rules import rulebook
+from services.reporting.projections.rules import find_rulebook
 from thidua.contracts import EventData
 from thidua.words.fields import field_words
 
@@ -43,7 +43,7 @@ _ALWAYS_SUBMITTED: Final = frozenset({"line", "text", "lines", "whole", "number"
 """The field kinds that a browser submits even when they are blank."""
 
 
-def former_names(task: Task) -> dict[str, int | None]:
+def former_task_names(task: Task) -> dict[str, int | None]:
     """
     Return the names that a task had under earlier documents and earlier versions of its event type.
 
@@ -53,9 +53,9 @@ def former_names(task: Task) -> dict[str, int | None]:
         return {}
     fixed = {name: value for name, value in task.offer.data if name not in task.offer.asked}
     variants = [fixed]
-    for field in () if task.event in _NUMBERED_DOCUMENTS else _VERSION_FIELDS:
+    for field in () if task.event_name in _NUMBERED_DOCUMENTS else _VERSION_FIELDS:
         variants += [{**fixed, field: version} for version in range(1, fixed.get(field, 0))]
-    if task.event.endswith("-protested"):
+    if task.event_name.endswith("-protested"):
         # Each protest that the unit files uses up the identifier that all its protest forms had.
         stem, _, number = fixed["protest"].rpartition("-")
         variants += [{**fixed, "protest": f"{stem}-{used}"} for used in range(1, int(number))]
@@ -65,7 +65,7 @@ def former_names(task: Task) -> dict[str, int | None]:
     for schema in (kind for kind in schemas if "TYPE" in vars(kind)):
         for variant in variants:
             fields = {name: value for name, value in variant.items() if name in schema.model_fields}
-            name = ".".join((task_name(task.event, task.offer.subject, fields), *suffix))
+            name = ".".join((task_name(task.event_name, task.offer.subject, fields), *suffix))
             names[name] = variant.get("rulebook")
     return {name: version for name, version in names.items() if name != task.name}
 
@@ -73,12 +73,14 @@ def former_names(task: Task) -> dict[str, int | None]:
 def similar_tasks(request: DeskRequest, name: str) -> list[Task]:
     """Return the open tasks with the same event type as the task that had this name."""
     event = name.partition(".")[0]
-    return [task for task in request.candidate_tasks_for_name(name) if task.event == event]
+    return [task for task in request.candidate_tasks_for_name(name) if task.event_name == event]
 
 
-def successor(request: DeskRequest, name: str) -> Task | None:
+def find_renamed_task(request: DeskRequest, name: str) -> Task | None:
     """Return the open task that used to have this name, or ``None`` if there is none."""
-    return next((task for task in similar_tasks(request, name) if name in former_names(task)), None)
+    return next(
+        (task for task in similar_tasks(request, name) if name in former_task_names(task)), None
+    )
 
 
 def adapt_draft_to_form(
@@ -86,13 +88,15 @@ def adapt_draft_to_form(
 ) -> FormInput:
     """Return a draft of the task named *typed_for* as input of *task*; what does not fit becomes leftovers."""
     typed = {name: texts for name, texts in typed.items() if name != DRAFT_FIELD}
-    if task.event == ELECTION_DRAFTED:
+    if task.event_name == ELECTION_DRAFTED:
         # Its form has fields of its own, which are not in the event.
         return typed
-    names, shapes = request.names(task), input_shapes(task)
+    names, shapes = request.display_names(task), input_field_specs(task)
     initial = initial_input(request.ledger, task)
-    old_version = former_names(task).get(typed_for)
-    old_rules = rulebook(request.read, task.offer.subject, old_version) if old_version else None
+    old_version = former_task_names(task).get(typed_for)
+    old_rules = (
+        find_rulebook(request.read, task.offer.subject, old_version) if old_version else None
+    )
     old_lines = old_rules.rules.scoring.lines if old_rules else {}
     old_criteria = {code: f"{code} {line.name_vi}" for code, line in old_lines.items()}
     new_codes = renumbered_criteria(old_criteria, names.criteria)
@@ -101,7 +105,9 @@ def adapt_draft_to_form(
     new_rows: dict[str, str | None] = {}
     for shape in shapes:
         if any(part.name == _CRITERION and part.words.given for part in shape.parts):
-            moves, rows = _place_rows(shape.name, typed, initial, new_codes, names.criteria)
+            moves, rows = _map_rows_to_new_criteria(
+                shape.name, typed, initial, new_codes, names.criteria
+            )
             new_rows |= moves
             fitted |= rows
         elif shape.kind in _ALWAYS_SUBMITTED and shape.name in initial:
@@ -125,7 +131,9 @@ def adapt_draft_to_form(
             unfit[name] = texts
     leftovers = (
         *typed.get(LEFTOVERS_FIELD, ()),
-        *describe_input(task.event, unfit, request.formatter, {**names.criteria, **old_criteria}),
+        *describe_input(
+            task.event_name, unfit, request.formatter, {**names.criteria, **old_criteria}
+        ),
     )
     return {**fitted, LEFTOVERS_FIELD: leftovers} if leftovers else fitted
 
@@ -138,16 +146,18 @@ def renumbered_criteria(old: Mapping[str, str], new: Mapping[str, str]) -> dict[
     unless another old criterion has taken that code.
     """
 
-    def name_of(code: str, table: Mapping[str, str]) -> str:
+    def criterion_name(code: str, table: Mapping[str, str]) -> str:
         return table[code].removeprefix(code).strip().casefold()
 
     codes: dict[str, str | None] = {
-        code: code for code in old if code in new and name_of(code, old) == name_of(code, new)
+        code: code
+        for code in old
+        if code in new and criterion_name(code, old) == criterion_name(code, new)
     }
     for code in (code for code in old if code not in codes):
         free = (other for other in new if other not in codes.values())
         codes[code] = next(
-            (item for item in free if name_of(item, new) == name_of(code, old)), None
+            (item for item in free if criterion_name(item, new) == criterion_name(code, old)), None
         )
     for code in old:
         if codes[code] is None and code in new and code not in codes.values():
@@ -171,7 +181,7 @@ def describe_input(
             label = f"{criteria.get(code, code)}, {label}"
         # Every checkbox submits a hidden "no".
         shown = file_names({name: texts}).values() or [
-            formatter.t("có", "yes") if text == "yes" else formatter.fact_label(text)
+            formatter.t("có", "yes") if text == "yes" else formatter.format_refusal_detail(text)
             for text in texts
             if text.strip() and text != "no"
         ]
@@ -179,7 +189,7 @@ def describe_input(
             yield f"{label}: {', '.join(shown)}"
 
 
-def _place_rows(
+def _map_rows_to_new_criteria(
     table: str,
     typed: FormInput,
     initial: FormInput,
@@ -188,19 +198,19 @@ def _place_rows(
 ) -> tuple[dict[str, str | None], dict[str, tuple[str, ...]]]:
     """Return the row to which each row of a table of criteria moves, if any, and the input that the table starts with."""
 
-    def code_at(index: str, source: FormInput) -> str:
+    def criterion_code_in_row(index: str, source: FormInput) -> str:
         return "".join(source.get(f"{table}/{index}/{_CRITERION}", ()))
 
     # A score sheet has one row for each criterion that applies to the unit.
     is_fixed = table == "marks"
     rows = {
-        code_at(index, initial): f"{table}/{index}"
+        criterion_code_in_row(index, initial): f"{table}/{index}"
         for index in row_keys(table, initial)
         if is_fixed
     }
     new_rows: dict[str, str | None] = {}
     for index in row_keys(table, typed):
-        old_code = code_at(index, typed)
+        old_code = criterion_code_in_row(index, typed)
         code = new_codes.get(old_code, old_code) or ""
         if not is_fixed and code in criteria:
             rows.setdefault(code, f"{table}/{len(rows)}")

@@ -70,14 +70,14 @@ def run_event(ledger: Ledger, event: Event) -> DryRunResult:
     """Simulate the arrival of a complete event, without writing to the log."""
     data, at = event.data, event.rx
     service = service_of(data.TYPE) or ""
-    before = ledger.after(())
+    before = ledger.with_events_applied(())
     due = _apply_due_events(before, service, event.subject, at, "before")
     fold = before.folds[service]
     judgement = fold.judge.judge(event, fold.view(), at)
     if isinstance(judgement, Refused):
         return DryRunResult(ledger, refused=judgement)
     events = [event, *_derived_events(service, judgement.follows, at, event.hash)]
-    after = before.after(events)
+    after = before.with_events_applied(events)
     open_subjects = deque(dict.fromkeys(name for item in (*due, *events) for name in touched(item)))
     seen = 0
     while open_subjects:

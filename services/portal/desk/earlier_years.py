@@ -49,7 +49,7 @@ class EarlierYears:
         self._loaded: dict[str, dict[str, Any]] = {}
         self._lock = threading.Lock()
 
-    def folds(self) -> dict[str, Folded[Any]]:
+    def service_states(self) -> dict[str, Folded[Any]]:
         """Return the state of each service, to which later log entries can then be applied."""
         folds = [
             Folded(judge, earlier=_LazyCycleStates(self, judge.service)) for judge in self._judges
@@ -57,7 +57,7 @@ class EarlierYears:
         self._replay_subjects(folds, self._registries)
         return {fold.judge.service: fold for fold in folds}
 
-    def states(self, cycle: str) -> dict[str, Any]:
+    def cycle_states(self, cycle: str) -> dict[str, Any]:
         """Return each service's state for one cycle (a cluster's year), reading it from the archive on first use."""
         if cycle not in self._loaded:
             with self._lock:
@@ -87,7 +87,7 @@ class EarlierYears:
             bundle = self._files.bundle(number)
             for position in bundle_positions:
                 entry = read_entry(position, bundle[(position - 1) % WIDTH])
-                yield position, self._mask.event(recorded_event(entry))
+                yield position, self._mask.mask_event(recorded_event(entry))
 
 
 class _LazyCycleStates(Mapping[str, Any]):
@@ -99,7 +99,7 @@ class _LazyCycleStates(Mapping[str, Any]):
     def __getitem__(self, cycle: str) -> Any:
         if cycle not in self:
             raise KeyError(cycle)
-        return self._years.states(cycle)[self._service]
+        return self._years.cycle_states(cycle)[self._service]
 
     def __contains__(self, cycle: object) -> bool:
         return cycle in self._years.cycles

@@ -53,7 +53,7 @@ class EntryForm:
         self.document_field = ""
         at = submission_time(request, typed)
         if isinstance(at, FieldError):
-            self.reject(*at)
+            self.add_field_error(*at)
         self.plan = BatchPlan(request, None if isinstance(at, FieldError) else at)
 
     @property
@@ -62,32 +62,34 @@ class EntryForm:
         return self.request.source == f"/authorities/{self.cycle.partition('/')[0]}"
 
     @property
-    def year_end(self) -> ballots.YearEnd:
+    def year_end_state(self) -> ballots.YearEndState:
         """The state of the cycle after the events planned so far."""
         is_stated = self.day is not None and self.request.code not in self._own_officers
         at = start_of_local_day(self.day) if self.day and is_stated else self.plan.at
-        return ballots.YearEnd(self.plan.ledger.folds[ballots.JUDGE.service], self.cycle, at)
+        return ballots.YearEndState(self.plan.ledger.folds[ballots.JUDGE.service], self.cycle, at)
 
     @cached_property
     def _own_officers(self) -> tuple[str, ...]:
         state = self.request.ledger.folds[ballots.JUDGE.service]
-        return ballots.YearEnd(state, self.cycle, self.plan.at).officers
+        return ballots.YearEndState(state, self.cycle, self.plan.at).officers
 
     def can_act_for(self, unit: str, cycle: str | None = None) -> bool:
         """Return whether the signer is *unit*, holds a grant for it, or is the authority, which can grant itself one."""
-        grants = self.plan.ledger.frame(cycle or self.cycle).recording.grants
+        grants = self.plan.ledger.shared_cycle_state(cycle or self.cycle).recording.grants
         code = self.request.code
         return self.is_authority or unit == code or (code, unit) in grants
 
-    def grant(self, field: str, units: Sequence[str], cycle: str | None = None) -> None:
+    def plan_recording_permission(
+        self, field: str, units: Sequence[str], cycle: str | None = None
+    ) -> None:
         """Let the authority grant itself the right to record for those of *units* that it lacks."""
         subject, code = cycle or self.cycle, self.request.code
-        grants = self.plan.ledger.frame(subject).recording.grants
+        grants = self.plan.ledger.shared_cycle_state(subject).recording.grants
         missing = tuple(unit for unit in units if (code, unit) not in grants)
         if self.is_authority and missing:
-            self.add(field, RecordingGranted(recorder=code, units=missing), cycle=subject)
+            self.plan_event(field, RecordingGranted(recorder=code, units=missing), cycle=subject)
 
-    def add(
+    def plan_event(
         self,
         field: str,
         data: EventData,
@@ -99,7 +101,7 @@ class EntryForm:
         """Plan an act of *unit*, or else of the signer, and return whether it was planned. A refusal is shown at *field*."""
         attributes = {"correction": correction}
         if unit is not None and unit != self.request.code:
-            self.grant(field, (unit,), cycle)
+            self.plan_recording_permission(field, (unit,), cycle)
             attributes |= {"onbehalfof": unit, "document": self.document, "stated": str(self.day)}
         if self.errors:
             return False
@@ -108,14 +110,18 @@ class EntryForm:
         refused = self.plan.add(cycle or self.cycle, data, attributes=attributes, occasion=occasion)
         if refused is not None:
             needs_file = refused.code is Code.SOURCE_FILE_REQUIRED
-            self.errors[self.document_field if needs_file else field] = self.explain(refused)
+            self.errors[self.document_field if needs_file else field] = self.explain_refusal(
+                refused
+            )
         return refused is None
 
-    def explain(self, refused: Refused) -> str:
+    def explain_refusal(self, refused: Refused) -> str:
         """Return the explanation of a refusal in the page's language."""
-        return self.formatter.reason({"code": refused.code, "facts": refused.facts})["detail"]
+        return self.formatter.explain_refusal({"code": refused.code, "facts": refused.facts})[
+            "detail"
+        ]
 
-    def reject(self, field: str, vi: str, en: str) -> None:
+    def add_field_error(self, field: str, vi: str, en: str) -> None:
         """Note an error at *field*, unless it already has one."""
         self.errors.setdefault(field, self.formatter.t(vi, en))
 
@@ -123,7 +129,7 @@ class EntryForm:
         """Give *field* initial values, unless the form submitted it."""
         self.typed.setdefault(field, values)
 
-    def raw(self, field: str) -> str:
+    def raw_input(self, field: str) -> str:
         """Return the unparsed input of *field*."""
         return "".join(self.typed.get(field, ())).strip()
 
@@ -131,42 +137,48 @@ class EntryForm:
         """Return whether a checkbox is ticked."""
         return "yes" in self.typed.get(field, ())
 
-    def read(self, field: str, kind: Kind, *, required: bool = False) -> Any:
+    def parse_field(self, field: str, kind: Kind, *, required: bool = False) -> Any:
         """Return the parsed value of *field*, or ``None`` if it is blank or invalid."""
         parsed = parse_form([FieldSpec(field, kind, FieldWords("", ""))], self.typed)
         for error in parsed.faults:
-            self.reject(*error)
+            self.add_field_error(*error)
         if required and field not in parsed.data:
-            self.reject(field, "Cần điền mục này.", "This has to be filled in.")
+            self.add_field_error(field, "Cần điền mục này.", "This has to be filled in.")
         return parsed.data.get(field)
 
-    def text(self, field: str, limit: int = MAX_LINE, *, required: bool = False) -> str | None:
+    def parse_text(
+        self, field: str, limit: int = MAX_LINE, *, required: bool = False
+    ) -> str | None:
         """Return the text of *field*, which may have up to *limit* characters."""
-        text: str | None = self.read(field, "text", required=required)
+        text: str | None = self.parse_field(field, "text", required=required)
         if text is None or len(text) <= limit:
             return text
-        self.reject(field, f"Dài quá {limit} ký tự.", f"This is longer than {limit} characters.")
+        self.add_field_error(
+            field, f"Dài quá {limit} ký tự.", f"This is longer than {limit} characters."
+        )
         return None
 
-    def count(self, field: str) -> int | None:
+    def parse_vote_count(self, field: str) -> int | None:
         """Return the number of votes in *field*."""
-        number: int | None = self.read(field, "whole")
+        number: int | None = self.parse_field(field, "whole")
         if number is None or 0 <= number <= _MAX_COUNT:
             return number
-        self.reject(field, "Số phiếu chưa đúng.", "This is not a possible number of votes.")
+        self.add_field_error(
+            field, "Số phiếu chưa đúng.", "This is not a possible number of votes."
+        )
         return None
 
-    def past_day(self, field: str) -> date | None:
+    def parse_past_date(self, field: str) -> date | None:
         """Return the required date in *field*, which cannot be in the future."""
-        text = self.read(field, "day", required=True)
+        text = self.parse_field(field, "day", required=True)
         today = local_day(self.plan.at)
         day = None if text is None else date.fromisoformat(text)
         if day is None or day <= today:
             return day
-        self.reject(field, "Ngày này chưa đến.", "This day has not come yet.")
+        self.add_field_error(field, "Ngày này chưa đến.", "This day has not come yet.")
         return None
 
-    def field(
+    def build_field(
         self,
         name: str,
         kind: str,
@@ -198,5 +210,5 @@ class EntryForm:
             },
             "faults": self.errors,
             "wrong": [(name, "", message) for name, message in self.errors.items()],
-            "clock": (SANDBOX_TIME, self.raw(SANDBOX_TIME) or now),
+            "clock": (SANDBOX_TIME, self.raw_input(SANDBOX_TIME) or now),
         }

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.desk.field_specs import COMMITMENTS
 from services.portal.desk.thresholds import format_share
 from services.reporting.projections.pledge_queries import target_names
-from services.reporting.projections.rules import rulebook
+from services.reporting.projections.rules import find_rulebook
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import field_words
@@ -194,7 +194,7 @@ class _EventDescriber:
 
     @cached_property
     def _criterion_names(self) -> dict[str, str]:
-        adopted = rulebook(self._read, self._subject, self._data.get("rulebook"))
+        adopted = find_rulebook(self._read, self._subject, self._data.get("rulebook"))
         criteria = adopted.rules.scoring.criteria if adopted else ()
         return {line.code: f"{line.code} {line.name_vi}" for line in criteria}
 
@@ -220,5 +220,5 @@ def _format_value(value: Any, codes: str, formatter: Formatter) -> str:
         return formatter.number(text) if is_long or "." in text else text
     if _HASH.fullmatch(text):
         return f"{text[:16]}…"
-    formatted = formatter.fact_label(text)
+    formatted = formatter.format_refusal_detail(text)
     return formatted if formatted != text else formatter.display_name(text) or text

@@ -18,7 +18,7 @@ from thidua.excel.faults import SheetCode, WorkbookError
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.portal.importing.parsers import CheckedForm
+    from services.portal.importing.parsers import FormValidationResult
 
 T = TypeVar("T")
 
@@ -77,14 +77,14 @@ async def _read_upload(request: Request) -> bytes | None:
             raise WorkbookError(SheetCode.FILE_TOO_LARGE, f"≤ {MAX_FILE} byte")
     sent = False
 
-    async def receive() -> dict[str, Any]:
+    async def receive_body() -> dict[str, Any]:
         nonlocal sent
         data = b"" if sent else bytes(body)
         sent = True
         return {"type": "http.request", "body": data, "more_body": False}
 
     try:
-        async with Request(request.scope, receive).form(max_files=1, max_fields=4) as form:
+        async with Request(request.scope, receive_body).form(max_files=1, max_fields=4) as form:
             upload = form.get(UPLOAD_FIELD)
             content = await upload.read() if isinstance(upload, UploadFile) else None
             pasted = form.get(PASTE_FIELD)
@@ -93,7 +93,7 @@ async def _read_upload(request: Request) -> bytes | None:
         return None
 
 
-def annotated_workbook_url(form: CheckedForm) -> str | None:
+def annotated_workbook_url(form: FormValidationResult) -> str | None:
     """Return a data URL of the user's workbook with errors noted beside the rows."""
     return None if form.annotated is None else data_url(XLSX, form.annotated)
 

@@ -6,11 +6,11 @@ import json
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.reporting.projections.cycles import cycle_of
-from services.reporting.projections.organisations import terms_of
-from services.reporting.projections.pledge_queries import Pledge, pledge
-from services.reporting.projections.rules import cycle_regulation, rulebook
-from services.reporting.projections.unit_queries import members, names
+from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.organisations import read_cluster_terminology
+from services.reporting.projections.pledge_queries import Pledge, find_pledge
+from services.reporting.projections.rules import cycle_regulation, find_rulebook
+from services.reporting.projections.unit_queries import get_name_lookup, list_cluster_members
 from thidua.clock import LOCAL, parse_instant
 from thidua.contracts import pledges as p
 from thidua.excel.rules import Kind, Named, Rules, RulesMissingError, rules_of
@@ -21,14 +21,18 @@ if TYPE_CHECKING:
 
 def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:
     """Return the rules for one kind of Excel form, or ``None`` if the cycle has not adopted them yet."""
-    summary = cycle_of(read, cycle)
+    summary = find_cycle(read, cycle)
     if summary is None or not summary.opened:
         return None
-    book, drafted, unit_names = rulebook(read, cycle), pledge(read, cycle), names(read)
+    book, drafted, unit_names = (
+        find_rulebook(read, cycle),
+        find_pledge(read, cycle),
+        get_name_lookup(read),
+    )
     # A cycle may be opened before its year starts.
-    first_day = date(summary.year, terms_of(read, cycle).first_month, 1)
+    first_day = date(summary.year, read_cluster_terminology(read, cycle).first_month, 1)
     day = max(parse_instant(summary.opened).astimezone(LOCAL).date(), first_day)
-    units = members(read, summary.authority, summary.cluster, day)
+    units = list_cluster_members(read, summary.authority, summary.cluster, day)
     try:
         return rules_of(
             kind,
@@ -38,7 +42,7 @@ def form_rules(read: ReadSnapshot, kind: Kind, cycle: str) -> Rules | None:
             pledge=_pledge_as_event(drafted) if drafted else None,
             revised={},
             units=tuple(
-                Named(code=code, name=unit_names.short(code), full=unit_names.full(code))
+                Named(code=code, name=unit_names.short_name(code), full=unit_names.full_name(code))
                 for code in units
             ),
         )

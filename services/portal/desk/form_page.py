@@ -9,7 +9,11 @@ from fastapi import APIRouter, Path, Query, Request, Response
 from fastapi.responses import RedirectResponse
 
 from services.portal.desk.answers import answered_submissions
-from services.portal.desk.cross_check import checked_unit, with_all_criteria, without_blank_findings
+from services.portal.desk.cross_check import (
+    build_cross_check_view,
+    with_all_criteria,
+    without_blank_findings,
+)
 from services.portal.desk.display_names import task_title
 from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD
 from services.portal.desk.draft_migration import (
@@ -17,9 +21,9 @@ from services.portal.desk.draft_migration import (
     LEFTOVERS_FIELD,
     adapt_draft_to_form,
     describe_input,
-    former_names,
+    find_renamed_task,
+    former_task_names,
     similar_tasks,
-    successor,
 )
 from services.portal.desk.form_parsing import (
     FieldError,
@@ -28,15 +32,15 @@ from services.portal.desk.form_parsing import (
 )
 from services.portal.desk.form_validation import (
     field_of_refusal,
-    input_shapes,
+    input_field_specs,
     validate_form,
 )
-from services.portal.desk.forms import FormBuilder, labels
-from services.portal.desk.initial_rules import initial_rules, templates_for
+from services.portal.desk.forms import FormBuilder, iter_field_labels
+from services.portal.desk.initial_rules import initial_rules, rule_templates_for_task
 from services.portal.desk.initial_values import initial_input, preselected_input, with_unticked_rows
 from services.portal.desk.record_responses import find_response_task
-from services.portal.desk.record_source import STATED, source_field_of
-from services.portal.desk.remedies import find_remedy_task, obstacle
+from services.portal.desk.record_source import STATED, source_field_for_refusal
+from services.portal.desk.remedies import find_blocking_refusal, find_correction_task
 from services.portal.desk.request_context import (
     EDIT_FIELD,
     ROOT,
@@ -55,9 +59,13 @@ from services.portal.desk.secret_drafts import (
     initial_draft_input,
     with_reused_keys,
 )
-from services.portal.desk.task_context import back_links, cluster_of, remedy_context
+from services.portal.desk.task_context import (
+    back_links,
+    cluster_terminology_context,
+    correction_help_context,
+)
 from services.portal.desk.tasks import Task
-from services.portal.desk.workbooks import rules_for
+from services.portal.desk.workbooks import workbook_rules_for_unit
 from services.portal.rendering import parameters as given
 from thidua.clock import format_instant
 
@@ -81,7 +89,7 @@ def form_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLed
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _FormPages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{{task}}", pages.form)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{{task}}", pages.show_form)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{{task}}", pages.submit, methods=["POST"])
     return routes
 
@@ -89,7 +97,7 @@ def form_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLed
 class _FormPages(DeskPages):
     """The handlers for one language."""
 
-    def form(
+    def show_form(
         self,
         code: given.Code,
         task: TaskName,
@@ -103,28 +111,30 @@ class _FormPages(DeskPages):
 
         *unit* and *cluster* preselect what the form is about, for a link in the row of a unit or cluster.
         """
-        with self.moments.reading() as read:
-            visit = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            visit = self.build_request_context(code, read)
             selected = self._find_task(visit, task)
-            if selected is None and (current := successor(visit, task)):
+            if selected is None and (current := find_renamed_task(visit, task)):
                 return RedirectResponse(f"{visit.formatter.root}{ROOT}/{code}/{current.name}")
             if selected is None:
                 return self._render_closed_task(visit, task, {})
             if selected.original is not None:
                 return self._render_remedy_form(visit, selected)
             # A task without fields goes straight to the review page.
-            if not input_shapes(selected):
+            if not input_field_specs(selected):
                 return self._validate_and_render(visit, selected, {}, visit.now)
-            template = mau if mau in templates_for(selected) else None
+            template = mau if mau in rule_templates_for_task(selected) else None
             start = initial_rules(visit.ledger, selected, visit.now, template)
             if start is not None:
                 return self._render_form(visit, selected, start.typed)
-            if selected.event == ELECTION_DRAFTED:
+            if selected.event_name == ELECTION_DRAFTED:
                 open_tasks = visit.tasks(visit.now, selected.scope)
                 return self._render_form(
                     visit,
                     selected,
-                    initial_draft_input(read, selected, open_tasks, visit.names(selected).units),
+                    initial_draft_input(
+                        read, selected, open_tasks, visit.display_names(selected).units
+                    ),
                 )
             typed = {
                 **initial_input(visit.ledger, selected),
@@ -136,11 +146,11 @@ class _FormPages(DeskPages):
 
     def _render_remedy_form(self, visit: DeskRequest, task: Task) -> Response:
         """Render the form for correcting or withdrawing an event, with a notice if that would currently be refused."""
-        refused = obstacle(visit, task)
+        refused = find_blocking_refusal(visit, task)
         problem = (
             None
             if refused is None
-            else visit.formatter.reason(
+            else visit.formatter.explain_refusal(
                 {"code": refused.code, "facts": refused.facts}, task.offer.subject
             )
         )
@@ -156,9 +166,9 @@ class _FormPages(DeskPages):
         return await asyncio.to_thread(self._handle_submission, code, task, typed)
 
     def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
-        with self.moments.reading() as read:
-            visit = self.visit(code, read)
-            task = self._find_task(visit, name) or successor(visit, name)
+        with self.moments.open_snapshot() as read:
+            visit = self.build_request_context(code, read)
+            task = self._find_task(visit, name) or find_renamed_task(visit, name)
             if task is None:
                 return self._render_closed_task(visit, name, typed)
             typed_for = typed.get(DRAFT_FIELD, (name,))[0]
@@ -170,7 +180,9 @@ class _FormPages(DeskPages):
                     typed = {**typed, EDIT_FIELD: ("",)}
             typed = without_blank_findings(task, typed)
             # On a ballot with checkboxes, an unticked nominee counts as not chosen.
-            is_slip = task.event in VOTES and visit.names(task).max_choices(task) is not None
+            is_slip = (
+                task.event_name in VOTES and visit.display_names(task).max_choices(task) is not None
+            )
             typed = with_unticked_rows(visit.ledger, task, typed, "none" if is_slip else "")
             typed = with_reused_keys(read, task, typed)
             at = submission_time(visit, typed)
@@ -187,7 +199,7 @@ class _FormPages(DeskPages):
         filled = validate_form(visit.ledger, task, typed, at)
         if filled.faults:
             return self._render_form(visit, task, typed, filled.faults)
-        if filled.refused is not None:
+        if filled.refusal is not None:
             return self._render_refusal(visit, task, typed, filled)
         review = render_review(self, visit, task, typed, filled, at)
         return review or self._render_form(visit, task, typed)
@@ -195,17 +207,17 @@ class _FormPages(DeskPages):
     def _render_refusal(
         self, visit: DeskRequest, task: Task, typed: FormInput, filled: FormResult
     ) -> Response:
-        refused, event = filled.refused, filled.event
+        refused, event = filled.refusal, filled.event
         if refused is None or event is None:
             return self._render_form(visit, task, typed)
-        problem = visit.formatter.reason({"code": refused.code, "facts": refused.facts})
+        problem = visit.formatter.explain_refusal({"code": refused.code, "facts": refused.facts})
         if voter := refused.facts.get("voter"):
             # A show of hands contains many votes, so tell the secretary which one is invalid.
             problem = {
                 **problem,
                 "detail": f"{visit.formatter.name(str(voter))}: {problem['detail']}",
             }
-        field_name = source_field_of(refused, event.stated) or field_of_refusal(
+        field_name = source_field_for_refusal(refused, event.stated) or field_of_refusal(
             refused, {**event.data, STATED.name: event.stated} if event.stated else event.data
         )
         if field_name is None:
@@ -224,7 +236,7 @@ class _FormPages(DeskPages):
         moved_from: str = "",
     ) -> Response:
         typed = with_all_criteria(visit.ledger, task, typed)
-        names = visit.names(task)
+        names = visit.display_names(task)
         english = visit.formatter.english
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
         start = initial_rules(visit.ledger, task, visit.now)
@@ -232,7 +244,7 @@ class _FormPages(DeskPages):
         more = typed.get(EDIT_FIELD, ("",))[0]
         writer = FormBuilder(
             english=english,
-            names=names.choices_in(task),
+            names=names.option_lookup_for_task(task),
             word=names.label,
             heading=names.heading,
             typed=typed,
@@ -243,10 +255,10 @@ class _FormPages(DeskPages):
             own=names.use_cluster_terms,
             criterion_notes=names.criterion_notes,
         )
-        fields = writer.fields(input_shapes(task))
-        field_labels = dict(labels(fields))
+        fields = writer.build_fields(input_field_specs(task))
+        field_labels = dict(iter_field_labels(fields))
         clock = typed.get(SANDBOX_TIME, (format_input("moment", format_instant(visit.now)),))[0]
-        response = self.page(
+        response = self.render_page(
             "form.html",
             f"{ROOT}/{visit.code}/{task.name}",
             visit.read,
@@ -261,26 +273,27 @@ class _FormPages(DeskPages):
             faults=errors,
             wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             problem=problem,
-            **remedy_context(visit, task),
+            **correction_help_context(visit, task),
             clock=(SANDBOX_TIME, clock),
             before=(PREVIOUS_INPUT_FIELD, typed[PREVIOUS_INPUT_FIELD][0])
             if PREVIOUS_INPUT_FIELD in typed
             else None,
-            context=names.context(task),
+            context=names.form_background_context(task),
             answered=answered_submissions(self.live, visit, task),
-            checked=checked_unit(self.live, visit, task, typed),
-            former_forms=[f"{visit.code}/{name}" for name in former_names(task)],
+            checked=build_cross_check_view(self.live, visit, task, typed),
+            former_forms=[f"{visit.code}/{name}" for name in former_task_names(task)],
             moved_from=moved_from,
             leftovers=typed.get(LEFTOVERS_FIELD, ()),
             replaces=None if task.original else replaced_position(visit.read, task),
             drafting=draft_context(visit.read, task, typed),
             workbook=not task.original
-            and rules_for(visit.read, task, task.onbehalfof or visit.code) is not None,
-            kept=start.untouched(typed, errors) if start else (),
+            and workbook_rules_for_unit(visit.read, task, task.onbehalfof or visit.code)
+            is not None,
+            kept=start.unchanged_copied_fields(typed, errors) if start else (),
             kept_year=start.year if start else None,
-            templates={code: word[english] for code, word in templates_for(task).items()},
+            templates={code: word[english] for code, word in rule_templates_for_task(task).items()},
             **back_links(visit, task),
-            **cluster_of(task),
+            **cluster_terminology_context(task),
         )
         response.status_code = 422 if faults or problem else 200
         return response
@@ -288,7 +301,7 @@ class _FormPages(DeskPages):
     def _render_closed_task(self, visit: DeskRequest, name: str, typed: FormInput) -> Response:
         """Render a 404 page for a closed or unknown task, which offers to move submitted text to a similar task."""
         described = describe_input(name.partition(".")[0], typed, visit.formatter, {})
-        response = self.page(
+        response = self.render_page(
             "closed_task.html",
             f"{ROOT}/{visit.code}/{name}",
             visit.read,
@@ -298,12 +311,13 @@ class _FormPages(DeskPages):
             lines=[*described, *typed.get(LEFTOVERS_FIELD, ())],
             typed={DRAFT_FIELD: (name,), **typed},
             similar=[
-                (task, task_title(task, visit.names(task))) for task in similar_tasks(visit, name)
+                (task, task_title(task, visit.display_names(task)))
+                for task in similar_tasks(visit, name)
             ],
         )
         response.status_code = 404
         return response
 
     def _find_task(self, visit: DeskRequest, name: str) -> Task | None:
-        remedy_task = find_remedy_task(visit, self.live, name)
-        return remedy_task or find_response_task(visit, name) or visit.task(name)
+        remedy_task = find_correction_task(visit, self.live, name)
+        return remedy_task or find_response_task(visit, name) or visit.find_task(name)

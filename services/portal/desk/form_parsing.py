@@ -70,7 +70,7 @@ class ParsedForm(NamedTuple):
     places: Mapping[str, str]
     faults: tuple[FieldError, ...]
 
-    def field(self, path: str) -> str:
+    def field_for_json_path(self, path: str) -> str:
         """Return the form field for a JSON path such as ``/marks/0/points``, using its longest known prefix."""
         parts = path.strip("/").split("/")
         for length in range(len(parts), 0, -1):
@@ -82,7 +82,7 @@ class ParsedForm(NamedTuple):
 def parse_form(shapes: Sequence[FieldSpec], typed: FormInput) -> ParsedForm:
     """Parse form input into event data according to the field specifications *shapes*, omitting blank fields."""
     reader = _FormParser(typed)
-    data = reader.members(shapes, "", "")
+    data = reader.parse_fields(shapes, "", "")
     return ParsedForm(data, reader.places, tuple(reader.faults))
 
 
@@ -92,16 +92,17 @@ class _FormParser:
         self.places: dict[str, str] = {}
         self.faults: list[FieldError] = []
 
-    def members(self, shapes: Sequence[FieldSpec], at: str, to: str) -> dict[str, Any]:
+    def parse_fields(self, shapes: Sequence[FieldSpec], at: str, to: str) -> dict[str, Any]:
         read = {
-            shape.name: self.member(shape, at + shape.name, to + shape.name) for shape in shapes
+            shape.name: self.parse_field(shape, at + shape.name, to + shape.name)
+            for shape in shapes
         }
         for shape in shapes:
             if shape.blank_is_empty and read[shape.name] is None:
                 read[shape.name] = {} if shape.kind in {"keyed", "group"} else []
         return {name: value for name, value in read.items() if value is not None}
 
-    def member(self, shape: FieldSpec, at: str, to: str) -> Any:
+    def parse_field(self, shape: FieldSpec, at: str, to: str) -> Any:
         """
         Return a form field's parsed value, or ``None`` if the field is blank.
 
@@ -122,7 +123,7 @@ class _FormParser:
                     return files[0] if files else None
                 return [file_value for file_value in files if file_value is not None] or None
             case "group":
-                members = self.members(shape.parts, f"{at}/", f"{to}/")
+                members = self.parse_fields(shape.parts, f"{at}/", f"{to}/")
                 return None if _is_group_omitted(shape, members) else members or None
             case "rows":
                 return self._parse_rows(shape, at, to) or None
@@ -147,7 +148,7 @@ class _FormParser:
             place, target = f"{at}/{row}", f"{to}/{len(rows)}"
             if row_has_input(shape, place, self.typed):
                 self.places[target] = place
-                rows.append(self.members(shape.parts, f"{place}/", f"{target}/"))
+                rows.append(self.parse_fields(shape.parts, f"{place}/", f"{target}/"))
         for part in (part for part in shape.parts if part.words.made):
             _assign_row_codes(rows, part.name, part.words.made)
         return rows
@@ -175,7 +176,7 @@ class _FormParser:
         if shape.item is None:
             return {}
         values = {
-            key: self.member(shape.item, f"{at}/{key}", f"{to}/{key}")
+            key: self.parse_field(shape.item, f"{at}/{key}", f"{to}/{key}")
             for key in row_keys(at, self.typed)
         }
         return {key: value for key, value in values.items() if value is not None}

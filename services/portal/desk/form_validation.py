@@ -85,7 +85,7 @@ class UnsignedEvent(NamedTuple):
         """Return the event's attributes as the browser signs them."""
         return {name: value for name, value in self._asdict().items() if value is not None}
 
-    def parsed(self) -> EventData:
+    def parse_data(self) -> EventData:
         """Return the event's data as an instance of its pydantic model."""
         return CONTRACTS[self.type].parse(json.dumps({"data": self.data}).encode())
 
@@ -104,12 +104,12 @@ class FormResult:
     faults: tuple[FieldError, ...] = field(default=())
 
     @property
-    def refused(self) -> Refused | None:
+    def refusal(self) -> Refused | None:
         """The refusal that the event would receive if it were submitted, or ``None``."""
         return self.tried.refused if self.tried else None
 
 
-def input_shapes(task: Task) -> tuple[FieldSpec, ...]:
+def input_field_specs(task: Task) -> tuple[FieldSpec, ...]:
     """Return the specifications of the fields that the user must fill in for a task."""
     asked = task.offer.asked
     shapes = tuple(shape for shape in field_specs(type(task.offer.data)) if shape.name in asked)
@@ -119,7 +119,7 @@ def input_shapes(task: Task) -> tuple[FieldSpec, ...]:
 
 def build_event(task: Task, typed: FormInput) -> FormResult:
     """Return the event that the form input for *task* describes, or its errors."""
-    read = parse_form(input_shapes(task), typed)
+    read = parse_form(input_field_specs(task), typed)
     offered = task.offer.data
     fixed = {
         name: value
@@ -140,7 +140,7 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
         else:
             event = event._replace(**attributes)
     for fault in form_faults(event.envelope()):
-        field_error = _to_field_error(fault, read, input_shapes(task))
+        field_error = _to_field_error(fault, read, input_field_specs(task))
         if field_error.field not in invalid_fields:
             faults.append(field_error)
             invalid_fields.add(field_error.field)
@@ -159,7 +159,7 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
         return FormResult(faults=(FieldError(longest, *_TOO_LONG),))
     # Serialise through the contract, which writes numbers in the log's canonical format.
     return FormResult(
-        event._replace(data=event.parsed().model_dump(mode="json", exclude_unset=True))
+        event._replace(data=event.parse_data().model_dump(mode="json", exclude_unset=True))
     )
 
 
@@ -168,11 +168,11 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
     built = build_event(task, typed)
     if (event := built.event) is None:
         return built
-    data, parsed = dict(event.data), event.parsed()
+    data, parsed = dict(event.data), event.parse_data()
     if task.is_correction and parsed.model_dump() == task.offer.data.model_dump():
         if task.original and event.stated not in {None, task.original.stated}:
             return FormResult(faults=(FieldError(STATED.name, *_DATE_KEPT),))
-        first = next(shape for shape in input_shapes(task) if shape not in SOURCE_FIELDS)
+        first = next(shape for shape in input_field_specs(task) if shape not in SOURCE_FIELDS)
         if task.original is None or event.document in {None, task.original.document}:
             return FormResult(faults=(FieldError(first.name, *_UNCHANGED),))
     tried = try_event(ledger, task.source, event.subject, parsed, at, **event.attributes())
@@ -206,7 +206,7 @@ def _blank_row_errors(task: Task, read: ParsedForm) -> Iterator[FieldError]:
     A number that was left blank must not be recorded as zero.
     """
     offered = dict(task.offer.data)
-    for shape in input_shapes(task):
+    for shape in input_field_specs(task):
         if shape.kind != "keyed" or not shape.required or shape.item is None:
             continue
         entered = read.data.get(shape.name, {})
@@ -221,7 +221,7 @@ def _blank_row_errors(task: Task, read: ParsedForm) -> Iterator[FieldError]:
 
 def _to_field_error(fault: FormFault, read: ParsedForm, shapes: Sequence[FieldSpec]) -> FieldError:
     """Convert a schema validation error to a readable error on a form field."""
-    name = read.field(fault.path.removeprefix("/data"))
+    name = read.field_for_json_path(fault.path.removeprefix("/data"))
     if fault.given == "-":
         return FieldError(name, *_MISSING)
     if _is_number(shapes, name.split("/")):

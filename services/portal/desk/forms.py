@@ -86,12 +86,12 @@ class Field:
         sections = []
         for title, indexes in titled:
             rows = tuple(indexes)
-            is_wrong = any(cell.is_wrong for row in rows for cell in self.rows[row][1])
+            is_wrong = any(cell.has_error for row in rows for cell in self.rows[row][1])
             sections.append(Section(title, rows, is_wrong))
         return tuple(sections)
 
     @property
-    def is_divided(self) -> bool:
+    def has_sections(self) -> bool:
         """Whether the table is long enough to be shown as collapsible sections."""
         return len(self.row_notes) > MAX_UNDIVIDED_ROWS and len(self.sections) > 1
 
@@ -101,7 +101,7 @@ class Field:
         return "\n".join(self.typed)
 
     @property
-    def grows(self) -> bool:
+    def can_add_rows(self) -> bool:
         """Whether the user can add rows to this table field; a table with one fixed row per item cannot grow."""
         return self.kind == "rows" and not (self.rows and self.rows[-1][0])
 
@@ -113,14 +113,16 @@ class Field:
         )
 
     @property
-    def writes(self) -> bool:
+    def accepts_free_text(self) -> bool:
         """Whether this field or a nested field accepts free text."""
-        return self.kind in _FREE_TEXT_KINDS or any(child.writes for child in self._nested_fields)
+        return self.kind in _FREE_TEXT_KINDS or any(
+            child.accepts_free_text for child in self._nested_fields
+        )
 
     @property
-    def is_wrong(self) -> bool:
+    def has_error(self) -> bool:
         """Whether this field or a nested field has an error."""
-        return bool(self.fault) or any(child.is_wrong for child in self._nested_fields)
+        return bool(self.fault) or any(child.has_error for child in self._nested_fields)
 
     @property
     def _nested_fields(self) -> tuple[Field, ...]:
@@ -156,18 +158,18 @@ class FormBuilder:
     """A function that rewrites a Vietnamese label in the cluster's own terminology."""
     criterion_notes: Mapping[str, RowNote] = field(default_factory=dict)
 
-    def fields(self, shapes: Sequence[FieldSpec], at: str = "") -> tuple[Field, ...]:
+    def build_fields(self, shapes: Sequence[FieldSpec], at: str = "") -> tuple[Field, ...]:
         """Build the form fields from their specifications (*shapes*), prefixing each name with the argument *at*."""
         # Nobody can type a commitment, but one that is already in the log is carried along.
         built = (
-            self.field(entry, at + entry.name)
+            self.build_field(entry, at + entry.name)
             for entry in shapes
             if entry.kind != "secret" or at + entry.name in self.typed
         )
         # Omit a keyed table that has no keys.
         return tuple(entry for entry in built if entry.kind != "keyed" or entry.rows)
 
-    def field(self, shape: FieldSpec, at: str) -> Field:
+    def build_field(self, shape: FieldSpec, at: str) -> Field:
         """Return one form field, populated with its input."""
         words = shape.words
         help_ = words.help_en if self.english else self.own(words.help_vi)
@@ -192,7 +194,7 @@ class FormBuilder:
             case "group" if _has_uniform_subgroups(shape):
                 return self._group_as_table(built, shape)
             case "group":
-                return replace(built, parts=self.fields(shape.parts, f"{at}/"))
+                return replace(built, parts=self.build_fields(shape.parts, f"{at}/"))
             case "rows":
                 return self._build_table_field(built, shape)
             case "keyed" if shape.item is not None:
@@ -218,7 +220,7 @@ class FormBuilder:
                 heading = self.heading(key_column.words.known, code) if code else ""
                 if key_column.words.known == "criterion" and code in self.criterion_notes:
                     row_notes[index] = self.criterion_notes[code]
-            cells = row_writer.fields(shown if heading else selectable, f"{at}/")
+            cells = row_writer.build_fields(shown if heading else selectable, f"{at}/")
             rows.append((heading, _compact_cells(cells)))
         heads = tuple(
             part.words.en if self.english else self.own(part.words.vi)
@@ -248,7 +250,7 @@ class FormBuilder:
 
         All subgroups must have the same fields.
         """
-        groups = self.fields(shape.parts, f"{built.name}/")
+        groups = self.build_fields(shape.parts, f"{built.name}/")
         heads = tuple(group.label for group in groups[0].parts)
         rows = tuple((group.label, _compact_cells(group.parts)) for group in groups)
         return replace(built, kind="keyed", heads=heads, rows=rows)
@@ -301,9 +303,9 @@ class FormBuilder:
         rows = tuple(
             (
                 names.get(key, key),
-                self.fields(parts, f"{built.name}/{key}/")
+                self.build_fields(parts, f"{built.name}/{key}/")
                 if parts
-                else (self.field(item, f"{built.name}/{key}"),),
+                else (self.build_field(item, f"{built.name}/{key}"),),
             )
             for key in keys
         )
@@ -352,11 +354,11 @@ def selected_options(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:
             yield from selected_options(cells)
 
 
-def labels(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:
+def iter_field_labels(fields: Iterable[Field]) -> Iterator[tuple[str, str]]:
     """Yield the name and label of every field; a table cell's label includes its row."""
     for child in fields:
         yield child.name, child.label
-        yield from labels(child.parts)
+        yield from iter_field_labels(child.parts)
         for number, (heading, cells) in enumerate(child.rows, 1):
-            for name, label in labels(cells):
+            for name, label in iter_field_labels(cells):
                 yield name, f"{heading or number}, {label}"

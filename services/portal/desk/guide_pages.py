@@ -22,22 +22,22 @@ def guide_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLe
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _GuidePages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}/chu-ky", pages.signature)
-        routes.add_api_route(f"{prefix}{ROOT}/giua-nam", pages.midyear)
+        routes.add_api_route(f"{prefix}{ROOT}/chu-ky", pages.show_signature_guide)
+        routes.add_api_route(f"{prefix}{ROOT}/giua-nam", pages.show_midyear_guide)
     return routes
 
 
 class _GuidePages(DeskPages):
     """The handlers for one language."""
 
-    def signature(self) -> Response:
+    def show_signature_guide(self) -> Response:
         """Render the page that explains how an electronic signature relates to the signed paper document."""
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             path = f"{ROOT}/chu-ky"
-            return self.page("signature.html", path, read, self.live.newest())
+            return self.render_page("signature.html", path, read, self.live.latest_snapshot())
 
-    def midyear(self) -> Response:
+    def show_midyear_guide(self) -> Response:
         """Render the guide for a cluster that starts mid-year, with its pledge already signed on paper."""
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             path = f"{ROOT}/giua-nam"
-            return self.page("midyear.html", path, read, self.live.newest())
+            return self.render_page("midyear.html", path, read, self.live.latest_snapshot())

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Query, Response
 
 from services.portal.desk.cluster_overview import OverdueCache, StateFilter, cluster_overview
-from services.portal.desk.cycle_view import CycleView, most_urgent
+from services.portal.desk.cycle_view import CycleView, most_urgent_task
 from services.portal.desk.display_names import task_title
 from services.portal.desk.judge_upgrade import pending_changes
 from services.portal.desk.next_year_setup import next_year_checklist
@@ -46,10 +46,11 @@ def home_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLed
     routes = APIRouter(route_class=PageRoute)
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _HomePages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}", pages.entrance)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}", pages.home)
+        routes.add_api_route(f"{prefix}{ROOT}", pages.show_unit_selection)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}", pages.show_home)
         routes.add_api_route(
-            f"{prefix}{ROOT}/{{code}}/dieu-hanh/{{authority}}/{{cluster}}/{{year}}", pages.cycle
+            f"{prefix}{ROOT}/{{code}}/dieu-hanh/{{authority}}/{{cluster}}/{{year}}",
+            pages.show_cycle,
         )
     return routes
 
@@ -58,17 +59,17 @@ class _HomePages(DeskPages):
     """The handlers for one language."""
 
     @cached_property
-    def _overdue(self) -> OverdueCache:
+    def _overdue_cache(self) -> OverdueCache:
         return OverdueCache()
 
-    def entrance(self, search: SearchText = "", page: PageNumber = 1) -> Response:
+    def show_unit_selection(self, search: SearchText = "", page: PageNumber = 1) -> Response:
         """Render the page on which users select their unit or authority."""
-        ledger = self.live.newest()
-        with self.moments.reading() as read:
+        ledger = self.live.latest_snapshot()
+        with self.moments.open_snapshot() as read:
             day = local_day(ledger.now(self.clock.now()))
             registries = map(ledger.registry, ledger.authorities())
             clusters = cluster_members(registries, day, search)
-            return self.page(
+            return self.render_page(
                 "entrance.html",
                 ROOT,
                 read,
@@ -78,7 +79,7 @@ class _HomePages(DeskPages):
                 authorities=ledger.authorities(),
             )
 
-    def home(
+    def show_home(
         self,
         code: given.Code,
         year: YearFilter = None,
@@ -86,19 +87,19 @@ class _HomePages(DeskPages):
         page: PageNumber = 1,
     ) -> Response:
         """Render a home screen; the query parameters filter an authority's clusters."""
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
             if request.source.startswith("/authorities/"):
                 return self._authority_home(request, year, state, page)
-            return self._unit_home(request, f"{ROOT}/{code}", _current_views(request))
+            return self._unit_home(request, f"{ROOT}/{code}", _current_cycle_views(request))
 
-    def cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
+    def show_cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
         """Render one cycle: the authority's tasks in it, or a unit's home screen limited to it."""
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
             view, path = CycleView(request, cycle), f"{ROOT}/{code}/dieu-hanh/{cycle}"
-            registry = request.ledger.registry(view.record.authority)
-            is_known = view.record.cluster in registry.clusters and view.record.year in range(
+            registry = request.ledger.registry(view.cycle_row.authority)
+            is_known = view.cycle_row.cluster in registry.clusters and view.cycle_row.year in range(
                 1900, 9999
             )
             require_found(is_known or None, cycle)
@@ -122,7 +123,7 @@ class _HomePages(DeskPages):
             f"{ROOT}/{code}",
             request,
             registry=request.ledger.registry(code),
-            overview=cluster_overview(request, year, state, page, self._overdue),
+            overview=cluster_overview(request, year, state, page, self._overdue_cache),
             state=state,
             registry_tasks=_tasks_with_titles(request, registry_tasks),
             checklist=next_year_checklist(request.ledger, code, registry_tasks, request.now),
@@ -156,7 +157,7 @@ class _HomePages(DeskPages):
             **({"cluster": views[0].cycle} if len({cycle[:-5] for cycle in shown}) == 1 else {}),
             views=views,
             is_single=is_single,
-            urgent=most_urgent(views),
+            urgent=most_urgent_task(views),
             other_cycles=[cycle for cycle in subjects if "/" in cycle and cycle not in shown],
             registry_tasks=_tasks_with_titles(request, registry_tasks),
             most_bytes=MAX_DOSSIER_BYTES,
@@ -164,7 +165,7 @@ class _HomePages(DeskPages):
         )
 
     def _render(self, template: str, path: str, request: DeskRequest, **context: Any) -> Response:
-        return self.page(
+        return self.render_page(
             template,
             path,
             request.read,
@@ -177,7 +178,7 @@ class _HomePages(DeskPages):
 
 
 def _tasks_with_titles(request: DeskRequest, tasks: Sequence[Task]) -> list[tuple[Task, str]]:
-    return [(task, task_title(task, request.names(task))) for task in tasks]
+    return [(task, task_title(task, request.display_names(task))) for task in tasks]
 
 
 def _registries_and_cycles_of_unit(request: DeskRequest) -> list[str]:
@@ -186,7 +187,7 @@ def _registries_and_cycles_of_unit(request: DeskRequest) -> list[str]:
     return list(subjects_of(fold, request.source, date.min))
 
 
-def _current_views(request: DeskRequest) -> list[CycleView]:
+def _current_cycle_views(request: DeskRequest) -> list[CycleView]:
     """
     Return the cycles for a unit's home screen: those in which it has tasks, or else its latest one.
 
@@ -201,8 +202,8 @@ def _current_views(request: DeskRequest) -> list[CycleView]:
     active = [
         view
         for view in views
-        if view.record.year >= earliest and request.tasks(request.now, view.cycle)
+        if view.cycle_row.year >= earliest and request.tasks(request.now, view.cycle)
     ]
     if not active:
-        return [view for view in views if view.record.opened][-1:]
+        return [view for view in views if view.cycle_row.opened][-1:]
     return sorted(active, key=lambda view: "notified" in view.milestones)

@@ -15,15 +15,15 @@ from services.portal.desk.import_kinds import (
     ImportKind,
     Preview,
     Setting,
-    basis_setting,
+    legal_basis_setting,
 )
 from services.portal.importing import criteria, targets
-from services.portal.importing.cells import written
+from services.portal.importing.cells import format_number
 from thidua.contracts import Role
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.recording import RecordingGranted
-from thidua.deciding.registry import acting_chair, regulation_of, roles_held, year_period
+from thidua.deciding.registry import acting_chair, cycle_date_range, regulation_in_force, roles_held
 from thidua.excel.wording import comparable
 from thidua.text import display_date
 from thidua.words.codes import Word
@@ -48,12 +48,14 @@ def available_imports(request: DeskRequest, cycle: str) -> list[ImportKind]:
     if reason_import_is_blocked(ImportContext(request, cycle)) is not None:
         return []
     has_pledge = pledges.has_pledge(ledger.folds[pledges.JUDGE.service], cycle)
-    return [SCORING] * (ledger.frame(cycle).rulebook is None) + [TARGETS] * (not has_pledge)
+    return [SCORING] * (ledger.shared_cycle_state(cycle).rulebook is None) + [TARGETS] * (
+        not has_pledge
+    )
 
 
 def reason_import_is_blocked(context: ImportContext) -> Word | None:
     """Return the reason why the signer cannot import into the cycle, or ``None``."""
-    request, frame = context.request, context.request.ledger.frame(context.subject)
+    request, frame = context.request, context.request.ledger.shared_cycle_state(context.subject)
     if not frame.opened or frame.closed:
         return Word("Năm thi đua này chưa mở hoặc đã kết thúc.", "This year is not open.")
     chair = _chair_code(context)
@@ -64,7 +66,7 @@ def reason_import_is_blocked(context: ImportContext) -> Word | None:
             "Cụm chưa có Cụm trưởng. Cơ quan chủ trì cần cử Cụm trưởng trước.",
             "The cluster has no chair yet. The authority must name one first.",
         )
-    if request.code == frame.authority or chair in frame.recording.units_of(request.code):
+    if request.code == frame.authority or chair in frame.recording.units_granted_to(request.code):
         return None
     return Word(
         "Việc này do Cụm trưởng, Cụm phó hoặc người được giao nhập thay Cụm trưởng thực hiện.",
@@ -77,29 +79,34 @@ def _next_version_number(context: ImportContext) -> int:
 
 
 def _chair_code(context: ImportContext) -> str | None:
-    ledger, frame = context.request.ledger, context.request.ledger.frame(context.subject)
-    before = ledger.frame(frame.before)
+    ledger, frame = (
+        context.request.ledger,
+        context.request.ledger.shared_cycle_state(context.subject),
+    )
+    before = ledger.shared_cycle_state(frame.before)
     return acting_chair(
         context.registry, frame, before, context.today, _next_version_number(context)
     )
 
 
 def _is_officer(context: ImportContext) -> bool:
-    request, frame = context.request, context.request.ledger.frame(context.subject)
-    before, version = request.ledger.frame(frame.before), _next_version_number(context)
+    request, frame = context.request, context.request.ledger.shared_cycle_state(context.subject)
+    before, version = request.ledger.shared_cycle_state(frame.before), _next_version_number(context)
     roles = roles_held(request.source, context.registry, frame, before, context.today, version)
     return bool(roles & {Role.CHAIR, Role.DEPUTY})
 
 
 def _date_setting(context: ImportContext, label: Word) -> Setting:
     """Return the setting for the document's date: today, or the first day of a year that is over."""
-    first, last = year_period(context.registry, context.request.ledger.frame(context.subject))
+    first, last = cycle_date_range(
+        context.registry, context.request.ledger.shared_cycle_state(context.subject)
+    )
     return Setting(
         "day", label, display_date(first if last < context.today else context.today), "day"
     )
 
 
-def _signed_for_chair(
+def _events_on_behalf_of_chair(
     context: ImportContext, data: EventData, document: str, day: date
 ) -> Iterator[ImportedEvent]:
     """Yield an officer's event: as it is for an officer, and otherwise as a record, after the grant that it needs."""
@@ -107,7 +114,9 @@ def _signed_for_chair(
     if chair is None or _is_officer(context):
         yield ImportedEvent(data)
         return
-    if chair not in context.request.ledger.frame(context.subject).recording.units_of(code):
+    if chair not in context.request.ledger.shared_cycle_state(
+        context.subject
+    ).recording.units_granted_to(code):
         yield ImportedEvent(RecordingGranted(recorder=code, units=(chair,)))
     attributes = {"onbehalfof": chair, "document": document, "stated": day.isoformat()}
     yield ImportedEvent(data, attributes=attributes)
@@ -127,24 +136,26 @@ def _recording_notes(context: ImportContext) -> list[Word]:
 
 
 def _regulation_basis(context: ImportContext) -> str:
-    regulation = regulation_of(context.registry, context.request.ledger.frame(context.subject))
+    regulation = regulation_in_force(
+        context.registry, context.request.ledger.shared_cycle_state(context.subject)
+    )
     return "" if regulation is None else regulation.basis
 
 
 def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: str) -> Preview:
     ledger, formatter = context.request.ledger, context.request.formatter
-    frame, reading = ledger.frame(context.subject), criteria.read_criteria(tables)
-    earlier = frame.rulebook or ledger.frame(frame.before).rulebook
+    frame, reading = ledger.shared_cycle_state(context.subject), criteria.read_criteria(tables)
+    earlier = frame.rulebook or ledger.shared_cycle_state(frame.before).rulebook
     steps = (earlier.scoring.step, STEPS[-1]) if earlier else STEPS[-1:]
     step = next(step for step in steps if not any(item.maximum % step for item in reading.criteria))
 
-    def events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
+    def build_events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
         rulebook = _build_next_rulebook(context, earlier, reading, values)
         if (
             frame.rulebook is None
             or frame.rulebook.scoring.model_dump() != rulebook.scoring.model_dump()
         ):
-            yield from _signed_for_chair(context, rulebook, values["basis"], values["day"])
+            yield from _events_on_behalf_of_chair(context, rulebook, values["basis"], values["day"])
 
     rows: list[tuple[str, ...]] = []
     for item in reading.criteria:
@@ -184,7 +195,7 @@ def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: 
         rows,
         reading.problems,
         [
-            basis_setting(
+            legal_basis_setting(
                 earlier.basis if earlier else _regulation_basis(context),
                 Word(
                     "Số, ngày của văn bản có bảng điểm này.",
@@ -195,11 +206,11 @@ def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: 
             Setting(
                 "step",
                 Word("Chấm lẻ đến", "Smallest step of points"),
-                written(step),
+                format_number(step),
                 "step",
             ),
         ],
-        events,
+        build_events,
         [*_recording_notes(context), other_rules],
     )
 
@@ -207,12 +218,12 @@ def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: 
 def _build_next_rulebook(
     context: ImportContext,
     earlier: u.RulebookAdoptedV3 | None,
-    reading: criteria.CriteriaReading,
+    reading: criteria.ParsedCriteria,
     values: Mapping[str, Any],
 ) -> u.RulebookAdoptedV3:
     """Return the next rulebook: the imported table, with all other rules of the latest rulebook or the template."""
     ledger = context.request.ledger
-    current = ledger.frame(context.subject).rulebook
+    current = ledger.shared_cycle_state(context.subject).rulebook
     rules = (
         earlier.model_dump(mode="json", exclude_none=True)
         if earlier
@@ -259,7 +270,7 @@ def _build_next_rulebook(
 
 def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: str) -> Preview:
     ledger, formatter = context.request.ledger, context.request.formatter
-    frame, state = ledger.frame(context.subject), ledger.folds[pledges.JUDGE.service]
+    frame, state = ledger.shared_cycle_state(context.subject), ledger.folds[pledges.JUDGE.service]
     current = pledges.latest_draft(state, context.subject)
     earlier = current or pledges.latest_draft(state, frame.before)
     reading = targets.read_targets(tables)
@@ -267,7 +278,7 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
         reading.targets, earlier, ledger.members(context.subject, context.today)
     )
 
-    def events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
+    def build_events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
         content = {"theme": values["theme"], "text": values["text"], "targets": imported}
         if current is None or any(
             getattr(current, name) != value for name, value in content.items()
@@ -277,7 +288,7 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
                 until=current.until if current else None,
                 **content,
             )
-            yield from _signed_for_chair(
+            yield from _events_on_behalf_of_chair(
                 context, draft, values.get("basis", ""), values.get("day", context.today)
             )
 
@@ -295,7 +306,7 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
     if notes:
         document = Word("Số, ngày của bản giao ước.", "Number and date of the pledge.")
         settings += [
-            basis_setting(_regulation_basis(context), document),
+            legal_basis_setting(_regulation_basis(context), document),
             _date_setting(context, Word("Ngày của văn bản", "Date of the document")),
         ]
     if current is not None:
@@ -309,12 +320,15 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
         [(Word("Chỉ tiêu", "Targets"), len(imported))],
         [targets.NAME.label, targets.VALUE.label],
         [
-            (item.name_vi, formatter.target(item.sense, str(item.value), item.measure))
+            (
+                item.name_vi,
+                formatter.format_pledge_target(item.sense, str(item.value), item.measure),
+            )
             for item in imported
         ],
         reading.problems,
         settings,
-        events,
+        build_events,
         notes,
     )
 

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from pydantic import TypeAdapter
 
 from services.portal.importing.cells import Grid
-from services.portal.importing.tables import find_tables, likely_tables
+from services.portal.importing.tables import default_table_indexes, find_tables
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Area, Bounds, column_letters
 
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from services.portal.desk.form_parsing import FormInput
-    from services.portal.importing.tables import Field, Table
+    from services.portal.importing.tables import ColumnSpec, Table
 
 GRIDS_FIELD: Final = "du-lieu"
 TABLES_FIELD: Final = "bang"
@@ -71,19 +71,19 @@ def _check_size(grids: Sequence[Grid]) -> None:
             bounds.merge(Area(top, left, bottom, right))
 
 
-class Layout(NamedTuple):
+class ColumnLayout(NamedTuple):
     """The choice of columns for the tables that share their headings; ``number`` is the index of the first."""
 
     number: int
     table: Table
 
     @property
-    def options(self) -> list[str]:
+    def column_labels(self) -> list[str]:
         """The label of each column: its letter, and its heading or else its first value."""
         table = self.table
         body = range(table.first_row, len(table.grid.rows))
         samples = (
-            heading or next(filter(None, (table.grid.text(row, column) for row in body)), "")
+            heading or next(filter(None, (table.grid.cell_text(row, column) for row in body)), "")
             for column, heading in enumerate(table.headings)
         )
         return [
@@ -98,7 +98,7 @@ class TableChoice:
 
     tables: list[Table]
     chosen: list[int]
-    layouts: list[Layout]
+    layouts: list[ColumnLayout]
 
     @property
     def chosen_tables(self) -> list[Table]:
@@ -112,15 +112,15 @@ class TableChoice:
 
 
 def choose_tables(
-    grids: Sequence[Grid], fields: Sequence[Field], typed: FormInput, *, one_sheet: bool
+    grids: Sequence[Grid], fields: Sequence[ColumnSpec], typed: FormInput, *, one_sheet: bool
 ) -> TableChoice:
     """Propose tables and columns, and apply what the user chose instead."""
     proposed = find_tables(grids, fields)
-    chosen = likely_tables(proposed, fields, one_sheet=one_sheet)
+    chosen = default_table_indexes(proposed, fields, one_sheet=one_sheet)
     if TABLES_FIELD in typed:
         chosen = [index for index in range(len(proposed)) if str(index) in typed[TABLES_FIELD]]
     first_with: dict[tuple[str, ...], int] = {}
-    layouts: dict[int, Layout] = {}
+    layouts: dict[int, ColumnLayout] = {}
     tables = list(proposed)
     for index in chosen:
         table = proposed[index]
@@ -134,7 +134,7 @@ def choose_tables(
         tables[index] = replace(
             table, columns=columns, first_row=row - 1 if row else table.first_row
         )
-        layouts.setdefault(number, Layout(number, tables[index]))
+        layouts.setdefault(number, ColumnLayout(number, tables[index]))
     return TableChoice(tables, chosen, list(layouts.values()))
 
 

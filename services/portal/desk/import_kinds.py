@@ -12,7 +12,7 @@ from services.portal.importing import awards, units
 from services.reporting.projections.timeline import timeline
 from thidua.clock import local_day
 from thidua.contracts import units as u
-from thidua.excel._layout import plain_words
+from thidua.excel._layout import normalise_words
 from thidua.text import display_date
 from thidua.words.codes import Word
 
@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
     from services.portal.desk.request_context import DeskRequest
     from services.portal.importing.cells import Cell, Problem
-    from services.portal.importing.tables import Field, Table
+    from services.portal.importing.tables import ColumnSpec, Table
     from thidua.contracts import EventData
     from thidua.deciding.registry import Registry
 
@@ -53,13 +53,13 @@ class ImportContext(NamedTuple):
         """The current day in Vietnam."""
         return local_day(self.request.now)
 
-    def last_basis(self, *kinds: type[EventData]) -> str:
+    def latest_legal_basis(self, *kinds: type[EventData]) -> str:
         """Return the legal basis of the registry's latest event of one of *kinds*, or an empty string."""
         read, subject = self.request.read, self.registry.authority
         positions = (
             row["position"]
             for kind in kinds
-            for row in read.newest(
+            for row in read.newest_rows(
                 timeline, "position", most=1, subject=subject, type=kind.TYPE, outcome="recorded"
             )
         )
@@ -110,12 +110,12 @@ class ImportKind(NamedTuple):
     title: Word
     hint: Word
     example: str
-    fields: Sequence[Field]
+    fields: Sequence[ColumnSpec]
     preview: Callable[[ImportContext, Sequence[Table], str], Preview]
     is_of_cycle: bool = False
 
 
-def basis_setting(default: str, example: Word) -> Setting:
+def legal_basis_setting(default: str, example: Word) -> Setting:
     """Return the setting for the legal basis."""
     return Setting("basis", Word("Căn cứ", "Legal basis"), default, help=example)
 
@@ -142,7 +142,7 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
         code: name for code, name in reading.clusters.items() if code not in registry.clusters
     }
 
-    def events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
+    def build_events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
         since, basis = values["valid_from"], values["basis"]
         for code, name in new_clusters.items():
             formed = u.ClusterFormed(cluster=code, name_vi=name, valid_from=since, basis=basis)
@@ -166,8 +166,8 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
         state = t("mới", "new") if unit.code not in registry.units else t("đã có", "registered")
         rows.append((unit.name, unit.short, unit.code, state))
     settings = [
-        basis_setting(
-            context.last_basis(u.UnitRegisteredV2, u.ClusterFormed, u.MembershipStarted),
+        legal_basis_setting(
+            context.latest_legal_basis(u.UnitRegisteredV2, u.ClusterFormed, u.MembershipStarted),
             Word(
                 "Số, ngày của quyết định chia cụm.",
                 "Number and date of the decision on the clusters.",
@@ -202,11 +202,11 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
         rows,
         reading.problems,
         settings,
-        events,
+        build_events,
     )
 
 
-def _start_date(context: ImportContext, reading: units.UnitsReading) -> date:
+def _start_date(context: ImportContext, reading: units.ParsedUnits) -> date:
     """Return the first day of last year for a first list, so that last year can be entered, and of this year otherwise."""
     registry, today = context.registry, context.today
     listed = {unit.code for unit in reading.units}
@@ -215,7 +215,7 @@ def _start_date(context: ImportContext, reading: units.UnitsReading) -> date:
 
 
 def _build_unit_registration(unit: units.ListedUnit, since: date, basis: str) -> u.UnitRegisteredV2:
-    words = plain_words(units.short_name(unit.name))
+    words = normalise_words(units.short_name(unit.name))
     kind = next(
         (kind for name, kind in _UNIT_KINDS.items() if words.startswith(f"so {name} ")), "other"
     )
@@ -245,7 +245,7 @@ def _preview_awards(context: ImportContext, tables: Sequence[Table], _cluster: s
         listed.setdefault(key, award)
     new = {key: award for key, award in listed.items() if key not in registry.imported_awards}
 
-    def events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
+    def build_events(values: Mapping[str, Any]) -> Iterator[ImportedEvent]:
         for (unit, year, reference), award in new.items():
             imported = u.AwardImported(
                 unit=unit,
@@ -286,14 +286,14 @@ def _preview_awards(context: ImportContext, tables: Sequence[Table], _cluster: s
         ],
         rows,
         reading.problems,
-        [basis_setting(context.last_basis(u.AwardImported), source)],
-        events,
+        [legal_basis_setting(context.latest_legal_basis(u.AwardImported), source)],
+        build_events,
     )
 
 
 def _normalised_title_id(title: str) -> str:
     """Return an identifier that is the same for every spelling of a title."""
-    words = plain_words(title).replace(" ", "-")
+    words = normalise_words(title).replace(" ", "-")
     if 0 < len(words) <= _MAX_REFERENCE:
         return words
     digest = sha256((words or title).encode()).hexdigest()[:8]

@@ -28,7 +28,7 @@ from services.portal.desk.import_form import (
 )
 from services.portal.desk.import_kinds import AWARDS, CLUSTER_SETTING, UNITS, ImportContext
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
-from services.portal.importing.cells import Problem, written
+from services.portal.importing.cells import Problem, format_number
 from services.portal.importing.parsers import read_grids
 from services.portal.importing.tables import missing_columns
 from services.portal.rendering import parameters as given
@@ -82,7 +82,7 @@ def import_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
             path = f"{prefix}{ROOT}/{{code}}/nhap/{kind.slug}"
             if kind.is_of_cycle:
                 path += "/{authority}/{cluster}/{year}"
-            handler = pages.of_cycle if kind.is_of_cycle else pages.of_registry
+            handler = pages.import_into_cycle if kind.is_of_cycle else pages.import_into_registry
             routes.add_api_route(path, handler, methods=["GET", "POST"])
     return routes
 
@@ -93,11 +93,13 @@ class _ImportPages(DeskPages):
     kind: ImportKind
     reader: WorkbookReader
 
-    async def of_registry(self, request: Request, code: given.Code) -> Response:
+    async def import_into_registry(self, request: Request, code: given.Code) -> Response:
         """Handle an import into an authority's registry."""
         return await self._handle(request, code, code)
 
-    async def of_cycle(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
+    async def import_into_cycle(
+        self, request: Request, code: given.Code, cycle: given.Cycle
+    ) -> Response:
         """Handle an import into a cluster's year."""
         return await self._handle(request, code, cycle)
 
@@ -114,8 +116,8 @@ class _ImportPages(DeskPages):
         return await asyncio.to_thread(self._respond, code, subject, submitted)
 
     def _respond(self, code: str, subject: str, submitted: FormInput | WorkbookError) -> Response:
-        with self.moments.reading() as read:
-            context = ImportContext(self.visit(code, read), subject, self.live)
+        with self.moments.open_snapshot() as read:
+            context = ImportContext(self.build_request_context(code, read), subject, self.live)
             obstacle = self._reason_import_is_blocked(context)
             if isinstance(submitted, WorkbookError):
                 return self._render(context, errors=[_file_problem(submitted)])
@@ -143,7 +145,7 @@ class _ImportPages(DeskPages):
         if not grids:
             return self._render(context, errors=[_NO_TABLE])
         choice = choose_tables(grids, kind.fields, typed, one_sheet=kind.is_of_cycle)
-        cluster = _typed_text(typed, CLUSTER_SETTING)
+        cluster = _submitted_text(typed, CLUSTER_SETTING)
         preview = kind.preview(context, choice.chosen_tables, cluster)
         missing = [
             problem
@@ -157,7 +159,7 @@ class _ImportPages(DeskPages):
             values, field_errors = _parse_settings(preview, typed)
             if not field_errors:
                 plan = BatchPlan(context.request)
-                errors = self._fill_plan(context, plan, preview, values)
+                errors = self._add_events_to_plan(context, plan, preview, values)
                 if not errors:
                     return self._render_review(context, plan, preview, typed)
         return self._render(
@@ -174,7 +176,7 @@ class _ImportPages(DeskPages):
             or any(layout.table.header is None for layout in choice.layouts),
         )
 
-    def _fill_plan(
+    def _add_events_to_plan(
         self, context: ImportContext, plan: BatchPlan, preview: Preview, values: Mapping[str, Any]
     ) -> list[Problem]:
         """Add the import's events to the plan, and return the refusals as errors at their cells."""
@@ -222,9 +224,9 @@ class _ImportPages(DeskPages):
             )
             label = formatter.t("Tiếp tục thiết lập", "Continue the set-up")
             return f"{desk}/thiet-lap{query and '?'}{query}", label
-        if self.kind is TARGETS and request.ledger.frame(context.subject).recording.units_of(
-            request.code
-        ):
+        if self.kind is TARGETS and request.ledger.shared_cycle_state(
+            context.subject
+        ).recording.units_granted_to(request.code):
             label = formatter.t(
                 "Tiếp theo: Đăng ký thi đua và ký giao ước", "Next: Registrations and the pledge"
             )
@@ -238,7 +240,7 @@ class _ImportPages(DeskPages):
             for kind in KINDS
             if kind.is_of_cycle == self.kind.is_of_cycle and kind is not self.kind
         ]
-        response = self.page(
+        response = self.render_page(
             "import_preview.html" if "preview" in state else "import_upload.html",
             path,
             request.read,
@@ -256,21 +258,21 @@ class _ImportPages(DeskPages):
             max_megabytes=MAX_FILE // 1_000_000,
             max_problems=_MAX_PROBLEMS,
             max_rows=_MAX_PREVIEW_ROWS,
-            steps=[written(step) for step in STEPS],
+            steps=[format_number(step) for step in STEPS],
         )
         if state.get("errors") or state.get("field_errors"):
             response.status_code = 422
         return response
 
 
-def _typed_text(typed: FormInput, name: str) -> str:
+def _submitted_text(typed: FormInput, name: str) -> str:
     return unicodedata.normalize("NFC", typed.get(name, ("",))[0]).replace("\r\n", "\n").strip()
 
 
 def _parse_settings(preview: Preview, typed: FormInput) -> tuple[dict[str, Any], dict[str, Word]]:
     """Return the values of the settings and the errors, by name."""
     parsed = {
-        setting.name: _parse_setting(setting, _typed_text(typed, setting.name))
+        setting.name: _parse_setting(setting, _submitted_text(typed, setting.name))
         for setting in preview.settings
     }
     return parsed, {name: value for name, value in parsed.items() if isinstance(value, Word)}
@@ -289,7 +291,7 @@ def _parse_setting(setting: Setting, text: str) -> object:
                 "Write day/month/year, such as 15/01/2026.",
             )
     if setting.kind == "step":
-        known = {written(step): step for step in STEPS} | {
+        known = {format_number(step): step for step in STEPS} | {
             setting.default: setting.default.replace(",", ".")
         }
         return known.get(text, Word("Hãy chọn trong danh sách.", "Choose from the list."))
@@ -311,6 +313,8 @@ def _file_problem(error: WorkbookError) -> Problem:
 def _refusal_problem(context: ImportContext, refused: Refused) -> Problem:
     if refused.code is Code.TOO_LARGE:
         return _TOO_LARGE
-    words = context.request.formatter.reason({"code": refused.code, "facts": refused.facts})
+    words = context.request.formatter.explain_refusal(
+        {"code": refused.code, "facts": refused.facts}
+    )
     message = f"{words['detail']} {words['fix']}"
     return Problem(message, message)

@@ -11,11 +11,11 @@ from datetime import date
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.form_parsing import to_form_input
-from services.portal.desk.form_validation import input_shapes
+from services.portal.desk.form_validation import input_field_specs
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts import upcast
-from thidua.deciding.registry import regulation_of
+from thidua.deciding.registry import regulation_in_force
 from thidua.deciding.working_days import is_weekend
 from thidua.law import in_force as law
 from thidua.text import display_date
@@ -51,7 +51,7 @@ class InitialRules(NamedTuple):
     kept: frozenset[str] = frozenset()
     notes: Mapping[str, Word] = {}
 
-    def untouched(self, typed: FormInput, faults: Iterable[str]) -> frozenset[str]:
+    def unchanged_copied_fields(self, typed: FormInput, faults: Iterable[str]) -> frozenset[str]:
         """Return the fields copied from an earlier year that the user has not changed and that have no errors."""
         changed = {
             name
@@ -118,14 +118,14 @@ def _initial_state(
     notes: Mapping[str, Word] | None = None,
 ) -> InitialRules:
     kept = task.offer.asked.intersection(kept)
-    return InitialRules(to_form_input(input_shapes(task), data), year, kept, notes or {})
+    return InitialRules(to_form_input(input_field_specs(task), data), year, kept, notes or {})
 
 
 def _initial_calendar(task: Task, year: int) -> InitialRules:
     official = law.calendar(year)
     if official is None:
         return _initial_state(task, {})
-    notes = {"holidays": _days_note(official.holidays)}
+    notes = {"holidays": _holiday_list_note(official.holidays)}
     if not official.worked:
         as_of = display_date(law.calendars_as_of())
         notes["worked"] = Word(
@@ -133,7 +133,7 @@ def _initial_calendar(task: Task, year: int) -> InitialRules:
             f"None were announced for {year} by {law.calendars_as_of()}. Publish this calendar again once there are.",
         )
     else:
-        notes["worked"] = _days_note(official.worked)
+        notes["worked"] = _holiday_list_note(official.worked)
     holidays, worked = (
         _iso_dates(day_off.day for day_off in days) for days in (official.holidays, official.worked)
     )
@@ -142,7 +142,7 @@ def _initial_calendar(task: Task, year: int) -> InitialRules:
     )
 
 
-def _days_note(days: Iterable[DayOff]) -> Word:
+def _holiday_list_note(days: Iterable[DayOff]) -> Word:
     listing = "; ".join(f"{day_off.day:%d/%m} {day_off.why}" for day_off in days)
     return Word(
         f"{listing}. Hãy đối chiếu với thông báo trước khi ký.",
@@ -172,7 +172,7 @@ _VERIFY_FIGURES_NOTE: Final = Word(
 )
 
 
-def templates_for(task: Task) -> Mapping[str, Word]:
+def rule_templates_for_task(task: Task) -> Mapping[str, Word]:
     """Return the ready-made rule templates that can prefill a task's form, as a mapping from code to name."""
     if task.original or not isinstance(
         upcast(task.offer.data), u.RegulationIssuedV3 | u.ClusterOrganised
@@ -272,14 +272,17 @@ _BY_ARTICLE_84: Final = Word(
 
 
 def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV3) -> InitialRules:
-    frame = ledger.frame(task.offer.subject)
-    rulebooks = {frame.year: frame.rulebook, frame.year - 1: ledger.frame(frame.before).rulebook}
+    frame = ledger.shared_cycle_state(task.offer.subject)
+    rulebooks = {
+        frame.year: frame.rulebook,
+        frame.year - 1: ledger.shared_cycle_state(frame.before).rulebook,
+    }
     known = next((year for year, item in rulebooks.items() if item is not None), None)
     if known is not None:
         data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
         return _initial_state(task, data, known, data.keys() - _YEARLY_FIELDS)
     registry = ledger.registry(frame.authority)
-    regulation = regulation_of(registry, frame)
+    regulation = regulation_in_force(registry, frame)
     organised = registry.organised(frame.cluster, frame.year)
     titles = regulation.titles if regulation else ()
     data = law.starting_point("rulebook", law.template_with([item.code for item in titles]))

@@ -10,7 +10,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.desk.form_parsing import to_form_input
-from services.portal.desk.form_validation import input_shapes
+from services.portal.desk.form_validation import input_field_specs
 from services.portal.desk.record_source import SOURCE_FIELDS, source_values
 from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
 from thidua.deciding.offers import HASH, TEXT
@@ -46,12 +46,12 @@ def initial_input(ledger: Ledger, task: Task) -> FormInput:
 def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
     if task.is_correction:
         return to_form_input(
-            input_shapes(task), task.offer.data.model_dump(mode="json", exclude_none=True)
+            input_field_specs(task), task.offer.data.model_dump(mode="json", exclude_none=True)
         )
     data = _without_placeholders(
         task.offer.data.model_dump(mode="json", exclude_none=True, exclude={*_NOMINEE_FIELDS})
     )
-    shapes = input_shapes(task)
+    shapes = input_field_specs(task)
     if any(_lists_dossier_documents(item) for item in shapes):
         asked = [item for item in data["documents"] if "name" in item]
         return to_form_input(
@@ -59,7 +59,7 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
         )
     if (
         not task.offer.owed
-        or task.event in _PREFILLED_EVENTS
+        or task.event_name in _PREFILLED_EVENTS
         or _revises_cross_check_plan(ledger, task)
     ):
         return to_form_input(shapes, data)
@@ -95,7 +95,7 @@ def _revises_cross_check_plan(ledger: Ledger, task: Task) -> bool:
 
 def with_unticked_rows(ledger: Ledger, task: Task, typed: FormInput, unticked: str) -> FormInput:
     """Return the submitted input plus the rows that the browser omitted because none of their boxes was ticked."""
-    keyed = {shape.name for shape in input_shapes(task) if shape.kind == "keyed"}
+    keyed = {shape.name for shape in input_field_specs(task) if shape.kind == "keyed"}
     lines = (name for name in initial_input(ledger, task) if name.partition("/")[0] in keyed)
     return {**dict.fromkeys(lines, (unticked,)), **typed}
 
@@ -156,7 +156,7 @@ def _lists_dossier_documents(shape: FieldSpec) -> bool:
 
 def _criteria_scored_by_report_date(ledger: Ledger, subject: str) -> frozenset[str]:
     """Return the criteria whose points are computed from a report's submission date."""
-    rulebook = ledger.frame(subject).rulebook if "/" in subject else None
+    rulebook = ledger.shared_cycle_state(subject).rulebook if "/" in subject else None
     lines = rulebook.scoring.lines if rulebook is not None else {}
     return frozenset(code for code, line in lines.items() if line.ladder is not None)
 

@@ -47,27 +47,29 @@ def invitation_pages(
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _InvitationPages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{JOIN_PATH}", pages.join)
-        routes.add_api_route(f"{prefix}{SETUP_PATH}", pages.join)
-        routes.add_api_route(f"{prefix}{JOIN_PATH}/{{reference}}.json", pages.invitation)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/moi", pages.invite)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/moi.json", pages.own_invitations)
+        routes.add_api_route(f"{prefix}{JOIN_PATH}", pages.show_join_page)
+        routes.add_api_route(f"{prefix}{SETUP_PATH}", pages.show_join_page)
+        routes.add_api_route(f"{prefix}{JOIN_PATH}/{{reference}}.json", pages.get_invitation_json)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/moi", pages.show_invite_page)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/moi.json", pages.list_staff_invitations)
     return routes
 
 
 class _InvitationPages(DeskPages):
     """The handlers for one language."""
 
-    def join(self) -> Response:
+    def show_join_page(self) -> Response:
         """Render the invitee's page, which is the same for every link."""
-        with self.moments.reading() as read:
-            ledger = self.live.newest()
-            return self.page("join.html", JOIN_PATH, read, ledger, time=_sandbox_time(ledger))
+        with self.moments.open_snapshot() as read:
+            ledger = self.live.latest_snapshot()
+            return self.render_page(
+                "join.html", JOIN_PATH, read, ledger, time=_sandbox_time(ledger)
+            )
 
-    def invitation(self, reference: str) -> Response:
+    def get_invitation_json(self, reference: str) -> Response:
         """Return the public data that the invitee's page needs to accept an invitation."""
-        ledger = self.live.newest()
-        with self.moments.reading() as read:
+        ledger = self.live.latest_snapshot()
+        with self.moments.open_snapshot() as read:
             found = find_invitations(read, ledger.now(self.clock.now()), reference=reference)
             # References are public, so a later invitation that repeats one must not take over its link.
             if not found or found[-1].kid not in ledger.registry(found[-1].authority).invitations:
@@ -84,7 +86,7 @@ class _InvitationPages(DeskPages):
             is_new_authority = code in ledger.authorities() and not ledger.registry(code).clusters
             body = {
                 **asdict(invitation),
-                "origin": ledger.origin,
+                "origin": ledger.log_name,
                 "root": ledger.root_spki,
                 "name": formatter.full_name(code),
                 "needs_confirmation": needs_confirmation(invitation.owner, registries),
@@ -93,7 +95,7 @@ class _InvitationPages(DeskPages):
             }
         return JSONResponse(body, headers=_NO_STORE)
 
-    def invite(
+    def show_invite_page(
         self,
         http_request: Request,
         code: str,
@@ -102,17 +104,17 @@ class _InvitationPages(DeskPages):
         page: PageNumber = 1,
     ) -> Response:
         """Render the inviter's page: whom it can invite, and what became of earlier invitations."""
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
             ledger = request.ledger
             is_authority = request.source.startswith("/authorities/")
-            authority = code if is_authority else _home_of(ledger, code)
+            authority = code if is_authority else _home_authority(ledger, code)
             clusters = ledger.registry(authority).clusters if is_authority else {}
             invitees = _invitees(request, cluster if cluster in clusters else "")
             chosen = [invitee for invitee in invitees if invitee.source == f"/units/{unit}"]
             *others, inviter = invitees
             shown = paginate(chosen or others, page, _INVITEES_PER_PAGE)
-            return self.page(
+            return self.render_page(
                 "invite.html",
                 f"{ROOT}/{code}/moi",
                 read,
@@ -131,10 +133,10 @@ class _InvitationPages(DeskPages):
                 time=_sandbox_time(ledger),
             )
 
-    def own_invitations(self, code: str) -> Response:
+    def list_staff_invitations(self, code: str) -> Response:
         """Return the invitations for the staff of a unit or authority, for ``thidua log invite``."""
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
             found = find_invitations(read, request.now, owner=request.source)
         return JSONResponse([asdict(invitation) for invitation in found], headers=_NO_STORE)
 
@@ -143,7 +145,7 @@ def _sandbox_time(ledger: Ledger) -> str | None:
     return format_instant(ledger.now(ledger.clock)) if ledger.is_sandbox else None
 
 
-def _home_of(ledger: Ledger, unit: str) -> str:
+def _home_authority(ledger: Ledger, unit: str) -> str:
     """Return the authority whose registry holds the keys of *unit*."""
     return next(code for code in ledger.authorities() if unit in ledger.registry(code).own_units)
 
@@ -159,7 +161,7 @@ def _invitees(request: DeskRequest, cluster: str) -> list[Invitee]:
         existing = [
             code for code in codes if code in own_units and registry.units[code].exists(day)
         ]
-        sources += [f"/units/{code}" for code in formatter.in_order(existing)]
+        sources += [f"/units/{code}" for code in formatter.sort_by_name(existing)]
         sources += [f"/authorities/{code}" for code in registry.authorities if code != request.code]
     invitees = {
         source: Invitee(source, formatter.full_name(source.rpartition("/")[2]), [], [])

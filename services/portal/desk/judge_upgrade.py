@@ -25,7 +25,7 @@ _PATH: Final = "phien-ban"
 
 
 def _pending_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
-    active = ledger.registry(ledger.founder).judges
+    active = ledger.registry(ledger.root_authority).judges
     return [
         JudgeActivatedV2(service=service, version=version, at_once=True)
         for service in SERVICES
@@ -46,7 +46,7 @@ def judge_upgrade_pages(
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _UpgradePages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{_PATH}", pages.changes)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{_PATH}", pages.show_changes)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{_PATH}", pages.submit, methods=["POST"])
     return routes
 
@@ -54,7 +54,7 @@ def judge_upgrade_pages(
 class _UpgradePages(DeskPages):
     """The handlers for one language."""
 
-    def changes(self, code: given.Code) -> Response:
+    def show_changes(self, code: given.Code) -> Response:
         """Render the list of changes."""
         return self._render(code, review=False)
 
@@ -64,8 +64,8 @@ class _UpgradePages(DeskPages):
         return await asyncio.to_thread(self._render, code, review=EDIT_FIELD not in typed)
 
     def _render(self, code: str, *, review: bool) -> Response:
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
             ledger, problem = request.ledger, None
             if review and (activations := _pending_activations(ledger)):
                 plan = BatchPlan(request)
@@ -75,14 +75,16 @@ class _UpgradePages(DeskPages):
                     return render_batch_review(
                         self, request, plan, title=title, back=_PATH, typed={}
                     )
-                problem = request.formatter.reason({"code": refused.code, "facts": refused.facts})
-            response = self.page(
+                problem = request.formatter.explain_refusal(
+                    {"code": refused.code, "facts": refused.facts}
+                )
+            response = self.render_page(
                 "judge_upgrade.html",
                 f"{ROOT}/{code}/{_PATH}",
                 read,
                 ledger,
                 code=code,
-                founder=ledger.founder,
+                founder=ledger.root_authority,
                 changes=pending_changes(ledger),
                 problem=problem,
             )

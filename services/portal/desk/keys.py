@@ -28,7 +28,7 @@ TEMPLATES: Final = {
 }
 
 
-class Owner(NamedTuple):
+class KeyOwner(NamedTuple):
     """A unit or authority that may own a key, and the authority whose registry lists it."""
 
     source: str
@@ -46,15 +46,17 @@ def key_pages(
     """
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _Pages(root, policy, moments, renderer, live, language)
+        pages = _KeyPages(root, policy, moments, renderer, live, language)
         for path, template in TEMPLATES.items():
-            routes.add_api_route(f"{prefix}{root}{PATH}{path}", pages.handler_for(path, template))
+            routes.add_api_route(
+                f"{prefix}{root}{PATH}{path}", pages.create_page_handler(path, template)
+            )
         routes.add_api_route(f"{prefix}{root}{PATH}/da-dang-ky.json", pages.registered_keys)
     return routes
 
 
 @dataclass(frozen=True, slots=True)
-class _Pages:
+class _KeyPages:
     """The key pages' handlers for one language."""
 
     root: str
@@ -65,23 +67,23 @@ class _Pages:
     language: str
     clock: WallClock = field(default_factory=WallClock)
 
-    def handler_for(self, path: str, template: str) -> Callable[[], Response]:
+    def create_page_handler(self, path: str, template: str) -> Callable[[], Response]:
         """Return a request handler that renders *template*."""
 
         def show() -> Response:
-            ledger = self.live.newest()
-            with self.moments.reading() as read:
+            ledger = self.live.latest_snapshot()
+            with self.moments.open_snapshot() as read:
                 formatter = Formatter(self.language, read)
-                response = self.renderer.page(
+                response = self.renderer.render_page(
                     template,
                     self.language,
                     f"{self.root}{PATH}{path}",
                     read,
                     desk=self.root,
-                    log={"origin": ledger.origin, "root": ledger.root_spki},
+                    log={"origin": ledger.log_name, "root": ledger.root_spki},
                     time=format_instant(ledger.clock) if ledger.is_sandbox else None,
                     # Only the page that creates a key lists the owners; the others fetch them.
-                    owners=self._owners(ledger, formatter) if path == "/moi" else (),
+                    owners=self._possible_key_owners(ledger, formatter) if path == "/moi" else (),
                 )
             response.headers["content-security-policy"] = self.policy
             response.headers["cache-control"] = "no-store"
@@ -91,10 +93,10 @@ class _Pages:
 
     def registered_keys(self) -> Response:
         """Return the public keys of all units and authorities, and the possible owners, as JSON for the pages' scripts."""
-        ledger = self.live.newest()
-        with self.moments.reading() as read:
+        ledger = self.live.latest_snapshot()
+        with self.moments.open_snapshot() as read:
             formatter = Formatter(self.language, read)
-            owners = self._owners(ledger, formatter)
+            owners = self._possible_key_owners(ledger, formatter)
             keys = [
                 {
                     "kid": key.kid,
@@ -113,20 +115,20 @@ class _Pages:
         body = {"keys": keys, "owners": [owner._asdict() for owner in owners]}
         return JSONResponse(body, headers={"cache-control": "no-store"})
 
-    def _owners(self, ledger: Ledger, formatter: Formatter) -> list[Owner]:
+    def _possible_key_owners(self, ledger: Ledger, formatter: Formatter) -> list[KeyOwner]:
         """Return the authorities, followed by the existing units sorted by name."""
         day = local_day(ledger.now(self.clock.now()))
         registries = [ledger.registry(code) for code in ledger.authorities()]
         authorities = [
-            Owner(
+            KeyOwner(
                 f"/authorities/{registry.authority}",
                 formatter.full_name(registry.authority),
-                ledger.founder,
+                ledger.root_authority,
             )
             for registry in registries
         ]
         units = [
-            Owner(f"/units/{code}", formatter.full_name(code), registry.authority)
+            KeyOwner(f"/units/{code}", formatter.full_name(code), registry.authority)
             for registry in registries
             for code, unit in registry.units.items()
             if code not in registry.referenced and (unit.ended is None or day < unit.ended)

@@ -24,7 +24,7 @@ def late_penalties(
     The argument *after* lists the tasks that follow once the report is submitted. The points are read from
     the prefilled score sheet among those tasks.
     """
-    data, rulebook = task.offer.data, ledger.frame(task.offer.subject).rulebook
+    data, rulebook = task.offer.data, ledger.shared_cycle_state(task.offer.subject).rulebook
     if not isinstance(data, u.ReportSubmittedV3) or rulebook is None:
         return ()
     lines = rulebook.scoring.lines

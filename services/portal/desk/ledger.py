@@ -18,7 +18,7 @@ from services.ballots import queries as ballots
 from services.pledges import queries as pledges
 from services.portal.desk.earlier_years import EarlierYears
 from services.portal.rendering.errors import LogLoadingError
-from services.portal.sealed_entries import sealed_bytes
+from services.portal.sealed_entries import read_archived_entry_bytes
 from services.reporting.projections.subject_index import subject_index
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.withholding import TextMask, load_mask
@@ -66,27 +66,27 @@ class Ledger:
     folds: Mapping[str, Folded[Any]]
 
     @property
-    def founder(self) -> str:
+    def root_authority(self) -> str:
         """The authority that initialised the log."""
         return next(iter(self.folds.values())).founder
 
     @property
     def is_sandbox(self) -> bool:
         """Whether the log is a sandbox, which runs on a simulated clock."""
-        return self.registry(self.founder).sandbox
+        return self.registry(self.root_authority).sandbox
 
     @property
-    def origin(self) -> str:
+    def log_name(self) -> str:
         """The log's origin name, to which every signature is bound."""
-        return self.registry(self.founder).origin
+        return self.registry(self.root_authority).origin
 
     @property
     def root_spki(self) -> str:
         """The public half of the log's first signing key. Browsers use it to keep the keys of different logs apart."""
-        keys = self.registry(self.founder).keys.values()
+        keys = self.registry(self.root_authority).keys.values()
         return next((key.spki for key in keys), "")
 
-    def frame(self, subject: str) -> Frame:
+    def shared_cycle_state(self, subject: str) -> Frame:
         """Return the part of a cycle's state that all services share, such as its officers and rulebook."""
         frame: Frame = next(iter(self.folds.values())).cycle(subject).frame
         return frame
@@ -104,7 +104,9 @@ class Ledger:
     def cross_checks(self, subject: str) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
         """Return a year's plan for units to check each other's scores, and the team that checks each unit."""
         state = self.folds[units.JUDGE.service]
-        return units.cross_check_plan(state, subject), units.checking_teams(state, subject)
+        return units.cross_check_plan(state, subject), units.cross_check_teams_by_unit(
+            state, subject
+        )
 
     def registry(self, authority: str) -> Registry:
         """Return an authority's registry of units, clusters, keys and yearly rules."""
@@ -112,11 +114,11 @@ class Ledger:
 
     def authorities(self) -> tuple[str, ...]:
         """Return all authorities, starting with the one that initialised the log."""
-        founder = self.founder
+        founder = self.root_authority
         codes = dict.fromkeys((founder, *self.registry(founder).authorities))
         return tuple(codes) if founder else ()
 
-    def cluster_of(self, unit: str | None) -> str | None:
+    def latest_cluster_of_unit(self, unit: str | None) -> str | None:
         """
         Return the cluster that a unit joined most recently, as ``<authority>/<cluster>``, or ``None``.
 
@@ -140,7 +142,7 @@ class Ledger:
         moved = (self.registry(value).clock for value in self.authorities())
         return max((self.clock, *(value for value in moved if value is not None)))
 
-    def after(self, events: Iterable[Event]) -> Ledger:
+    def with_events_applied(self, events: Iterable[Event]) -> Ledger:
         """Return a copy of this snapshot with *events* applied."""
         folds = {service: fold.copy() for service, fold in self.folds.items()}
         for event in events:
@@ -155,7 +157,7 @@ def empty_ledger(judges: Sequence[Judge[Any]]) -> Ledger:
     )
 
 
-def installed_judges() -> tuple[Judge[Any], ...]:
+def load_service_rules() -> tuple[Judge[Any], ...]:
     """Return the decision rules with which the units, pledges and ballots services accept or refuse events."""
     return units.JUDGE, ballots.JUDGE, pledges.JUDGE
 
@@ -172,7 +174,7 @@ class LiveLedger:
     def __init__(
         self,
         archive: SealedLog,
-        judges: Callable[[], Sequence[Judge[Any]]] = installed_judges,
+        judges: Callable[[], Sequence[Judge[Any]]] = load_service_rules,
         *,
         engine: Engine | None = None,
         far: int = SKIP_AHEAD_ENTRIES,
@@ -188,11 +190,11 @@ class LiveLedger:
         self._mask = TextMask()
         self._lock = threading.Lock()
 
-    def begin(self) -> None:
+    def start_loading(self) -> None:
         """Start loading the log in the background, so that the first visitor does not have to wait."""
         threading.Thread(target=self._load_in_background, name="desk-ledger", daemon=True).start()
 
-    def newest(self) -> Ledger:
+    def latest_snapshot(self) -> Ledger:
         """Return the latest snapshot; raise :class:`StillReadingError` if the initial load is still running."""
         snapshot = self._snapshot
         if snapshot is not None and self._archive.position == snapshot.position:
@@ -209,13 +211,13 @@ class LiveLedger:
 
     def recorded_event(self, position: int) -> Event | None:
         """Return the event at a log position, or ``None`` if it was refused or is not archived yet."""
-        files = self._archive.files()
+        files = self._archive.tile_folder()
         if not 1 <= position <= files.size:
             return None
         [sealed] = files.entries(position - 1, position)
         entry = read_entry(*sealed)
-        self.newest()  # Brings the mask up to date.
-        return self._mask.event(recorded_event(entry)) if entry.is_recorded else None
+        self.latest_snapshot()  # Brings the mask up to date.
+        return self._mask.mask_event(recorded_event(entry)) if entry.is_recorded else None
 
     def _load_in_background(self) -> None:
         try:
@@ -227,8 +229,10 @@ class LiveLedger:
 
     def _apply_new_entries(self) -> Ledger:
         """Apply the newly archived log entries to the cached snapshot, and return the result."""
-        files = self._archive.files()
-        snapshot = self._read_on(self._snapshot or empty_ledger(self._judges()), files)
+        files = self._archive.tile_folder()
+        snapshot = self._read_remaining_entries(
+            self._snapshot or empty_ledger(self._judges()), files
+        )
         withheld = frozenset(
             (authority, position)
             for authority in snapshot.authorities()
@@ -236,12 +240,12 @@ class LiveLedger:
         )
         if withheld != self._withheld:
             # Forms and home screens show text from this state, so it is rebuilt from masked events.
-            self._mask = load_mask(withheld, partial(sealed_bytes, self._archive))
-            snapshot = self._read_on(empty_ledger(self._judges()), files)
+            self._mask = load_mask(withheld, partial(read_archived_entry_bytes, self._archive))
+            snapshot = self._read_remaining_entries(empty_ledger(self._judges()), files)
         self._snapshot, self._withheld = snapshot, withheld
         return snapshot
 
-    def _read_on(self, snapshot: Ledger, files: TileFolder) -> Ledger:
+    def _read_remaining_entries(self, snapshot: Ledger, files: TileFolder) -> Ledger:
         """Return *snapshot* with all later entries of *files* applied."""
         if files.size - snapshot.position >= self._far:
             snapshot = self._skip_to_read_model_position(snapshot, files)
@@ -257,7 +261,7 @@ class LiveLedger:
                 continue
             passed = outline(payload_of(entry.jws or b""), wanted)
             if passed is None:
-                _apply_to_all_services(folds.values(), self._mask.event(recorded_event(entry)))
+                _apply_to_all_services(folds.values(), self._mask.mask_event(recorded_event(entry)))
             else:
                 for fold in folds.values():
                     fold.pass_by(passed.subject)
@@ -283,7 +287,7 @@ class LiveLedger:
         if hash_in(read_entry(*last)) != index.hash:
             return snapshot
         years = EarlierYears(self._judges(), files, index, self._mask)
-        return Ledger(index.position, index.clock, years.folds())
+        return Ledger(index.position, index.clock, years.service_states())
 
 
 def _apply_to_all_services(folds: Iterable[Folded[Any]], event: Event) -> None:

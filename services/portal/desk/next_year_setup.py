@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.desk.batches import find_batches
-from services.portal.desk.tasks import tasks
+from services.portal.desk.tasks import available_tasks
 from thidua.clock import local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -57,7 +57,7 @@ def next_year_checklist(
     if this_year is None or (due is not None and today < due.date):
         return None
     cycles = [f"{authority}/{cluster}/{year}" for cluster in registry.clusters]
-    unopened = [cycle for cycle in cycles if not ledger.frame(cycle).opened]
+    unopened = [cycle for cycle in cycles if not ledger.shared_cycle_state(cycle).opened]
     done = (
         year in registry.calendars,
         year in registry.regulations,
@@ -70,7 +70,7 @@ def next_year_checklist(
     source = f"/authorities/{authority}"
     open_tasks = [
         *registry_tasks,
-        *(task for cycle in unopened[:2] for task in tasks(ledger, source, now, cycle)),
+        *(task for cycle in unopened[:2] for task in available_tasks(ledger, source, now, cycle)),
     ]
     steps = (
         SetupStep(label, is_done, None if is_done else _form_url(open_tasks, event.word(), year))
@@ -84,8 +84,8 @@ def _form_url(open_tasks: Collection[Task], event: str, year: int) -> str | None
     of_year = [
         task
         for task in open_tasks
-        if task.event == event
-        and year in {getattr(task.offer.data, "year", None), _year_of(task.offer.subject)}
+        if task.event_name == event
+        and year in {getattr(task.offer.data, "year", None), _year_from_subject(task.offer.subject)}
     ]
     group = next(iter(find_batches(of_year)), None)
     if group is not None:
@@ -93,5 +93,5 @@ def _form_url(open_tasks: Collection[Task], event: str, year: int) -> str | None
     return next((task.name for task in of_year), None)
 
 
-def _year_of(subject: str) -> int | None:
+def _year_from_subject(subject: str) -> int | None:
     return int(subject.rpartition("/")[2]) if "/" in subject else None

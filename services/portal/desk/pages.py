@@ -22,7 +22,7 @@ from services.portal.desk.keys import key_pages
 from services.portal.desk.recorded_workbooks_page import recorded_workbook_pages
 from services.portal.desk.recording_pages import recording_pages
 from services.portal.desk.registry_pages import registry_pages
-from services.portal.desk.remedies_page import remedy_pages
+from services.portal.desk.remedies_page import correction_pages
 from services.portal.desk.request_context import (
     POLICY,
     ROOT,
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 
-def add_desk(
+def add_workspace_routes(
     app: FastAPI, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> None:
     """Add the desk's pages and scripts under ``/ban-lam-viec`` and ``/en/ban-lam-viec``."""
@@ -65,7 +65,7 @@ def add_desk(
         dossier_queue_pages(read_models, renderer, live),
         dossier_pages(read_models, renderer, live),
         takedown_pages(read_models, renderer, live),
-        remedy_pages(read_models, renderer, live),
+        correction_pages(read_models, renderer, live),
         home_pages(read_models, renderer, live),
         form_pages(read_models, renderer, live),
     )

@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.desk.forms import labels
+from services.portal.desk.forms import iter_field_labels
 from services.portal.desk.personal_names import PERSONAL_NAME_PATTERN
 
 if TYPE_CHECKING:
@@ -38,15 +38,15 @@ class PersonalDataMatch(NamedTuple):
 def find_personal_data(fields: Iterable[Field]) -> tuple[PersonalDataMatch, ...]:
     """Return the texts in a form's free-text fields that look like personal data."""
     all_fields = tuple(fields)
-    field_labels = dict(labels(all_fields))
+    field_labels = dict(iter_field_labels(all_fields))
     return tuple(
         PersonalDataMatch(field_labels[field.name], text)
         for field in _free_text_fields(all_fields)
-        for text in personal_data_in(field.text)
+        for text in find_personal_data_in_text(field.text)
     )
 
 
-def personal_data_in(text: str) -> list[str]:
+def find_personal_data_in_text(text: str) -> list[str]:
     """Return the parts of a text that look like personal data."""
     return [match[1] or match[0].strip(" ,.:;(\n") for match in _PERSON.finditer(text)]
 

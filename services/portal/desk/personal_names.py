@@ -45,11 +45,11 @@ _NOT_GIVEN_NAMES: Final = "Hóa|Hoá|Học|Nghệ|Phòng|Bản|Trấn|Xã|Đoàn
 """Words that make a middle name part of an ordinary compound, as in "Văn Hóa" and "Thị Trấn"."""
 
 
-def _any_case(words: str) -> str:
+def _pattern_with_upper_case(words: str) -> str:
     return f"(?:{words}|{words.upper()})"
 
 
-_GIVEN: Final = f"(?!{_any_case(_NOT_GIVEN_NAMES)}{_END})"
+_GIVEN: Final = f"(?!{_pattern_with_upper_case(_NOT_GIVEN_NAMES)}{_END})"
 _FULL_NAME: Final = "|".join(
     (
         f"(?:{_SURNAMES})(?: {_WORD}){{2,3}}",
@@ -68,7 +68,7 @@ PERSONAL_NAME_PATTERN: Final = "|".join(
     (
         # An honorific followed by at least two names; "đồng chí Giám đốc" is a job title.
         rf"(?:^|[\s,.:;(])(?:[Ôô]ng|[Bb]à|[Aa]nh|[Cc]hị|[Đđ]ồng chí|[Đđ]/[Cc])\s+{_WORD}(?:\s+{_WORD})+",
-        f"(?:{_CONTEXT})(?!{_any_case(_WELL_KNOWN)}{_END})({_FULL_NAME})",
+        f"(?:{_CONTEXT})(?!{_pattern_with_upper_case(_WELL_KNOWN)}{_END})({_FULL_NAME})",
     )
 )
 """The pattern. Old browsers lack lookbehind, so a match includes the preceding word; group 1, if set, is the name."""

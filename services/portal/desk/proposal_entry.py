@@ -16,7 +16,7 @@ _SUBMISSION: Final = "to-trinh"
 _OTHER: Final = "van-ban-khac"
 
 
-class Proposed(NamedTuple):
+class ProposedUnitEntry(NamedTuple):
     """A unit that is proposed for *titles*, with the documents that the authority requires of it."""
 
     unit: str
@@ -26,7 +26,7 @@ class Proposed(NamedTuple):
     can_be_recorded: bool
 
 
-class ProposalEntry:
+class ProposalRecordForm:
     """
     The form on which a cluster sends its proposals to the authority.
 
@@ -35,17 +35,19 @@ class ProposalEntry:
     """
 
     def __init__(self, form: EntryForm) -> None:
-        self.form, year = form, form.year_end
+        self.form, year = form, form.year_end_state
         self.conference = year.conference
         self.sender = next((unit for unit in year.officers if form.can_act_for(unit)), None)
         self.ranking = year.ranking.version if year.ranking else None
-        self.is_approved = self.ranking is not None and year.approved_ranking == self.ranking
-        self.is_reported = self.is_approved and year.reported_ranking == self.ranking
+        self.is_approved = (
+            self.ranking is not None and year.approved_ranking_version == self.ranking
+        )
+        self.is_reported = self.is_approved and year.reported_ranking_version == self.ranking
         presiding = self.conference.presiding if self.conference else None
         needs_minutes = self.conference is not None and self.conference.minuted_at is None
         self.asks_minutes = needs_minutes and presiding is not None and form.can_act_for(presiding)
         self.proposed = tuple(
-            Proposed(
+            ProposedUnitEntry(
                 unit,
                 titles,
                 year.required_documents(titles),
@@ -62,45 +64,47 @@ class ProposalEntry:
         }
         if not form.typed:
             form.prefill("units", *(item.unit for item in self.open))
-            if form.plan.ledger.frame(form.cycle).year == local_day(form.plan.at).year:
+            if form.plan.ledger.shared_cycle_state(form.cycle).year == local_day(form.plan.at).year:
                 form.prefill("day", display_date(local_day(form.plan.at)))
 
-    def plan(self) -> None:
+    def plan_events(self) -> None:
         """Plan the events that the log still lacks."""
         form = self.form
         chosen = [item for item in self.open if item.unit in form.typed.get("units", ())]
-        form.day = form.past_day("day") if self.is_for_others else None
-        submission = form.read("submission", "file", required=bool(chosen) or not self.is_reported)
-        minutes = form.read("minutes", "file")
+        form.day = form.parse_past_date("day") if self.is_for_others else None
+        submission = form.parse_field(
+            "submission", "file", required=bool(chosen) or not self.is_reported
+        )
+        minutes = form.parse_field("minutes", "file")
         form.document, form.document_field = submission or minutes, "submission"
-        form.grant("units", [item.unit for item in chosen])
+        form.plan_recording_permission("units", [item.unit for item in chosen])
         if minutes and self.asks_minutes and self.conference:
             issued = b.MinutesIssued(
                 conference=self.conference.name,
                 document=minutes,
-                divergences=form.year_end.divergences,
+                divergences=form.year_end_state.proposals_against_ranking,
             )
-            form.add("minutes", issued, self.conference.presiding)
+            form.plan_event("minutes", issued, self.conference.presiding)
         if submission is None or self.ranking is None:
             return
         if not self.is_reported:
             report = b.ClusterReportSubmitted(ranking=self.ranking, document=submission)
-            form.add("submission", report, self.sender)
+            form.plan_event("submission", report, self.sender)
         for item in chosen:
             documents = self._read_documents(item, submission)
             dossier = b.DossierSubmitted(unit=item.unit, titles=item.titles, documents=documents)
-            form.add("units", dossier, item.unit)
+            form.plan_event("units", dossier, item.unit)
 
-    def _read_documents(self, item: Proposed, submission: str) -> tuple[b.Document, ...]:
+    def _read_documents(self, item: ProposedUnitEntry, submission: str) -> tuple[b.Document, ...]:
         form = self.form
         documents = [
             b.Document(kind=paper.kind, name=paper.name_vi, sha256=file)
             for paper in item.required
-            if (file := form.read(f"files/{item.unit}/{paper.kind}", "file"))
+            if (file := form.parse_field(f"files/{item.unit}/{paper.kind}", "file"))
         ]
         documents += [
             b.Document(kind=_OTHER, name=f"Tài liệu kèm theo {number}", sha256=file)
-            for number, file in enumerate(form.read(f"other/{item.unit}", "files") or (), 1)
+            for number, file in enumerate(form.parse_field(f"other/{item.unit}", "files") or (), 1)
         ]
         if any(document.kind == _SUBMISSION for document in documents):
             return tuple(documents)

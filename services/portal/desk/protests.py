@@ -5,7 +5,7 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from services.reporting.projections.score_queries import ScoredCriterion, scores
+from services.reporting.projections.score_queries import ScoredCriterion, read_unit_scores
 from thidua.contracts.base import format_points
 from thidua.contracts.scoring import AdjustmentProtested
 from thidua.contracts.units import ScoreProtestedV3
@@ -41,7 +41,7 @@ def contestable_scores(
             continue
         if cycle not in scores_by_cycle:
             scores_by_cycle[cycle] = {
-                score.criterion: score for score in scores(read, cycle, unit).criteria
+                score.criterion: score for score in read_unit_scores(read, cycle, unit).criteria
             }
         if data.criterion in scores_by_cycle[cycle]:
             result.append(ContestableScore(task, scores_by_cycle[cycle][data.criterion]))
@@ -57,7 +57,7 @@ def point_adjustments(
         for task in tasks
         if isinstance(task.offer.data, AdjustmentProtested)
     }
-    own = scores(read, cycle, unit)
+    own = read_unit_scores(read, cycle, unit)
     return [
         *({**item, "task": protests.get(item["adjustment"])} for item in own.adjustments),
         *({**item, "kind": "deduction", "task": None} for item in own.deductions),

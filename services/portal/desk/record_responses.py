@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.portal.desk.tasks import Task
-from services.reporting.projections.records import records_at
+from services.reporting.projections.records import paper_records_at_positions
 from thidua.contracts.recording import RecordConfirmed, RecordDisputed
 from thidua.deciding.offers import TEXT, Offer
 
@@ -39,6 +39,6 @@ def find_response_task(request: DeskRequest, name: str) -> Task | None:
     action, _, number = name.partition(".")
     if action not in {_CONFIRM, _DISPUTE} or not number.isdecimal():
         return None
-    records = records_at(request.read, [int(number)]).values()
+    records = paper_records_at_positions(request.read, [int(number)]).values()
     found = (task for record in records for task in response_tasks(request, record))
     return next((task for task in found if task.name == name), None)

@@ -87,7 +87,7 @@ def first_attachment(data: Mapping[str, Any]) -> str | None:
     return None
 
 
-def source_field_of(refused: Refused, stated: str | None) -> str | None:
+def source_field_for_refusal(refused: Refused, stated: str | None) -> str | None:
     """Return the source field that caused the refusal of a record, or ``None`` if none did."""
     if refused.code is Code.SOURCE_FILE_REQUIRED:
         return SOURCE_FILE.name

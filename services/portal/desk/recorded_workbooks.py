@@ -14,7 +14,7 @@ from services.portal.importing.grids import parse_grids
 from services.portal.importing.parsers import limits_as_workbook_errors
 from services.portal.importing.scores import read_scores
 from thidua.contracts.base import format_points
-from thidua.excel._layout import plain_words
+from thidua.excel._layout import normalise_words
 from thidua.excel.checking import check
 from thidua.excel.evidence import FoundFile
 from thidua.excel.faults import SheetCode, WorkbookError
@@ -43,7 +43,7 @@ class Workbook(NamedTuple):
     unit: str | None = None
 
 
-class Reading(NamedTuple):
+class ParsedWorkbook(NamedTuple):
     """The score sheets in a workbook, as JSON values, or its errors in the page's language."""
 
     sheets: list[dict[str, Any]]
@@ -52,19 +52,19 @@ class Reading(NamedTuple):
 
 def read_workbook(
     workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
-) -> Reading:
+) -> ParsedWorkbook:
     """Read a workbook as the template, and otherwise as a table of criteria and points for one of ``rules.units``."""
     try:
         with limits_as_workbook_errors():
             return PARSERS.run(partial(_parse_workbook, english=english), workbook, rules, rulebook)
     except WorkbookError as error:
         advice = error.fault.fix_en if english else error.fault.fix_vi
-        return Reading([], [f"{_describe_error(error.fault, english=english)}. {advice}"])
+        return ParsedWorkbook([], [f"{_describe_error(error.fault, english=english)}. {advice}"])
 
 
 def _parse_workbook(
     workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
-) -> Reading:
+) -> ParsedWorkbook:
     report = check(
         workbook.content, rules=rules, unit=workbook.unit, files=lambda _: FoundFile("", 0)
     )
@@ -72,12 +72,14 @@ def _parse_workbook(
         sheets = [
             draft.data.model_dump(mode="json", exclude_defaults=True) for draft in report.drafts
         ]
-        return Reading(
+        return ParsedWorkbook(
             [_cite_workbook_as_evidence(sheet, workbook, rulebook) for sheet in sheets], []
         )
     is_template = not any(fault.code in _NOT_THE_TEMPLATE for fault in report.faults)
     if is_template and (report.sheet is None or _has_rules_sheet(workbook)):
-        return Reading([], [_describe_error(fault, english=english) for fault in report.faults])
+        return ParsedWorkbook(
+            [], [_describe_error(fault, english=english) for fault in report.faults]
+        )
     return _read_own_layout(workbook, rules, rulebook, english=english)
 
 
@@ -87,34 +89,34 @@ def _has_rules_sheet(workbook: Workbook) -> bool:
 
 def _read_own_layout(
     workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
-) -> Reading:
+) -> ParsedWorkbook:
     try:
         reading = read_scores(parse_grids(workbook.content), rulebook.scoring)
     except WorkbookError as error:
-        return Reading([], [_describe_error(error.fault, english=english)])
+        return ParsedWorkbook([], [_describe_error(error.fault, english=english)])
     if errors := [
         problem.describe(english=english) for problem in reading.problems if problem.is_error
     ]:
-        return Reading([], errors)
+        return ParsedWorkbook([], errors)
     unit = (
         workbook.unit
         or match_unit(rules.units, [workbook.name])
         or match_unit(rules.units, reading.titles)
     )
     if unit is None:
-        return Reading([], [_UNKNOWN_UNIT[english]])
+        return ParsedWorkbook([], [_UNKNOWN_UNIT[english]])
     marks = [
         {"criterion": code, "points": format_points(points)}
         | ({"note": reading.notes[code]} if code in reading.notes else {})
         for code, points in reading.points.items()
     ]
     sheet = {"unit": unit, "rulebook": rulebook.version, "marks": marks}
-    return Reading([_cite_workbook_as_evidence(sheet, workbook, rulebook)], [])
+    return ParsedWorkbook([_cite_workbook_as_evidence(sheet, workbook, rulebook)], [])
 
 
 def match_unit(units: Sequence[Named], texts: Iterable[str]) -> str | None:
     """Return the only unit that the texts name, in full, in short or by code; a name inside a longer match is ignored."""
-    text = " | ".join(plain_words(item) for item in texts)
+    text = " | ".join(normalise_words(item) for item in texts)
     spans = [
         (unit.code, match.span())
         for unit in units
@@ -133,11 +135,11 @@ def match_unit(units: Sequence[Named], texts: Iterable[str]) -> str | None:
 
 def _unit_name_variants(unit: Named, units: Sequence[Named]) -> set[str]:
     """Return a unit's names and code, and each name without the first words that it shares with another unit's."""
-    spellings = {plain_words(text) for text in (unit.full, unit.name, unit.code)}
+    spellings = {normalise_words(text) for text in (unit.full, unit.name, unit.code)}
     for field in ("name", "full"):
-        words = plain_words(getattr(unit, field)).split()
+        words = normalise_words(getattr(unit, field)).split()
         others = (
-            plain_words(getattr(other, field)).split() for other in units if other is not unit
+            normalise_words(getattr(other, field)).split() for other in units if other is not unit
         )
         shared = (sum(takewhile(bool, map(eq, words, other))) for other in others)
         # Two words are kept, because one syllable or a number occurs in too many texts.

@@ -17,7 +17,7 @@ from services.portal.desk.excel_rules import form_rules
 from services.portal.desk.form_parsing import FieldError, parse_form
 from services.portal.desk.record_source import SOURCE_FILE, STATED, record_attributes
 from services.portal.desk.recorded_workbooks import Workbook, read_workbook
-from services.portal.desk.recording_pages import OVERVIEW, RecordingPages, sandbox_clock
+from services.portal.desk.recording_pages import OVERVIEW, RecordingPages, sandbox_time_field
 from services.portal.desk.request_context import EDIT_FIELD, submission_time
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
@@ -61,7 +61,7 @@ def recorded_workbook_pages(
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _RecordedWorkbookPages(read_models, renderer, live, language)
         pages.parsing = one_at_a_time
-        routes.add_api_route(f"{prefix}{OVERVIEW}{_SUFFIX}", pages.form)
+        routes.add_api_route(f"{prefix}{OVERVIEW}{_SUFFIX}", pages.show_form)
         routes.add_api_route(f"{prefix}{OVERVIEW}{_SUFFIX}", pages.submit, methods=["POST"])
     return routes
 
@@ -72,10 +72,10 @@ class _RecordedWorkbookPages(RecordingPages):
     parsing: asyncio.Semaphore
     """Limits concurrency, because parsing uses much memory and CPU."""
 
-    def form(self, code: given.Code, cycle: given.Cycle) -> Response:
+    def show_form(self, code: given.Code, cycle: given.Cycle) -> Response:
         """Render the upload form."""
-        with self.moments.reading() as read:
-            return self._render_form(self.recorder(code, cycle, read), {})
+        with self.moments.open_snapshot() as read:
+            return self._render_form(self.load_recorder(code, cycle, read), {})
 
     async def submit(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
         """Read the uploaded workbooks, and show their errors or the review."""
@@ -86,8 +86,8 @@ class _RecordedWorkbookPages(RecordingPages):
     def _handle_uploads(
         self, code: str, cycle: str, typed: FormInput, workbooks: Sequence[Workbook] | None
     ) -> Response:
-        with self.moments.reading() as read:
-            recorder = self.recorder(code, cycle, read)
+        with self.moments.open_snapshot() as read:
+            recorder = self.load_recorder(code, cycle, read)
             if EDIT_FIELD in typed or recorder.frame.rulebook is None:
                 return self._render_form(recorder, typed)
             if not workbooks:
@@ -104,7 +104,7 @@ class _RecordedWorkbookPages(RecordingPages):
             if recorder.errors:
                 return self._render_form(recorder, typed, recorder.errors)
             title = recorder.request.formatter.t("Bảng tự chấm điểm", "Self-assessed scores")
-            return self.review(recorder, plan, title, _SUFFIX, typed, sheets=sheets)
+            return self.render_review(recorder, plan, title, _SUFFIX, typed, sheets=sheets)
 
     def _render_form(
         self, recorder: Recorder, typed: FormInput, errors: Iterable[FieldError] = ()
@@ -116,14 +116,14 @@ class _RecordedWorkbookPages(RecordingPages):
             recorder,
             _SUFFIX,
             units=require_found(recorder.units or None, recorder.cycle),
-            pending=recorder.pending("self-score"),
+            pending=recorder.pending_units("self-score"),
             has_rulebook=recorder.frame.rulebook is not None,
             stated=typed.get(STATED.name, ("",))[0],
             stated_words=STATED.words,
             accept=",".join(_EXTENSIONS),
             wrong=wrong,
             faults={field: text for field, _, text in wrong},
-            clock=sandbox_clock(recorder.request, typed),
+            clock=sandbox_time_field(recorder.request, typed),
         )
         response.status_code = 422 if wrong else 200
         return response
@@ -165,7 +165,7 @@ def _add_sheets(
                 if sheet is sheets[0]
                 else []
             )
-            recorder.record(
+            recorder.add_event_on_behalf(
                 plan, unit, ScoreSheetSubmittedV3, sheet, source, field=_FILES, files=files
             )
         for error in errors[:_MAX_ERRORS_PER_FILE]:
@@ -177,7 +177,7 @@ async def _read_uploads(request: Request) -> tuple[FormInput, list[Workbook] | N
     """Return a form's texts and files; the files are ``None`` if the request is too large, too slow or malformed."""
     size = 0
 
-    async def receive() -> Message:
+    async def receive_within_limit() -> Message:
         nonlocal size
         message = await request.receive()
         size += len(message.get("body", b""))
@@ -190,7 +190,7 @@ async def _read_uploads(request: Request) -> tuple[FormInput, list[Workbook] | N
     try:
         async with (
             asyncio.timeout(_UPLOAD_TIMEOUT_SECONDS),
-            Request(request.scope, receive).form(
+            Request(request.scope, receive_within_limit).form(
                 max_files=_MAX_FILES, max_fields=_MAX_FILES
             ) as form,
         ):

@@ -10,11 +10,11 @@ from fastapi import APIRouter, Path, Query, Request, Response
 from services.portal.desk.batch_plan import BatchPlan
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.closing_preview import last_ranking
-from services.portal.desk.display_names import Names, task_title
+from services.portal.desk.display_names import DisplayNames, task_title
 from services.portal.desk.form_parsing import FieldError, format_input, parse_form
-from services.portal.desk.forms import FormBuilder, labels
+from services.portal.desk.forms import FormBuilder, iter_field_labels
 from services.portal.desk.record_responses import response_tasks
-from services.portal.desk.recording_steps import STEPS, ClosingStep, Recorder
+from services.portal.desk.recording_steps import STEPS, CloseScoringStep, Recorder
 from services.portal.desk.represented_tasks import can_record, represented_tasks
 from services.portal.desk.request_context import (
     EDIT_FIELD,
@@ -28,8 +28,8 @@ from services.portal.desk.tasks import Task
 from services.portal.desk.year_checklist import next_item, year_checklist
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.records import records_of
-from services.reporting.projections.timeline import timeline_entries_at
+from services.reporting.projections.records import read_paper_records
+from services.reporting.projections.timeline import timeline_entries_at_positions
 from thidua.clock import format_instant
 from thidua.contracts.recording import RecordConfirmed
 from thidua.deciding.offers import NOTHING, Offer
@@ -39,7 +39,7 @@ if TYPE_CHECKING:
 
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.desk.recording_steps import Step
+    from services.portal.desk.recording_steps import RecordingStep
     from services.portal.desk.request_context import DeskRequest
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
@@ -60,9 +60,9 @@ def recording_pages(
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _RecordingHandlers(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{OVERVIEW}", pages.overview, methods=["GET", "POST"])
+        routes.add_api_route(f"{prefix}{OVERVIEW}", pages.show_overview, methods=["GET", "POST"])
         routes.add_api_route(f"{prefix}{OVERVIEW}/xac-nhan", pages.confirm_all)
-        routes.add_api_route(f"{prefix}{OVERVIEW}/{{step}}", pages.step_form)
+        routes.add_api_route(f"{prefix}{OVERVIEW}/{{step}}", pages.show_step_form)
         routes.add_api_route(f"{prefix}{OVERVIEW}/{{step}}", pages.submit_step, methods=["POST"])
     return routes
 
@@ -70,10 +70,10 @@ def recording_pages(
 class RecordingPages(DeskPages):
     """The base class of the recording pages' handlers."""
 
-    def recorder(self, code: str, cycle: str, read: ReadSnapshot) -> Recorder:
+    def load_recorder(self, code: str, cycle: str, read: ReadSnapshot) -> Recorder:
         """Return the grant of *code* in a cycle; a cycle that is not opened results in a 404."""
-        request = self.visit(code, read)
-        require_found(request.ledger.frame(cycle).opened or None, cycle)
+        request = self.build_request_context(code, read)
+        require_found(request.ledger.shared_cycle_state(cycle).opened or None, cycle)
         return Recorder(request, cycle)
 
     def render(
@@ -82,7 +82,7 @@ class RecordingPages(DeskPages):
         """Render a page below the overview of the recorder's cycle."""
         request, cycle = recorder.request, recorder.cycle
         overview = f"{ROOT}/{request.code}/nhap-thay/{cycle}"
-        return self.page(
+        return self.render_page(
             template,
             f"{overview}{suffix}",
             request.read,
@@ -94,7 +94,7 @@ class RecordingPages(DeskPages):
             **context,
         )
 
-    def review(
+    def render_review(
         self,
         recorder: Recorder,
         plan: BatchPlan,
@@ -107,7 +107,7 @@ class RecordingPages(DeskPages):
         request, cycle, formatter = recorder.request, recorder.cycle, recorder.request.formatter
         ranking = last_ranking(tuple(plan.derived))
         # The conference needs a ranking, so cross-checks alone lead back to the overview.
-        moves_on = suffix and (ranking or STEPS.get(suffix[1:]) is not ClosingStep)
+        moves_on = suffix and (ranking or STEPS.get(suffix[1:]) is not CloseScoringStep)
         next_page = (
             f"{formatter.root}{ROOT}/{request.code}/nhap-thay/{cycle}",
             formatter.t("Về trang nhập thay", "Back to the records"),
@@ -128,7 +128,7 @@ class RecordingPages(DeskPages):
         )
 
 
-def sandbox_clock(request: DeskRequest, typed: FormInput) -> tuple[str, str]:
+def sandbox_time_field(request: DeskRequest, typed: FormInput) -> tuple[str, str]:
     """Return the name and value of the field that sets a sandbox's time."""
     default = format_input("moment", format_instant(request.now))
     return SANDBOX_TIME, typed.get(SANDBOX_TIME, (default,))[0]
@@ -137,10 +137,12 @@ def sandbox_clock(request: DeskRequest, typed: FormInput) -> tuple[str, str]:
 class _RecordingHandlers(RecordingPages):
     """The handlers for one language."""
 
-    def overview(self, code: given.Code, cycle: given.Cycle, chosen: ChosenUnit = None) -> Response:
+    def show_overview(
+        self, code: given.Code, cycle: given.Cycle, chosen: ChosenUnit = None
+    ) -> Response:
         """Render what *code* can record in a cycle, what was recorded for it, and the grants and disputes."""
-        with self.moments.reading() as read:
-            recorder = self.recorder(code, cycle, read)
+        with self.moments.open_snapshot() as read:
+            recorder = self.load_recorder(code, cycle, read)
             request, frame = recorder.request, recorder.frame
             own_tasks = request.tasks(request.now, cycle)
             forms = (
@@ -148,7 +150,7 @@ class _RecordingHandlers(RecordingPages):
                 if chosen
                 else ()
             )
-            entries = _records_for(request, cycle)
+            entries = _entries_recorded_for_unit(request, cycle)
             steps = year_checklist(recorder) if recorder.units else []
             return self.render(
                 "recording.html",
@@ -158,11 +160,14 @@ class _RecordingHandlers(RecordingPages):
                 units=recorder.units,
                 steps=steps,
                 upcoming=next_item(steps),
-                grants={name: frame.recording.units_of(name) for name in frame.recording.recorders},
+                grants={
+                    name: frame.recording.units_granted_to(name)
+                    for name in frame.recording.recorders
+                },
                 chosen=chosen,
                 forms=_tasks_with_titles(request, forms),
-                grant_tasks=[task for task in own_tasks if task.event in _GRANT_EVENTS],
-                answer_tasks=[task for task in own_tasks if task.event == "dispute-answered"],
+                grant_tasks=[task for task in own_tasks if task.event_name in _GRANT_EVENTS],
+                answer_tasks=[task for task in own_tasks if task.event_name == "dispute-answered"],
                 entries=entries,
                 responses={
                     entry.position: response_tasks(request, entry.record)
@@ -174,24 +179,24 @@ class _RecordingHandlers(RecordingPages):
 
     def confirm_all(self, code: given.Code, cycle: given.Cycle) -> Response:
         """Render the review that confirms every record in force to which the unit has not responded."""
-        with self.moments.reading() as read:
-            recorder = self.recorder(code, cycle, read)
+        with self.moments.open_snapshot() as read:
+            recorder = self.load_recorder(code, cycle, read)
             plan, entries = (
                 BatchPlan(recorder.request),
-                _unconfirmed_records(_records_for(recorder.request, cycle)),
+                _unconfirmed_records(_entries_recorded_for_unit(recorder.request, cycle)),
             )
             for entry in entries:
                 plan.add(cycle, RecordConfirmed(unit=code, record=entry.hash))
             title = recorder.request.formatter.t(
                 "Xác nhận các nội dung nhập thay", "Confirm the records"
             )
-            return self.review(recorder, plan, title, "", {}, confirmed=entries)
+            return self.render_review(recorder, plan, title, "", {}, confirmed=entries)
 
-    def step_form(self, code: given.Code, cycle: given.Cycle, step: StepName) -> Response:
+    def show_step_form(self, code: given.Code, cycle: given.Cycle, step: StepName) -> Response:
         """Render the form that records one step for many units."""
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             form = self._load_step(code, cycle, step, read)
-            return self._render_step(form, step, form.initial())
+            return self._render_step(form, step, form.initial_input())
 
     async def submit_step(
         self, request: Request, code: given.Code, cycle: given.Cycle, step: StepName
@@ -200,13 +205,13 @@ class _RecordingHandlers(RecordingPages):
         typed = await read_form(request)
         return await asyncio.to_thread(self._handle_step, code, cycle, step, typed)
 
-    def _load_step(self, code: str, cycle: str, name: str, read: ReadSnapshot) -> Step:
-        recorder = self.recorder(code, cycle, read)
-        kind: type[Step] = require_found(STEPS.get(name) if recorder.units else None, name)
+    def _load_step(self, code: str, cycle: str, name: str, read: ReadSnapshot) -> RecordingStep:
+        recorder = self.load_recorder(code, cycle, read)
+        kind: type[RecordingStep] = require_found(STEPS.get(name) if recorder.units else None, name)
         return kind(recorder)
 
     def _handle_step(self, code: str, cycle: str, name: str, typed: FormInput) -> Response:
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             step = self._load_step(code, cycle, name, read)
             recorder = step.recorder
             if EDIT_FIELD in typed:
@@ -221,15 +226,15 @@ class _RecordingHandlers(RecordingPages):
             if recorder.errors or not (plan.events or plan.unchanged):
                 return self._render_step(step, name, typed, recorder.errors or [_NOTHING_CHOSEN])
             title = recorder.request.formatter.t(step.title.vi, step.title.en)
-            return self.review(recorder, plan, title, f"/{name}", typed)
+            return self.render_review(recorder, plan, title, f"/{name}", typed)
 
     def _render_step(
-        self, step: Step, name: str, typed: FormInput, errors: Iterable[FieldError] = ()
+        self, step: RecordingStep, name: str, typed: FormInput, errors: Iterable[FieldError] = ()
     ) -> Response:
         request, cycle = step.recorder.request, step.recorder.cycle
         formatter = request.formatter.for_cycle(cycle)
         messages = {error.field: error.en if formatter.english else error.vi for error in errors}
-        names = Names(request.ledger, request.read, formatter, cycle, request.now)
+        names = DisplayNames(request.ledger, request.read, formatter, cycle, request.now)
         units = {unit: formatter.name(unit) for unit in (*step.recorder.units, *names.units)}
         more = typed.get(EDIT_FIELD, ("",))[0]
         builder = FormBuilder(
@@ -242,8 +247,8 @@ class _RecordingHandlers(RecordingPages):
             more=more,
             own=names.use_cluster_terms,
         )
-        fields = builder.fields(step.fields())
-        field_labels = dict(labels(fields))
+        fields = builder.build_fields(step.fields())
+        field_labels = dict(iter_field_labels(fields))
         response = self.render(
             "recording_step.html",
             step.recorder,
@@ -253,26 +258,26 @@ class _RecordingHandlers(RecordingPages):
             # The form's script needs a signer and a subject for its uploads.
             task=Task(name, request.source, Offer(NOTHING, cycle), None),
             fields=fields,
-            has_units=bool(step.units),
+            has_units=bool(step.remaining_units),
             more=more,
             is_again=EDIT_FIELD in typed,
             faults=messages,
             wrong=[(field, field_labels.get(field, ""), text) for field, text in messages.items()],
-            clock=sandbox_clock(request, typed),
+            clock=sandbox_time_field(request, typed),
         )
         response.status_code = 422 if messages else 200
         return response
 
 
 def _tasks_with_titles(request: DeskRequest, tasks: Iterable[Task]) -> list[tuple[Task, str]]:
-    return [(task, task_title(task, request.names(task))) for task in tasks]
+    return [(task, task_title(task, request.display_names(task))) for task in tasks]
 
 
-def _records_for(request: DeskRequest, cycle: str) -> list[TimelineEntry]:
+def _entries_recorded_for_unit(request: DeskRequest, cycle: str) -> list[TimelineEntry]:
     """Return the entries that were recorded on behalf of the requesting unit."""
-    records = records_of(request.read, cycle).values()
+    records = read_paper_records(request.read, cycle).values()
     own = [record.position for record in records if request.source == f"/units/{record.unit}"]
-    return list(timeline_entries_at(request.read, own).values())
+    return list(timeline_entries_at_positions(request.read, own).values())
 
 
 def _unconfirmed_records(entries: Iterable[TimelineEntry]) -> list[TimelineEntry]:

@@ -19,17 +19,17 @@ from services.portal.desk.record_source import (
     SOURCE_FILE,
     STATED,
     record_attributes,
-    source_field_of,
+    source_field_for_refusal,
 )
-from services.reporting.projections.board import board
-from services.reporting.projections.pledge_queries import pledge
+from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.pledge_queries import find_pledge
 from services.units.queries import punctuality_changes, scored_members
 from thidua.client.validation import faults_in
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.scoring import BonusApproved
-from thidua.deciding.registry import acting_chair, acting_deputy, regulation_of
+from thidua.deciding.registry import acting_chair, acting_deputy, regulation_in_force
 from thidua.words.codes import Word
 from thidua.words.fields import FieldWords, field_words
 
@@ -67,20 +67,22 @@ class Recorder:
 
     def __init__(self, request: DeskRequest, cycle: str) -> None:
         self.request, self.cycle = request, cycle
-        self.frame = request.ledger.frame(cycle)
-        self.units = request.formatter.in_order(self.frame.recording.units_of(request.code))
+        self.frame = request.ledger.shared_cycle_state(cycle)
+        self.units = request.formatter.sort_by_name(
+            self.frame.recording.units_granted_to(request.code)
+        )
         self.errors: list[FieldError] = []
 
     @cached_property
     def _completed_steps(self) -> set[tuple[str, str]]:
-        rows = board(self.request.read, self.cycle).rows
+        rows = read_progress_board(self.request.read, self.cycle).rows
         return {(row.unit, cell.step) for row in rows for cell in row.cells if cell.position}
 
-    def pending(self, step: str) -> list[str]:
+    def pending_units(self, step: str) -> list[str]:
         """Return the granted units that have not done a step of the progress board."""
         return [unit for unit in self.units if (unit, step) not in self._completed_steps]
 
-    def day(self, values: Values) -> date:
+    def stated_date(self, values: Values) -> date:
         """Return the stated day, or today if there is none or it is outside the years that a cycle can have."""
         today = local_day(self.request.now)
         stated = date.fromisoformat(values.get(STATED.name) or today.isoformat())
@@ -88,12 +90,16 @@ class Recorder:
 
     def officers(self, values: Values) -> tuple[str | None, str | None]:
         """Return the acting chair and deputy on the stated day."""
-        ledger, day = self.request.ledger, self.day(values)
-        state = (ledger.registry(self.frame.authority), self.frame, ledger.frame(self.frame.before))
+        ledger, day = self.request.ledger, self.stated_date(values)
+        state = (
+            ledger.registry(self.frame.authority),
+            self.frame,
+            ledger.shared_cycle_state(self.frame.before),
+        )
         version = ledger.folds["units"].version()
         return acting_chair(*state, day, version), acting_deputy(*state, day, version)
 
-    def record(
+    def add_event_on_behalf(
         self,
         plan: BatchPlan,
         unit: str | None,
@@ -129,15 +135,17 @@ class Recorder:
             return False
         refused = plan.add(self.cycle, event, attributes=attributes, files=files)
         if refused is not None:
-            reason = formatter.reason({"code": refused.code, "facts": refused.facts}, self.cycle)
+            reason = formatter.explain_refusal(
+                {"code": refused.code, "facts": refused.facts}, self.cycle
+            )
             text = f"{name}: {reason['detail']}"
-            if source_field_of(refused, None):
+            if source_field_for_refusal(refused, None):
                 field, text = SOURCE_FILE.name, f"{text} {reason['fix']}"
             self.errors.append(FieldError(field, text, text))
         return refused is None
 
 
-class Step(ABC):
+class RecordingStep(ABC):
     """A form with the source fields, fields of its own, and a row for each unit that has not done the step."""
 
     title: ClassVar[Word]
@@ -147,44 +155,46 @@ class Step(ABC):
         self.recorder = recorder
 
     @property
-    def units(self) -> list[str]:
+    def remaining_units(self) -> list[str]:
         """The units for which something remains to be recorded."""
-        pending = {unit for step in self.board_steps for unit in self.recorder.pending(step)}
+        pending = {unit for step in self.board_steps for unit in self.recorder.pending_units(step)}
         return [unit for unit in self.recorder.units if unit in pending]
 
     def fields(self) -> tuple[FieldSpec, ...]:
         """Return the specifications of the form's fields."""
         words = FieldWords("Các đơn vị", "Units", known="unit")
-        row = FieldSpec(UNITS, "group", words, parts=self.columns())
-        return (*SOURCE_FIELDS, *self.shared(), FieldSpec(UNITS, "keyed", words, item=row))
+        row = FieldSpec(UNITS, "group", words, parts=self.row_fields())
+        return (*SOURCE_FIELDS, *self.shared_fields(), FieldSpec(UNITS, "keyed", words, item=row))
 
-    def initial(self) -> FormInput:
+    def initial_input(self) -> FormInput:
         """Return the form's initial input."""
-        return {f"{UNITS}/{unit}/{self.columns()[0].name}": ("",) for unit in self.units}
+        return {
+            f"{UNITS}/{unit}/{self.row_fields()[0].name}": ("",) for unit in self.remaining_units
+        }
 
-    def shared(self) -> tuple[FieldSpec, ...]:
+    def shared_fields(self) -> tuple[FieldSpec, ...]:
         """Return the fields that apply to all units, apart from the source fields."""
         return ()
 
     @abstractmethod
-    def columns(self) -> tuple[FieldSpec, ...]:
+    def row_fields(self) -> tuple[FieldSpec, ...]:
         """Return the fields of a unit's row."""
 
     @abstractmethod
     def add_events(self, plan: BatchPlan, values: Values) -> None:
         """Add the events that the parsed form describes to *plan*."""
 
-    def ticked(self, values: Values, column: str, step: str) -> dict[str, Values]:
+    def selected_unit_rows(self, values: Values, column: str, step: str) -> dict[str, Values]:
         """Return the units that are ticked in a column and have not done *step*, each with its row over the shared values."""
         rows = values.get(UNITS, {})
         return {
             unit: {**values, **rows[unit]}
-            for unit in self.recorder.pending(step)
+            for unit in self.recorder.pending_units(step)
             if rows.get(unit, {}).get(column)
         }
 
 
-class PledgeStep(Step):
+class PledgeStep(RecordingStep):
     """The units' registrations and their signatures on the pledge, with the pledge's text if there is none yet."""
 
     title = Word("Đăng ký thi đua và ký giao ước", "Registrations and the pledge")
@@ -192,10 +202,10 @@ class PledgeStep(Step):
 
     @cached_property
     def _pledge_version(self) -> int:
-        drafted = pledge(self.recorder.request.read, self.recorder.cycle)
+        drafted = find_pledge(self.recorder.request.read, self.recorder.cycle)
         return drafted.version or 0 if drafted else 0
 
-    def shared(self) -> tuple[FieldSpec, ...]:
+    def shared_fields(self) -> tuple[FieldSpec, ...]:
         """Return the title, the signers' office, the day of sending and, if needed, the pledge itself."""
         title = FieldWords(
             "Danh hiệu các đơn vị đăng ký", "Title that the units register for", known="title"
@@ -217,7 +227,7 @@ class PledgeStep(Step):
         )
         return (*fields, text)
 
-    def columns(self) -> tuple[FieldSpec, ...]:
+    def row_fields(self) -> tuple[FieldSpec, ...]:
         """Return the two tick boxes, and the date and title in case they differ."""
         title = FieldWords("Danh hiệu, nếu khác", "Title, if different", known="title")
         return (
@@ -227,15 +237,17 @@ class PledgeStep(Step):
             FieldSpec("title", "choice", title, required=False),
         )
 
-    def initial(self) -> FormInput:
+    def initial_input(self) -> FormInput:
         """Return the initial input, with the regulation's first title for units."""
         frame = self.recorder.frame
-        regulation = regulation_of(self.recorder.request.ledger.registry(frame.authority), frame)
+        regulation = regulation_in_force(
+            self.recorder.request.ledger.registry(frame.authority), frame
+        )
         titles = (
             [item.code for item in regulation.titles if not item.state_level] if regulation else []
         )
         return {
-            **super().initial(),
+            **super().initial_input(),
             "title": tuple(titles[:1]),
             "signer_role": ("Thủ trưởng đơn vị",),
             "pledge/theme": (f"Giao ước thi đua năm {frame.year}",),
@@ -245,30 +257,37 @@ class PledgeStep(Step):
     def add_events(self, plan: BatchPlan, values: Values) -> None:
         """Add the registrations, the draft if there is none, the signatures and the sending."""
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
-        for unit, row in self.ticked(values, "registered", "registration").items():
+        for unit, row in self.selected_unit_rows(values, "registered", "registration").items():
             data = {"unit": unit, "aims": [{"title": row.get("title")}]}
-            recorder.record(plan, unit, u.ParticipationRegistered, data, row, field=f"{UNITS}/{unit}/registered")  # fmt: skip
-        signers, version = self.ticked(values, "signed", "pledge"), self._pledge_version or 1
+            recorder.add_event_on_behalf(plan, unit, u.ParticipationRegistered, data, row, field=f"{UNITS}/{unit}/registered")  # fmt: skip
+        signers, version = (
+            self.selected_unit_rows(values, "signed", "pledge"),
+            self._pledge_version or 1,
+        )
         if signers and not self._pledge_version:
             draft = {"version": version, **values.get("pledge", {})}
-            if not recorder.record(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/targets" if draft.get("theme") and draft.get("text") else "pledge/theme"):  # fmt: skip
+            if not recorder.add_event_on_behalf(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/targets" if draft.get("theme") and draft.get("text") else "pledge/theme"):  # fmt: skip
                 return
         for unit, row in signers.items():
             signed = {"unit": unit, "version": version, "signer_role": values.get("signer_role")}
-            recorder.record(plan, unit, p.PledgeSigned, signed, row, field=f"{UNITS}/{unit}/signed")
+            recorder.add_event_on_behalf(
+                plan, unit, p.PledgeSigned, signed, row, field=f"{UNITS}/{unit}/signed"
+            )
         if values.get("sent") and not recorder.errors:
             source = {**values, STATED.name: values["sent"]}
-            recorder.record(plan, chair, p.PledgeSent, {"version": version}, source, field="sent")
+            recorder.add_event_on_behalf(
+                plan, chair, p.PledgeSent, {"version": version}, source, field="sent"
+            )
 
 
-class YearlyReportStep(Step):
+class YearlyReportStep(RecordingStep):
     """The units' yearly reports. A report's first file is its source document."""
 
     title = Word("Báo cáo năm", "Yearly reports")
     board_steps: ClassVar[tuple[str, ...]] = ("report",)
     kind: ClassVar[str] = "yearly"
 
-    def columns(self) -> tuple[FieldSpec, ...]:
+    def row_fields(self) -> tuple[FieldSpec, ...]:
         """Return the report's files, a tick box for a report without a file, and its date."""
         [files] = [spec for spec in field_specs(u.ReportSubmittedV3) if spec.name == "evidence"]
         return (
@@ -280,13 +299,15 @@ class YearlyReportStep(Step):
     def add_events(self, plan: BatchPlan, values: Values) -> None:
         """Add a report for each unit that has a file or is ticked."""
         [step] = self.board_steps
-        rows = self.ticked(values, "received", step) | self.ticked(values, "evidence", step)
+        rows = self.selected_unit_rows(values, "received", step) | self.selected_unit_rows(
+            values, "evidence", step
+        )
         for unit, row in rows.items():
             files = row.get("evidence")
             summary = None if files else "Báo cáo được gửi bằng văn bản giấy."
             data = {"unit": unit, "kind": self.kind, "evidence": files, "summary": summary}
             source = {**row, SOURCE_FILE.name: files[0]["sha256"]} if files else row
-            self.recorder.record(plan, unit, u.ReportSubmittedV3, data, source, field=f"{UNITS}/{unit}/received")  # fmt: skip
+            self.recorder.add_event_on_behalf(plan, unit, u.ReportSubmittedV3, data, source, field=f"{UNITS}/{unit}/received")  # fmt: skip
 
 
 class HalfYearReportStep(YearlyReportStep):
@@ -297,7 +318,7 @@ class HalfYearReportStep(YearlyReportStep):
     kind = "half-year"
 
 
-class ClosingStep(Step):
+class CloseScoringStep(RecordingStep):
     """
     The cross-checks that changed nothing, bonus and minus points, and the close of scoring.
 
@@ -308,12 +329,12 @@ class ClosingStep(Step):
     board_steps = ("cross-check",)
 
     @property
-    def units(self) -> list[str]:
+    def remaining_units(self) -> list[str]:
         """The units that have a score sheet."""
-        without_sheet = self.recorder.pending("self-score")
+        without_sheet = self.recorder.pending_units("self-score")
         return [unit for unit in self.recorder.units if unit not in without_sheet]
 
-    def shared(self) -> tuple[FieldSpec, ...]:
+    def shared_fields(self) -> tuple[FieldSpec, ...]:
         """Return the checker of the chair's unit if there is no plan, and the tick box that closes scoring."""
         checker = FieldWords(
             "Đơn vị thẩm định điểm của Cụm trưởng",
@@ -328,7 +349,7 @@ class ClosingStep(Step):
         has_plan = self.recorder.request.ledger.cross_checks(self.recorder.cycle)[0] is not None
         return (close,) if has_plan else (FieldSpec("checker", "choice", checker), close)
 
-    def columns(self) -> tuple[FieldSpec, ...]:
+    def row_fields(self) -> tuple[FieldSpec, ...]:
         """Return the tick box that accepts the self-score, and bonus and minus points with their reason."""
         return (
             _build_column_spec(
@@ -339,26 +360,26 @@ class ClosingStep(Step):
             _build_column_spec("reason", "line", "Lý do thưởng, trừ", "Reason for bonus or minus"),
         )
 
-    def initial(self) -> FormInput:
+    def initial_input(self) -> FormInput:
         """Return the initial input, with the deputy as the checker of the chair."""
-        return {**super().initial(), "checker": (self.recorder.officers({})[1] or "",)}
+        return {**super().initial_input(), "checker": (self.recorder.officers({})[1] or "",)}
 
     def add_events(self, plan: BatchPlan, values: Values) -> None:
         """Add the plan if there is none, the cross-checks, the adjustments and the close."""
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         if plan.ledger.cross_checks(recorder.cycle)[0] is None and not self._add_plan(plan, values):
             return
-        for unit in self.ticked(values, "checked", "cross-check"):
+        for unit in self.selected_unit_rows(values, "checked", "cross-check"):
             self._add_cross_check(plan, unit, values)
         for unit, row in values.get(UNITS, {}).items():
             for kind, name in (("bonus", _BONUS), ("minus", "tru-nhap-thay")):
                 if Decimal(row.get(kind, 0)):
                     data = {"unit": unit, "adjustment": name, "kind": kind, "points": row[kind], "reason": row.get("reason")}  # fmt: skip
-                    recorder.record(plan, chair, u.PointsAdjusted, data, values, field=f"{UNITS}/{unit}/{kind}")  # fmt: skip
+                    recorder.add_event_on_behalf(plan, chair, u.PointsAdjusted, data, values, field=f"{UNITS}/{unit}/{kind}")  # fmt: skip
         if chair and not recorder.errors:
             self._approve_chair_bonus(plan, chair, values)
         if values.get("close") and not recorder.errors:
-            recorder.record(plan, chair, u.ScoringClosed, {}, values, field="close")
+            recorder.add_event_on_behalf(plan, chair, u.ScoringClosed, {}, values, field="close")
 
     def _approve_chair_bonus(self, plan: BatchPlan, chair: str, values: Values) -> None:
         """Add the approval that the chair's own bonus needs before scoring can close, if the signer is the authority."""
@@ -372,7 +393,9 @@ class ClosingStep(Step):
     def _add_plan(self, plan: BatchPlan, values: Values) -> bool:
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         scored = scored_members(
-            plan.ledger.folds["units"], recorder.cycle, start_of_local_day(recorder.day(values))
+            plan.ledger.folds["units"],
+            recorder.cycle,
+            start_of_local_day(recorder.stated_date(values)),
         )
         checks = {
             chair: [unit for unit in scored if unit != chair],
@@ -392,7 +415,9 @@ class ClosingStep(Step):
         ]
         day = values.get(STATED.name)
         data = {"teams": teams, "starts": day, "ends": day}
-        return recorder.record(plan, chair, u.CrossCheckPlanned, data, values, field="checker")
+        return recorder.add_event_on_behalf(
+            plan, chair, u.CrossCheckPlanned, data, values, field="checker"
+        )
 
     def _add_cross_check(self, plan: BatchPlan, unit: str, values: Values) -> None:
         """Add a cross-check that changes only the points that the scoring table prescribes for a late report."""
@@ -413,13 +438,13 @@ class ClosingStep(Step):
             ).items()
         ]
         data = {"unit": unit, "team": team.team, "findings": findings}
-        recorder.record(plan, checker, u.CrossCheckRecordedV3, data, values, field=f"{UNITS}/{unit}/checked")  # fmt: skip
+        recorder.add_event_on_behalf(plan, checker, u.CrossCheckRecordedV3, data, values, field=f"{UNITS}/{unit}/checked")  # fmt: skip
 
 
-STEPS: Final[dict[str, type[Step]]] = {
+STEPS: Final[dict[str, type[RecordingStep]]] = {
     "giao-uoc": PledgeStep,
     "bao-cao-6-thang": HalfYearReportStep,
     "bao-cao-nam": YearlyReportStep,
-    "chot-diem": ClosingStep,
+    "chot-diem": CloseScoringStep,
 }
 """The steps by the last part of their address. Score workbooks have a page of their own."""

@@ -52,19 +52,19 @@ def registry_pages(
     routes = APIRouter(route_class=PageRoute)
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _RegistryPages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/danh-muc/{{section}}", pages.section)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/danh-muc/{{section}}", pages.show_section)
     return routes
 
 
 class _RegistryPages(DeskPages):
     """The handler for one language."""
 
-    def section(
+    def show_section(
         self, code: given.Code, section: Section, search: SearchText = "", page: PageNumber = 1
     ) -> Response:
         """Render one page of a section's table, with each action in the row that it changes."""
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
             require_found(request.source == f"/authorities/{code}" or None, code)
             registry, today = request.ledger.registry(code), local_day(request.now)
             rows: Any = None
@@ -75,10 +75,10 @@ class _RegistryPages(DeskPages):
                 rows = paginate(matching_units(units.values(), search), page, _PAGE_SIZE)
                 rows = replace(rows, items=unit_rows(registry, rows.items, today))
             tasks = [
-                (task, task_title(task, request.names(task)))
+                (task, task_title(task, request.display_names(task)))
                 for task in request.tasks(request.now, code)
             ]
-            return self.page(
+            return self.render_page(
                 _TEMPLATES[section],
                 f"{ROOT}/{code}/danh-muc/{section}",
                 read,
@@ -93,7 +93,7 @@ class _RegistryPages(DeskPages):
                 section_tasks=[
                     (task, title)
                     for task, title in tasks
-                    if _SECTION_BY_FIRST_WORD.get(task.event.partition("-")[0], "quy-dinh")
+                    if _SECTION_BY_FIRST_WORD.get(task.event_name.partition("-")[0], "quy-dinh")
                     == section
                 ],
             )

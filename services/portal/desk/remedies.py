@@ -12,10 +12,10 @@ from typing import TYPE_CHECKING, Final
 from services.portal.desk.dry_run import try_event
 from services.portal.desk.field_specs import field_specs
 from services.portal.desk.represented_tasks import represented_tasks
-from services.portal.desk.tasks import NON_TASK_EVENTS, Original, Task
-from services.reporting.projections.corrections import item_name, latest_items
+from services.portal.desk.tasks import NON_TASK_EVENTS, OriginalEvent, Task
+from services.reporting.projections.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Role, service_of
-from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, item_of
+from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, identifying_fields
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -46,12 +46,12 @@ _WITHDRAWALS: Final = {
 }
 
 
-def has_remedies(ledger: Ledger, kind: type[EventData]) -> bool:
+def supports_corrections(ledger: Ledger, kind: type[EventData]) -> bool:
     """Return whether the active decision rules for events of type *kind* accept corrections and withdrawals."""
     return ledger.folds[service_of(kind.TYPE) or ""].view().version >= Withdrawal.SINCE
 
 
-def remedy_label(task: Task) -> Bilingual:
+def correction_task_label(task: Task) -> Bilingual:
     """Return the display label of a task that corrects or withdraws an event."""
     data = task.offer.data
     return (
@@ -61,23 +61,32 @@ def remedy_label(task: Task) -> Bilingual:
     )
 
 
-def find_remedy_task(visit: DeskRequest, live: LiveLedger, name: str) -> Task | None:
+def find_correction_task(visit: DeskRequest, live: LiveLedger, name: str) -> Task | None:
     """Return the correcting or withdrawing task with this name, or ``None`` if its event is no longer in force."""
     action, _, number = name.partition(".")
     is_remedy = action in {_CORRECT, _WITHDRAW} and number.isdecimal()
     event = live.recorded_event(int(number)) if is_remedy else None
     if event is None:
         return None
-    latest = {row["item"]: row["position"] for row in latest_items(visit.read, event.subject)}
+    latest = {
+        row["item"]: row["position"] for row in latest_event_per_item(visit.read, event.subject)
+    }
     # The read models may lag behind the archive, in which case the event is newer than all that they know.
-    if int(number) <= visit.read.position and latest.get(item_name(event.data)) != int(number):
+    if int(number) <= visit.read.position and latest.get(recorded_item_key(event.data)) != int(
+        number
+    ):
         return None
     return next(
-        (task for task in _remedy_tasks(visit, int(number), event) if task.name == name), None
+        (
+            task
+            for task in _correction_and_withdrawal_tasks(visit, int(number), event)
+            if task.name == name
+        ),
+        None,
     )
 
 
-def obstacle(visit: DeskRequest, task: Task) -> Refused | None:
+def find_blocking_refusal(visit: DeskRequest, task: Task) -> Refused | None:
     """
     Return the refusal that a correction or withdrawal would receive now, or ``None`` if it is possible.
 
@@ -97,7 +106,7 @@ def obstacle(visit: DeskRequest, task: Task) -> Refused | None:
 
 
 @dataclass(frozen=True, slots=True)
-class Choice:
+class CorrectionOption:
     """A correction or withdrawal that the user's roles allow, with the refusal that currently blocks it, if any."""
 
     task: Task
@@ -113,7 +122,7 @@ class Choice:
         )
 
     @property
-    def must_reopen(self) -> str | None:
+    def stage_to_reopen(self) -> str | None:
         """What the authority must reopen before this remedy is possible: ``year``, ``scoring`` or ``None``."""
         if self.refused is None:
             return None
@@ -124,11 +133,11 @@ class Choice:
         )
 
 
-def choices(visit: DeskRequest, position: int, event: Event) -> list[Choice]:
+def correction_options(visit: DeskRequest, position: int, event: Event) -> list[CorrectionOption]:
     """Return the options to correct and to withdraw a recorded event, limited to those that the user's roles allow."""
     found = (
-        Choice(task, remedy_label(task), obstacle(visit, task))
-        for task in _remedy_tasks(visit, position, event)
+        CorrectionOption(task, correction_task_label(task), find_blocking_refusal(visit, task))
+        for task in _correction_and_withdrawal_tasks(visit, position, event)
     )
     return [
         choice
@@ -142,7 +151,7 @@ def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
     remedy = REMEDIES.get(type(event.data))
     if not isinstance(remedy, Remedy):
         return []
-    words, key = {kind.word() for kind in remedy.superseded_by}, item_of(event.data)
+    words, key = {kind.word() for kind in remedy.superseded_by}, identifying_fields(event.data)
     candidates = visit.tasks(visit.now, event.subject)
     if event.onbehalfof and event.source == visit.source:
         represented = (visit.ledger, visit.source, event.subject, event.onbehalfof, visit.now)
@@ -150,7 +159,7 @@ def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
     return [
         task
         for task in candidates
-        if task.event in words
+        if task.event_name in words
         and task.offer.subject == event.subject
         and all(
             str(value) == key[name]
@@ -160,16 +169,20 @@ def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
     ]
 
 
-def _remedy_tasks(visit: DeskRequest, position: int, event: Event) -> Iterator[Task]:
+def _correction_and_withdrawal_tasks(
+    visit: DeskRequest, position: int, event: Event
+) -> Iterator[Task]:
     data, kind = event.data, type(event.data)
     remedy = REMEDIES.get(kind)
     if (
         not isinstance(remedy, Remedy)
         or data.word() in NON_TASK_EVENTS
-        or not has_remedies(visit.ledger, kind)
+        or not supports_corrections(visit.ledger, kind)
     ):
         return
-    original = Original(position, data, event.document, str(event.stated) if event.stated else None)
+    original = OriginalEvent(
+        position, data, event.document, str(event.stated) if event.stated else None
+    )
     # The recorder of a record changes it in the same capacity.
     is_own_record = event.document is not None and event.source == visit.source
     represented = (event.onbehalfof or visit.code) if is_own_record else None
@@ -189,7 +202,7 @@ def _remedy_tasks(visit: DeskRequest, position: int, event: Event) -> Iterator[T
         )
     if remedy.withdrawn_by:
         withdrawal = _WITHDRAWALS[service_of(kind.TYPE), kind.SCOPE](
-            event=data.word(), item=item_of(data), reason=TEXT
+            event=data.word(), item=identifying_fields(data), reason=TEXT
         )
         offer = Offer(withdrawal, event.subject, frozenset({"reason"}))
         if visit.source.startswith("/authorities/") and Role.AUTHORITY in remedy.withdrawn_by:

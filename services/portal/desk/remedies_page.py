@@ -10,15 +10,20 @@ from fastapi import APIRouter, Query, Response
 from fastapi.responses import HTMLResponse
 
 from services.portal.desk.display_names import task_title
-from services.portal.desk.remedies import FINAL_RESULTS, choices, has_remedies, superseding_tasks
+from services.portal.desk.remedies import (
+    FINAL_RESULTS,
+    correction_options,
+    superseding_tasks,
+    supports_corrections,
+)
 from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.corrections import latest_items
+from services.reporting.projections.corrections import latest_event_per_item
 from services.reporting.projections.timeline import (
     find_timeline_entry,
     timeline_entries,
-    timeline_entries_at,
+    timeline_entries_at_positions,
 )
 from thidua.contracts.remedies import REMEDIES, NoRemedy, Remedy
 from thidua.deciding.duties import subjects_of
@@ -27,7 +32,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.desk.remedies import Choice
+    from services.portal.desk.remedies import CorrectionOption
     from services.portal.desk.request_context import DeskRequest
     from services.portal.desk.tasks import Task
     from services.portal.history_cache import ReadModelProvider
@@ -39,13 +44,13 @@ _PAGE_SIZE: Final = 20
 _Position = Annotated[int | None, Query(ge=1, le=2**53)]
 
 
-def remedy_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def correction_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
     """Return the routes of the page that lists submitted events for correction or withdrawal."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         routes.add_api_route(
             f"{prefix}{ROOT}/{{code}}/sua-sai",
-            _RemediesPage(moments, renderer, live, language).show,
+            _CorrectionsPage(moments, renderer, live, language).show,
         )
     return routes
 
@@ -62,13 +67,13 @@ class _Submission:
     entry: TimelineEntry
     remedy: Remedy | None = None
     no_remedy: NoRemedy | None = None
-    choices: tuple[Choice, ...] = ()
+    choices: tuple[CorrectionOption, ...] = ()
     superseding: tuple[tuple[Task, str], ...] = ()
     needs_activation: bool = False
     roles: tuple[Role, ...] = ()
 
 
-class _RemediesPage(DeskPages):
+class _CorrectionsPage(DeskPages):
     """The handler, for one language, of the page that lists submitted events."""
 
     def show(
@@ -87,10 +92,10 @@ class _RemediesPage(DeskPages):
         before which the list starts. *khac* lists other publishers' events instead, and *muc* shows a single
         entry.
         """
-        with self.moments.reading() as read:
-            visit = self.visit(code, read)
+        with self.moments.open_snapshot() as read:
+            visit = self.build_request_context(code, read)
             fold = next(iter(visit.ledger.folds.values()))
-            subjects = sorted(subjects_of(fold, visit.source, date.min), key=_newest_first)
+            subjects = sorted(subjects_of(fold, visit.source, date.min), key=_newest_year_first_key)
             single = require_found(find_timeline_entry(read, position=muc), muc) if muc else None
             latest_own = timeline_entries(read, source=visit.source, most=1)
             usual = next(
@@ -103,7 +108,7 @@ class _RemediesPage(DeskPages):
                     (nam or usual) if (nam or usual) in subjects else None, nam or ""
                 )
             )
-            latest = {row["position"]: row for row in latest_items(read, subject)}
+            latest = {row["position"]: row for row in latest_event_per_item(read, subject)}
             if single:
                 entries = [single]
             elif khac:
@@ -112,7 +117,9 @@ class _RemediesPage(DeskPages):
                     for at, row in latest.items()
                     if row["source"] != visit.source and (truoc is None or at < truoc)
                 ]
-                entries = list(timeline_entries_at(read, others[: _PAGE_SIZE + 1]).values())
+                entries = list(
+                    timeline_entries_at_positions(read, others[: _PAGE_SIZE + 1]).values()
+                )
             else:
                 entries = timeline_entries(
                     read, subject=subject, source=visit.source, most=_PAGE_SIZE + 1, before=truoc
@@ -124,7 +131,7 @@ class _RemediesPage(DeskPages):
             if not is_authority or single or khac or truoc:
                 finals = []
             listed = [entry for entry in entries[:_PAGE_SIZE] if entry.position not in finals]
-            return self.page(
+            return self.render_page(
                 "remedies.html",
                 f"{ROOT}/{code}/sua-sai",
                 read,
@@ -137,7 +144,7 @@ class _RemediesPage(DeskPages):
                 is_authority=is_authority,
                 submissions=self._list_submissions(visit, listed, latest),
                 finals=self._list_submissions(
-                    visit, timeline_entries_at(read, finals).values(), latest
+                    visit, timeline_entries_at_positions(read, finals).values(), latest
                 ),
                 earlier=entries[_PAGE_SIZE - 1].position if len(entries) > _PAGE_SIZE else None,
             )
@@ -167,18 +174,19 @@ class _RemediesPage(DeskPages):
         return _Submission(
             entry,
             remedy,
-            choices=tuple(choices(visit, entry.position, event))
+            choices=tuple(correction_options(visit, entry.position, event))
             if entry.position in latest
             else (),
             superseding=tuple(
-                (task, task_title(task, visit.names(task)))
+                (task, task_title(task, visit.display_names(task)))
                 for task in superseding_tasks(visit, event)
             ),
-            needs_activation=is_replaceable and not has_remedies(visit.ledger, type(event.data)),
+            needs_activation=is_replaceable
+            and not supports_corrections(visit.ledger, type(event.data)),
             roles=tuple(dict.fromkeys(roles)),
         )
 
 
-def _newest_first(subject: str) -> tuple[int, str]:
+def _newest_year_first_key(subject: str) -> tuple[int, str]:
     """Return a sort key that puts the latest year first and the registry last."""
     return (-int(subject.rpartition("/")[2]) if "/" in subject else 0), subject

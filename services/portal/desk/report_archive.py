@@ -10,7 +10,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
-from services.portal.documents.blocks import Heading, Line, Paper, Title
+from services.portal.documents.blocks import Heading, OfficialDocument, Paragraph, Title
 from services.portal.documents.packing import reproducible_zip
 from services.reporting.projections.scores import evidence
 from thidua.clock import parse_instant
@@ -49,7 +49,7 @@ def attachments(reports: Sequence[Submission], stored: Collection[str]) -> list[
     ]
 
 
-def report_texts(
+def zip_report_documents(
     reports: Sequence[Submission], stored: Collection[str], formatter: Formatter, footer: Provenance
 ) -> bytes:
     """Return a ZIP archive with one Word file for each report."""
@@ -58,7 +58,7 @@ def report_texts(
     files = []
     for stem, report in _with_unique_file_names(reports):
         blocks = tuple(_report_blocks(report, stored, formatter))
-        paper = Paper(report.title, parse_instant(report.entry.rx), blocks)
+        paper = OfficialDocument(report.title, parse_instant(report.entry.rx), blocks)
         files.append((f"{stem}.docx", to_word(paper, footer)))
     return reproducible_zip(files)
 
@@ -75,14 +75,18 @@ def _report_blocks(
 ) -> Iterator[Block]:
     entry = report.entry
     yield Title(report.kind.upper(), formatter.full_name(entry.unit or ""))
-    yield Line(f"{formatter.cycle(entry.subject)}. Nhận lúc {formatter.timestamp(entry.rx)}.")
-    yield Line(f"{entry.vi}.")
+    yield Paragraph(
+        f"{formatter.cycle_name(entry.subject)}. Nhận lúc {formatter.timestamp(entry.rx)}."
+    )
+    yield Paragraph(f"{entry.vi}.")
     summary = getattr(report.data, "summary", None)
     for field in report.fields:
         if field.text and field.text != summary:
             continue
         yield Heading(field.label)
-        yield from (Line(text) for text in field.text.splitlines() if text.strip())
-        yield from (Line(f"{part.label}: {part.text}") for part in field.parts)
+        yield from (Paragraph(text) for text in field.text.splitlines() if text.strip())
+        yield from (Paragraph(f"{part.label}: {part.text}") for part in field.parts)
         for file in field.files:
-            yield Line(file.label if file.sha256 in stored else f"{file.label}: chưa có trong kho")
+            yield Paragraph(
+                file.label if file.sha256 in stored else f"{file.label}: chưa có trong kho"
+            )

@@ -10,15 +10,15 @@ from dataclasses import replace
 from datetime import date, timedelta
 from typing import TYPE_CHECKING
 
-from services.portal.desk.tasks import by_urgency, cached_task_scope, tasks
+from services.portal.desk.tasks import available_tasks, cached_task_scope, sort_by_urgency
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import service_of, upcast
 from thidua.contracts.recording import RecordingGranted
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 from thidua.deciding._recording import is_recordable
 from thidua.deciding._recording_state import affected_items, signer_code
 from thidua.deciding.duties import subjects_of
-from thidua.deciding.registry import active_members, year_period
+from thidua.deciding.registry import active_members, cycle_date_range
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -41,19 +41,19 @@ def represented_tasks(
 
     The recorder states the date, so a task is listed if it is available now or was earlier in the year.
     """
-    frame = ledger.frame(cycle)
+    frame = ledger.shared_cycle_state(cycle)
     is_own_decision = source == f"/authorities/{unit}" and unit == frame.authority
     is_granted = (signer_code(source), unit) in frame.recording.grants
     if not (is_own_decision or is_granted) or not can_record(ledger):
         return ()
     actor = source if is_own_decision else f"/units/{unit}"
     found: dict[str, Task] = {}
-    for at in (now,) if is_own_decision else _moments_of_year(ledger, cycle, unit, now):
-        for task in tasks(ledger, actor, at, cycle):
-            if task.offer.subject == cycle and _is_open_to_records(ledger, task):
+    for at in (now,) if is_own_decision else _sample_times_in_year(ledger, cycle, unit, now):
+        for task in available_tasks(ledger, actor, at, cycle):
+            if task.offer.subject == cycle and _accepts_records_on_behalf(ledger, task):
                 name = f"{task.name}.{unit}"
                 found.setdefault(name, replace(task, name=name, source=source, represented=unit))
-    return by_urgency(found.values())
+    return sort_by_urgency(found.values())
 
 
 def tasks_for_same_unit(ledger: Ledger, source: str, name: str, now: datetime) -> Iterator[Task]:
@@ -68,11 +68,13 @@ def tasks_for_same_unit(ledger: Ledger, source: str, name: str, now: datetime) -
             yield from represented_tasks(ledger, source, cycle, unit, now)
 
 
-def _moments_of_year(ledger: Ledger, cycle: str, unit: str, now: datetime) -> Iterator[datetime]:
+def _sample_times_in_year(
+    ledger: Ledger, cycle: str, unit: str, now: datetime
+) -> Iterator[datetime]:
     """Yield the unit's last day as a member so far, the present, and its first day, when no deadline had passed."""
-    frame = ledger.frame(cycle)
+    frame = ledger.shared_cycle_state(cycle)
     registry, version = ledger.registry(frame.authority), ledger.folds["units"].version()
-    first, last = year_period(registry, frame)
+    first, last = cycle_date_range(registry, frame)
     own = [
         item for item in registry.memberships if (item.cluster, item.unit) == (frame.cluster, unit)
     ]
@@ -93,12 +95,12 @@ def _moments_of_year(ledger: Ledger, cycle: str, unit: str, now: datetime) -> It
         yield start_of_local_day(days[0])
 
 
-def _is_open_to_records(ledger: Ledger, task: Task) -> bool:
+def _accepts_records_on_behalf(ledger: Ledger, task: Task) -> bool:
     """Return whether a task's type can be recorded, and no unit has submitted its item itself."""
     data = upcast(task.offer.data)
     if not is_recordable(data):
         return False
-    if task.offer.asked & item_of(data).keys():
+    if task.offer.asked & identifying_fields(data).keys():
         return True
     state = ledger.folds[service_of(data.TYPE) or ""].cycle(task.offer.subject)
     authors = map(state.frame.recording.authors.get, affected_items(data))

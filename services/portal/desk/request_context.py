@@ -9,11 +9,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 from urllib.parse import parse_qsl
 
-from services.portal.desk.display_names import Names
+from services.portal.desk.display_names import DisplayNames
 from services.portal.desk.form_parsing import FieldError, parse_local_datetime
 from services.portal.desk.personal_data import PERSONAL_DATA_PATTERN
 from services.portal.desk.represented_tasks import tasks_for_same_unit
-from services.portal.desk.tasks import cached_task_scope, source_of, tasks
+from services.portal.desk.tasks import available_tasks, cached_task_scope, publisher_source_uri
 from services.portal.rendering.errors import FormTooLargeError, require_found
 from services.portal.rendering.formatting import Formatter
 from thidua.clock import WallClock, format_instant
@@ -59,7 +59,9 @@ class DeskRequest:
     now: datetime
     read: ReadSnapshot
     formatter: Formatter
-    _names_by_subject: dict[str, Names] = field(default_factory=dict, repr=False, compare=False)
+    _names_by_subject: dict[str, DisplayNames] = field(
+        default_factory=dict, repr=False, compare=False
+    )
     _tasks: dict[tuple[datetime, str | None], tuple[Task, ...]] = field(
         default_factory=dict, repr=False, compare=False
     )
@@ -67,7 +69,7 @@ class DeskRequest:
     def tasks(self, at: datetime, scope: str | None = None) -> tuple[Task, ...]:
         """Return the tasks available at the given time, in one cycle or registry if *scope* is given."""
         if (at, scope) not in self._tasks:
-            self._tasks[at, scope] = tasks(self.ledger, self.source, at, scope)
+            self._tasks[at, scope] = available_tasks(self.ledger, self.source, at, scope)
         return self._tasks[at, scope]
 
     def candidate_tasks_for_name(self, name: str) -> Iterable[Task]:
@@ -76,18 +78,18 @@ class DeskRequest:
             return tasks_for_same_unit(self.ledger, self.source, name, self.now)
         return self.tasks(self.now, cached_task_scope(name))
 
-    def task(self, name: str) -> Task | None:
+    def find_task(self, name: str) -> Task | None:
         """Return the available task with this name, or ``None`` if there is none."""
         return next(
             (task for task in self.candidate_tasks_for_name(name) if task.name == name), None
         )
 
-    def names(self, task: Task) -> Names:
+    def display_names(self, task: Task) -> DisplayNames:
         """Return the name lookup for the task's cycle, cached for this request."""
         subject = task.offer.subject
         if subject not in self._names_by_subject:
             formatter = self.formatter.for_cycle(subject)
-            self._names_by_subject[subject] = Names(
+            self._names_by_subject[subject] = DisplayNames(
                 self.ledger, self.read, formatter, subject, self.now
             )
         return self._names_by_subject[subject]
@@ -102,25 +104,25 @@ class DeskPages:
         self.moments, self.renderer, self.live, self.language = moments, renderer, live, language
         self.clock = WallClock()
 
-    def visit(self, code: str, read: ReadSnapshot) -> DeskRequest:
+    def build_request_context(self, code: str, read: ReadSnapshot) -> DeskRequest:
         """Return the request context for a unit or authority code; an unknown code results in a 404."""
-        ledger = self.live.newest()
-        source = require_found(source_of(ledger, code), code)
+        ledger = self.live.latest_snapshot()
+        source = require_found(publisher_source_uri(ledger, code), code)
         now = ledger.now(self.clock.now())
-        formatter = Formatter(self.language, read, cluster=ledger.cluster_of(code))
+        formatter = Formatter(self.language, read, cluster=ledger.latest_cluster_of_unit(code))
         return DeskRequest(code, source, ledger, now, read, formatter)
 
-    def page(
+    def render_page(
         self, template: str, path: str, read: ReadSnapshot, ledger: Ledger, **extra: Any
     ) -> HTMLResponse:
         """Render an uncacheable page with a content security policy that allows the site's own scripts."""
-        log = {"origin": ledger.origin, "root": ledger.root_spki}
+        log = {"origin": ledger.log_name, "root": ledger.root_spki}
         wall = format_instant(self.clock.now())
         defaults = {"desk": ROOT, "log": log, "code": None, "instant": format_instant, "wall": wall}
         context: dict[str, Any] = {**defaults, "looks": PERSONAL_DATA_PATTERN, **extra}
         if "cycle" not in context:
-            context.setdefault("cluster", ledger.cluster_of(context["code"]))
-        response = self.renderer.page(template, self.language, path, read, **context)
+            context.setdefault("cluster", ledger.latest_cluster_of_unit(context["code"]))
+        response = self.renderer.render_page(template, self.language, path, read, **context)
         response.headers["content-security-policy"] = POLICY
         response.headers["cache-control"] = "no-store"
         return response

@@ -21,9 +21,9 @@ from services.portal.desk.form_parsing import (
 )
 from services.portal.desk.form_validation import (
     CORRECTION,
-    input_shapes,
+    input_field_specs,
 )
-from services.portal.desk.forms import FormBuilder, labels, selected_options
+from services.portal.desk.forms import FormBuilder, iter_field_labels, selected_options
 from services.portal.desk.initial_values import initial_input
 from services.portal.desk.late_penalties import late_penalties
 from services.portal.desk.personal_data import find_personal_data
@@ -38,10 +38,14 @@ from services.portal.desk.request_context import (
     DeskRequest,
 )
 from services.portal.desk.signing_warnings import signing_warnings
-from services.portal.desk.task_context import back_links, cluster_of, remedy_context
-from services.portal.desk.tasks import Original, Task, newly_available, tasks
+from services.portal.desk.task_context import (
+    back_links,
+    cluster_terminology_context,
+    correction_help_context,
+)
+from services.portal.desk.tasks import OriginalEvent, Task, available_tasks, newly_available_tasks
 from thidua.clock import format_instant, start_of_local_day
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 from thidua.words.events import event_name
 from thidua.words.fields import FieldWords
 
@@ -65,8 +69,8 @@ def render_review(
     event, tried = filled.event, filled.tried
     if event is None or tried is None:
         return None
-    names = visit.names(task)
-    shapes = _review_shapes(task)
+    names = visit.display_names(task)
+    shapes = _review_field_specs(task)
     if task.represented:
         shapes = (
             REPRESENTED,
@@ -86,29 +90,32 @@ def render_review(
         spare=0,
         own=names.use_cluster_terms,
     )
-    fields = [item for item in writer.fields(shapes) if item.name in signed]
-    display_names = {**names.names_in_event(signed, task.event), **dict(selected_options(fields))}
+    fields = [item for item in writer.build_fields(shapes) if item.name in signed]
+    display_names = {
+        **names.names_in_event(signed, task.event_name),
+        **dict(selected_options(fields)),
+    }
     if task.original is not None:
         display_names |= _original_names(visit, task, task.original)
-    if task.event == "unit-registered":
+    if task.event_name == "unit-registered":
         # A registration introduces these codes, so they are not replaced with names.
         for field in ("unit", "province"):
             display_names.pop(event.data.get(field, ""), None)
-    context = names.context(task)
+    context = names.form_background_context(task)
     if task.represented:
         scope = (visit.source, task.offer.subject, task.represented, at)
         earlier_tasks = represented_tasks(visit.ledger, *scope)
         later_tasks = represented_tasks(tried.ledger, *scope)
     else:
         earlier_tasks = visit.tasks(at, task.scope)
-        later_tasks = tasks(tried.ledger, visit.source, at, task.scope)
+        later_tasks = available_tasks(tried.ledger, visit.source, at, task.scope)
     acted_at = start_of_local_day(date.fromisoformat(event.stated)) if event.stated else at
     required = [item for item in later_tasks if item.offer.owed]
-    new_tasks = newly_available(earlier_tasks, required)
+    new_tasks = newly_available_tasks(earlier_tasks, required)
     envelope = event.envelope()
     if visit.ledger.is_sandbox:
         envelope["time"] = format_instant(at)
-    return pages.page(
+    return pages.render_page(
         "review.html",
         f"{ROOT}/{visit.code}/{task.name}",
         visit.read,
@@ -122,40 +129,42 @@ def render_review(
         costs=late_penalties(visit.ledger, task, later_tasks),
         typed=typed,
         answered=answered_submissions(pages.live, visit, task),
-        fold_answered=bool(input_shapes(task)),
+        fold_answered=bool(input_field_specs(task)),
         called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
         persons=find_personal_data(fields),
         changes=changed_fields(
-            [shape for shape in input_shapes(task) if shape is not CORRECTION],
+            [shape for shape in input_field_specs(task) if shape is not CORRECTION],
             typed,
             fields,
             display_names,
             initial_input(visit.ledger, task) if task.is_correction else None,
         ),
         next=[
-            (item, task_title(item, visit.names(item)))
+            (item, task_title(item, visit.display_names(item)))
             for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
         ],
         doubts=list(
-            signing_warnings(event, typed, dict(labels(fields)), context, visit.formatter, at)
+            signing_warnings(
+                event, typed, dict(iter_field_labels(fields)), context, visit.formatter, at
+            )
         ),
         total=score_sheet_total(event.data),
         ranking=last_ranking(tried.follows) or context.get("ranking"),
         **back_links(visit, task),
         late=task.is_late(acted_at),
-        **remedy_context(visit, task),
-        **cluster_of(task),
+        **correction_help_context(visit, task),
+        **cluster_terminology_context(task),
     )
 
 
-def _review_shapes(task: Task) -> tuple[FieldSpec, ...]:
+def _review_field_specs(task: Task) -> tuple[FieldSpec, ...]:
     """Return the fields of the review page; a withdrawal shows its item with the labels of the original's form."""
     shapes = field_specs(type(task.offer.data))
     if task.original is None:
         return shapes
     if task.is_correction:
         return (*shapes, CORRECTION)
-    key = item_of(task.original.data)
+    key = identifying_fields(task.original.data)
     # A withdrawal gives every key value as text, whatever its type in the original.
     parts = tuple(
         shape if shape.kind == "choice" else replace(shape, kind="line")
@@ -170,11 +179,11 @@ def _review_shapes(task: Task) -> tuple[FieldSpec, ...]:
     return (
         FieldSpec("event", "line", FieldWords("Việc được rút lại", "Withdrawn event")),
         *item,
-        *input_shapes(task),
+        *input_field_specs(task),
     )
 
 
-def _original_names(visit: DeskRequest, task: Task, original: Original) -> dict[str, str]:
+def _original_names(visit: DeskRequest, task: Task, original: OriginalEvent) -> dict[str, str]:
     """Return display names for the event type and codes that a correction or withdrawal copies from the *original* event."""
     data, formatter = original.data, visit.formatter
     values = data.model_dump(mode="json", exclude_none=True)
@@ -185,4 +194,4 @@ def _original_names(visit: DeskRequest, task: Task, original: Original) -> dict[
         if shape.is_internal and shape.name in values
     }
     action = formatter.t(event_name(data.TYPE, "vi"), event_name(data.TYPE, "en"))
-    return {**internal, **visit.names(task).names_in_event(values), data.word(): action}
+    return {**internal, **visit.display_names(task).names_in_event(values), data.word(): action}

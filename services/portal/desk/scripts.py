@@ -22,7 +22,7 @@ def script_routes(root: str) -> APIRouter:
     # The numbered path lets a browser retry a module whose failed load it has cached.
     @routes.get(f"{root}/tep/{{turn:int}}/{{name}}")
     @routes.get(f"{root}/tep/{{name}}")
-    def file(name: str) -> Response:
+    def serve_script(name: str) -> Response:
         headers = {"cache-control": "no-cache", "x-content-type-options": "nosniff"}
         return Response(
             require_found(scripts.get(name), name), media_type=MEDIA_TYPE, headers=headers

@@ -8,10 +8,10 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Final, get_args
 
 from services.portal.desk.form_parsing import format_input, to_form_input
-from services.portal.desk.form_validation import input_shapes
-from services.reporting.projections.ballot_queries import nominations_of
-from services.reporting.projections.conferences import conferences_of
-from services.reporting.projections.eligibility import eligibility
+from services.portal.desk.form_validation import input_field_specs
+from services.reporting.projections.ballot_queries import list_nominations
+from services.reporting.projections.conferences import list_conferences
+from services.reporting.projections.eligibility import list_eligibility_results
 from services.reporting.projections.secret_queries import reusable_keys
 from thidua.clock import format_instant
 from thidua.contracts import ballots as b
@@ -44,7 +44,7 @@ def split_by_question(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
     that names no conference may be assigned to one that is already convened.
     """
     drafted = offer.data
-    rulebook = ledger.frame(offer.subject).rulebook if "/" in offer.subject else None
+    rulebook = ledger.shared_cycle_state(offer.subject).rulebook if "/" in offer.subject else None
     if not isinstance(drafted, s.ElectionDrafted) or rulebook is None:
         yield offer
         return
@@ -82,7 +82,7 @@ class DraftContext:
 
 def draft_context(read: ReadSnapshot, task: Task, typed: FormInput) -> DraftContext | None:
     """Return the extra context for a task's form, or ``None`` if the task is not a secret ballot draft."""
-    if task.event != ELECTION_DRAFTED:
+    if task.event_name != ELECTION_DRAFTED:
         return None
     sources = (name for name in typed if name.startswith("trustees/") and name.endswith("/source"))
     return DraftContext(
@@ -125,7 +125,7 @@ def initial_draft_input(
     if kept is not None:
         data |= {"keys_of": kept.ballot, "trustees": kept.groups}
     data["uuid"] = draw_base58(_UUID_LENGTH, secrets.randbelow)
-    return to_form_input(input_shapes(task), data)
+    return to_form_input(input_field_specs(task), data)
 
 
 _NOMINATION_FIELDS: Final = ("nominees", "for_year", "previous")
@@ -145,16 +145,16 @@ def with_reused_keys(read: ReadSnapshot, task: Task, typed: FormInput) -> FormIn
 
     The key holders (trustees) are copied from that earlier ballot.
     """
-    kept = reusable_keys(read, task.offer.subject) if task.event == ELECTION_DRAFTED else None
+    kept = reusable_keys(read, task.offer.subject) if task.event_name == ELECTION_DRAFTED else None
     if kept is None or typed.get("keys_of") != (kept.ballot,):
         return typed
     rest = {name: texts for name, texts in typed.items() if not name.startswith("trustees/")}
-    return {**rest, **to_form_input(input_shapes(task), {"trustees": kept.groups})}
+    return {**rest, **to_form_input(input_field_specs(task), {"trustees": kept.groups})}
 
 
 def _convened_conference(read: ReadSnapshot, task: Task) -> Conference | None:
     """Return the latest conference that is convened and not closed."""
-    conferences = conferences_of(read, task.offer.subject)
+    conferences = list_conferences(read, task.offer.subject)
     return next(
         (conference for conference in reversed(conferences) if conference.state != "closed"), None
     )
@@ -164,8 +164,12 @@ def _eligible_nominees(
     read: ReadSnapshot, cycle: str, about: str, members: Iterable[str]
 ) -> list[str]:
     barred = {
-        item.unit for item in eligibility(read, cycle) if item.title == about and not item.eligible
+        item.unit
+        for item in list_eligibility_results(read, cycle)
+        if item.title == about and not item.eligible
     }
-    nominated = {item["nominee"] for item in nominations_of(read, cycle) if item["about"] == about}
+    nominated = {
+        item["nominee"] for item in list_nominations(read, cycle) if item["about"] == about
+    }
     eligible = [unit for unit in members if unit not in barred]
     return [unit for unit in eligible if unit in nominated] or eligible

@@ -4,7 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
-from services.reporting.projections.secret_queries import key_generation, upcoming_elections
+from services.reporting.projections.secret_queries import (
+    list_key_generation_messages,
+    upcoming_elections,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -46,7 +49,7 @@ class BallotSetup(NamedTuple):
     least: int
 
     @property
-    def tried(self) -> int:
+    def ready_trustee_count(self) -> int:
         """The number of trustees that are ready for the ballot to open."""
         return sum(trustee.step == "ready" for trustee in self.trustees)
 
@@ -55,7 +58,7 @@ def ballot_setups(read: ReadSnapshot, cycle: str, members: Sequence[str]) -> dic
     """Return the latest drafted but unopened secret ballot for each title or office."""
     setups = {}
     for row in sorted(upcoming_elections(read, cycle), key=lambda item: item["position"]):
-        shares = key_generation(read, cycle, row["ballot"]) or []
+        shares = list_key_generation_messages(read, cycle, row["ballot"]) or []
         has_keys, registered = row["fingerprint"] is not None, row["registered"]
         setups[row["about"]] = BallotSetup(
             row["ballot"],

@@ -17,7 +17,7 @@ from services.portal.desk.year_setup import DEADLINES, YearSetup
 from services.portal.rendering.errors import require_found
 from services.reporting.name_order import sorted_by_name
 from thidua.clock import local_day
-from thidua.deciding.registry import regulation_of
+from thidua.deciding.registry import regulation_in_force
 from thidua.law import in_force as law
 
 if TYPE_CHECKING:
@@ -41,8 +41,8 @@ def setup_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLe
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _SetupPages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{CHECKLIST}", pages.checklist)
-        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{YEAR_FORM}", pages.year_form)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{CHECKLIST}", pages.show_checklist)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{YEAR_FORM}", pages.show_year_form)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/{YEAR_FORM}", pages.submit, methods=["POST"])
     return routes
 
@@ -50,9 +50,9 @@ def setup_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLe
 class _SetupPages(DeskPages):
     """The handlers for one language."""
 
-    def checklist(self, request: Request, code: str) -> Response:
+    def show_checklist(self, request: Request, code: str) -> Response:
         """Render the steps for one cluster and year; by default, the first cluster's latest year."""
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             desk, query = self._authority_request(code, read), request.query_params
             registry = desk.ledger.registry(code)
             clusters = sorted_by_name(registry.clusters)
@@ -60,16 +60,16 @@ class _SetupPages(DeskPages):
                 query[CLUSTER] if query.get(CLUSTER) in clusters else next(iter(clusters), None)
             )
             frames = [
-                desk.ledger.frame(f"{code}/{cluster}/{year}")
+                desk.ledger.shared_cycle_state(f"{code}/{cluster}/{year}")
                 for year in _selectable_years(desk)
                 if cluster
             ]
             frame = next((frame for frame in frames if str(frame.year) == query.get(YEAR)), None)
             frame = frame or next((frame for frame in reversed(frames) if frame.opened), None)
             choice = {CLUSTER: cluster, YEAR: frame and frame.year}
-            is_recorder = frame is not None and frame.recording.units_of(code)
+            is_recorder = frame is not None and frame.recording.units_granted_to(code)
             steps = year_checklist(Recorder(desk, frame.subject)) if frame and is_recorder else []
-            return self.page(
+            return self.render_page(
                 "setup.html",
                 f"{ROOT}/{code}/{CHECKLIST}",
                 read,
@@ -83,13 +83,14 @@ class _SetupPages(DeskPages):
                 frame=frame,
                 steps=steps,
                 upcoming=next_item(steps),
-                has_regulation=frame is not None and regulation_of(registry, frame) is not None,
+                has_regulation=frame is not None
+                and regulation_in_force(registry, frame) is not None,
                 choice=urlencode({name: value for name, value in choice.items() if value}),
             )
 
-    def year_form(self, request: Request, code: str) -> Response:
+    def show_year_form(self, request: Request, code: str) -> Response:
         """Render the choice of cluster, year and template, or the year's form once they are chosen."""
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             desk = self._authority_request(code, read)
             setup = _chosen_setup(desk, request.query_params)
             if setup is None:
@@ -99,19 +100,19 @@ class _SetupPages(DeskPages):
     async def submit(self, request: Request, code: str) -> Response:
         """Show the submitted form again with its errors, or show the review of its events."""
         typed = await read_form(request)
-        return await asyncio.to_thread(self._review, code, typed)
+        return await asyncio.to_thread(self._render_review, code, typed)
 
-    def _review(self, code: str, typed: FormInput) -> Response:
-        with self.moments.reading() as read:
+    def _render_review(self, code: str, typed: FormInput) -> Response:
+        with self.moments.open_snapshot() as read:
             desk = self._authority_request(code, read)
             choice = {name: texts[0] for name, texts in typed.items()}
             setup = _chosen_setup(desk, choice)
             if setup is None:
                 return self._render_choice(desk, choice)
-            plan = None if EDIT_FIELD in typed else setup.plan(typed)
+            plan = None if EDIT_FIELD in typed else setup.plan_events(typed)
             if plan is None:
                 return self._render_form(setup, typed)
-            frame, t = plan.ledger.frame(setup.cycle), desk.formatter.t
+            frame, t = plan.ledger.shared_cycle_state(setup.cycle), desk.formatter.t
             query = urlencode({CLUSTER: frame.cluster, YEAR: frame.year})
             return render_batch_review(
                 self,
@@ -128,17 +129,17 @@ class _SetupPages(DeskPages):
                 frame=frame,
                 regulation=None
                 if setup.regulation is None
-                else regulation_of(plan.ledger.registry(code), frame),
+                else regulation_in_force(plan.ledger.registry(code), frame),
                 recorder=choice.get("recorder") if setup.allows_recording else None,
             )
 
     def _authority_request(self, code: str, read: ReadSnapshot) -> DeskRequest:
-        desk = self.visit(code, read)
+        desk = self.build_request_context(code, read)
         require_found(code if desk.source.startswith("/authorities/") else None, code)
         return desk
 
     def _render_choice(self, desk: DeskRequest, chosen: Mapping[str, str]) -> Response:
-        return self.page(
+        return self.render_page(
             "setup_choice.html",
             f"{ROOT}/{desk.code}/{YEAR_FORM}",
             desk.read,
@@ -151,9 +152,9 @@ class _SetupPages(DeskPages):
         )
 
     def _render_form(self, setup: YearSetup, typed: FormInput) -> Response:
-        desk, frame = setup.request, setup.frame
+        desk, frame = setup.request, setup.shared_cycle_state
         regime = law.regime(date(frame.year, 12, 31))
-        response = self.page(
+        response = self.render_page(
             "setup_year.html",
             f"{ROOT}/{desk.code}/{YEAR_FORM}",
             desk.read,

@@ -7,17 +7,30 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Path, Query, Response
 from fastapi.responses import RedirectResponse
 
-from services.portal.desk.report_archive import attachments, file_stem, report_texts, stored_hashes
+from services.portal.desk.report_archive import (
+    attachments,
+    file_stem,
+    stored_hashes,
+    zip_report_documents,
+)
 from services.portal.desk.request_context import ROOT, DeskPages
-from services.portal.desk.submissions import current_reports, desks_that_can_correct, submissions_at
+from services.portal.desk.submissions import (
+    current_reports,
+    publishers_that_can_correct,
+    submissions_at_positions,
+)
 from services.portal.documents.dossier import MAX_DOSSIER_BYTES
 from services.portal.documents.provenance import Provenance
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
-from services.reporting.projections.cycles import cycle_of
+from services.reporting.projections.cycles import find_cycle
 from services.reporting.projections.scores import evidence
-from services.reporting.projections.takedowns import files_taken_down, is_cited, takedowns_of
+from services.reporting.projections.takedowns import (
+    files_taken_down,
+    is_cited,
+    read_entry_takedowns,
+)
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
@@ -39,44 +52,46 @@ def submission_pages(
     )
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _SubmissionPages(read_models, renderer, live, language)
-        routes.add_api_route(f"{prefix}{ROOT}/ban-nop/{{position}}", pages.submission)
-        routes.add_api_route(f"{prefix}{ROOT}/mo-tep/{{sha256}}", pages.stored_file)
-        routes.add_api_route(f"{prefix}{_REPORTS}", pages.reports)
+        routes.add_api_route(f"{prefix}{ROOT}/ban-nop/{{position}}", pages.show_submission)
+        routes.add_api_route(f"{prefix}{ROOT}/mo-tep/{{sha256}}", pages.show_file_download)
+        routes.add_api_route(f"{prefix}{_REPORTS}", pages.show_reports)
     return routes
 
 
 class _SubmissionPages(DeskPages):
     """The handlers for one language."""
 
-    def submission(self, position: given.Position) -> Response:
+    def show_submission(self, position: given.Position) -> Response:
         """Render a submission with its files and printable receipt."""
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             formatter = Formatter(self.language, read)
-            found = submissions_at(self.live, read, formatter, [position])
+            found = submissions_at_positions(self.live, read, formatter, [position])
             if not found:
                 # The entry's page explains a refusal, and reports an entry that is not archived yet.
                 return RedirectResponse(f"{formatter.root}/su-kien/{position}")
             [submission] = found
             subject = submission.entry.subject
-            return self.page(
+            return self.render_page(
                 "submission.html",
                 f"{ROOT}/ban-nop/{position}",
                 read,
-                self.live.newest(),
-                cycle=subject if cycle_of(read, subject) else None,
+                self.live.latest_snapshot(),
+                cycle=subject if find_cycle(read, subject) else None,
                 submission=submission,
-                correctors=desks_that_can_correct(submission.entry),
-                **takedowns_of(read, subject, position, {file.sha256 for file in submission.files}),
+                correctors=publishers_that_can_correct(submission.entry),
+                **read_entry_takedowns(
+                    read, subject, position, {file.sha256 for file in submission.files}
+                ),
             )
 
-    def stored_file(self, sha256: FileHash, name: FileName = "") -> Response:
+    def show_file_download(self, sha256: FileHash, name: FileName = "") -> Response:
         """Render the page that downloads a file under *name* once a key is unlocked, and explains who has access."""
-        with self.moments.reading() as read:
-            return self.page(
+        with self.moments.open_snapshot() as read:
+            return self.render_page(
                 "stored_file.html",
                 f"{ROOT}/mo-tep/{sha256}",
                 read,
-                self.live.newest(),
+                self.live.latest_snapshot(),
                 sha256=sha256,
                 name=name or Formatter(self.language).t("Tệp đính kèm", "Attached file"),
                 uploads=[
@@ -88,20 +103,20 @@ class _SubmissionPages(DeskPages):
                 taken_down=read.rows(files_taken_down, sha256=sha256),
             )
 
-    def reports(self, cycle: given.Cycle) -> Response:
+    def show_reports(self, cycle: given.Cycle) -> Response:
         """Render the list of a cycle's reports, with the button that downloads them all."""
-        with self.moments.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
+        with self.moments.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
             reports = current_reports(self.live, read, Formatter(self.language, read), cycle)
             named = reports
             if self.language != "vi":
                 # The attachments are named like the Word files, which are always Vietnamese.
                 named = current_reports(self.live, read, Formatter("vi", read), cycle)
-            return self.page(
+            return self.render_page(
                 "reports.html",
                 f"{ROOT}/bao-cao/{cycle}",
                 read,
-                self.live.newest(),
+                self.live.latest_snapshot(),
                 cycle=cycle,
                 reports=reports,
                 archive=f"{ROOT}/bao-cao/{cycle}/tat-ca.zip",
@@ -111,15 +126,15 @@ class _SubmissionPages(DeskPages):
 
     def report_archive(self, cycle: given.Cycle) -> Response:
         """Return the texts of a cycle's reports as a ZIP archive."""
-        with self.moments.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
+        with self.moments.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
             formatter = Formatter(self.language, read, cycle)
-            content = report_texts(
+            content = zip_report_documents(
                 current_reports(self.live, read, formatter, cycle),
                 stored_hashes(read, cycle),
                 formatter,
                 Provenance(read.position, None, self.renderer.sandbox),
             )
-            name = f"bao-cao-{file_stem(formatter.cycle(cycle))}.zip"
+            name = f"bao-cao-{file_stem(formatter.cycle_name(cycle))}.zip"
         headers = {"content-disposition": f'attachment; filename="{name}"'}
         return Response(content, media_type="application/zip", headers=headers)

@@ -8,7 +8,7 @@ from services.portal.desk.event_fields import cited_files, describe_event, docum
 from services.reporting.name_order import name_key
 from services.reporting.projections.period_reports import period_reports
 from services.reporting.projections.scores import reports
-from services.reporting.projections.timeline import timeline_entries_at
+from services.reporting.projections.timeline import timeline_entries_at_positions
 from thidua.contracts import CONTRACTS
 from thidua.contracts.remedies import REMEDIES, Remedy
 
@@ -38,12 +38,12 @@ class Submission(NamedTuple):
         return tuple(cited_files(self.fields))
 
 
-def submissions_at(
+def submissions_at_positions(
     live: LiveLedger, read: ReadSnapshot, formatter: Formatter, positions: Iterable[int]
 ) -> list[Submission]:
     """Return the submissions at the given log positions, leaving out entries that are refused or not archived yet."""
     submissions = []
-    for position, entry in timeline_entries_at(read, positions).items():
+    for position, entry in timeline_entries_at_positions(read, positions).items():
         event = live.recorded_event(position)
         if event is None:
             continue
@@ -68,10 +68,10 @@ def current_reports(
     ]
     rows = [row for row in rows if unit in {None, row["unit"]}]
     rows.sort(key=lambda row: (name_key(formatter.name(row["unit"])), row["rx"]))
-    return submissions_at(live, read, formatter, (row["position"] for row in rows))
+    return submissions_at_positions(live, read, formatter, (row["position"] for row in rows))
 
 
-def desks_that_can_correct(entry: TimelineEntry) -> list[str]:
+def publishers_that_can_correct(entry: TimelineEntry) -> list[str]:
     """
     Return the codes of those who can correct or withdraw a log entry: its publisher, a represented unit and the authority.
 

@@ -12,13 +12,13 @@ from pydantic import TypeAdapter, ValidationError
 from services.portal.desk.batch_plan import BatchPlan
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
-from services.portal.desk.submissions import submissions_at
+from services.portal.desk.submissions import submissions_at_positions
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.timeline import find_timeline_entry
 from thidua.contracts import units as u
 from thidua.contracts.base import Reason
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 
 if TYPE_CHECKING:
     from services.portal.desk.form_parsing import FormInput
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 _REASON: Final[TypeAdapter[str]] = TypeAdapter(Reason)
 
 
-class _Choice(NamedTuple):
+class _TakedownCheckbox(NamedTuple):
     """A checkbox of the form, for a file or else for the text. Its value names the action, so a stale form does nothing."""
 
     label: str
@@ -43,7 +43,7 @@ class _Choice(NamedTuple):
     def value(self) -> str:
         return f"{'hien' if self.is_in_force else 'go'}-{self.sha256 or 'chu'}"
 
-    def event(self, position: int, reason: str) -> EventData:
+    def build_event(self, position: int, reason: str) -> EventData:
         takedown = (
             u.FileTakenDown(file=self.sha256, reason=reason)
             if self.sha256
@@ -52,7 +52,7 @@ class _Choice(NamedTuple):
         if not self.is_in_force:
             return takedown
         return u.RegistryEventWithdrawn(
-            event=takedown.word(), item=item_of(takedown), reason=reason
+            event=takedown.word(), item=identifying_fields(takedown), reason=reason
         )
 
 
@@ -64,7 +64,7 @@ def takedown_pages(
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _TakedownPages(read_models, renderer, live, language)
         path = f"{prefix}{ROOT}/{{code}}/go-bo/{{position}}"
-        routes.add_api_route(path, pages.form)
+        routes.add_api_route(path, pages.show_form)
         routes.add_api_route(path, pages.submit, methods=["POST"])
     return routes
 
@@ -72,27 +72,31 @@ def takedown_pages(
 class _TakedownPages(DeskPages):
     """The handlers for one language."""
 
-    def form(self, code: given.Code, position: given.Position) -> Response:
+    def show_form(self, code: given.Code, position: given.Position) -> Response:
         """Render the empty form."""
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
-            return self._render(request, _own_entry(request, position), {}, {})
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
+            return self._render(request, _require_entry_of_own_authority(request, position), {}, {})
 
     async def submit(
         self, request: Request, code: given.Code, position: given.Position
     ) -> Response:
         """Render the review of the chosen actions, or the form with its errors."""
         typed = await read_form(request)
-        return await asyncio.to_thread(self._review, code, position, typed)
+        return await asyncio.to_thread(self._render_review, code, position, typed)
 
-    def _review(self, code: str, position: int, typed: FormInput) -> Response:
-        with self.moments.reading() as read:
-            request = self.visit(code, read)
-            entry, t = _own_entry(request, position), request.formatter.t
+    def _render_review(self, code: str, position: int, typed: FormInput) -> Response:
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
+            entry, t = _require_entry_of_own_authority(request, position), request.formatter.t
             if EDIT_FIELD in typed or not _is_available(request):
                 return self._render(request, entry, typed, {})
             ticked = typed.get("chon", ())
-            chosen = [choice for choice in self._choices(request, entry) if choice.value in ticked]
+            chosen = [
+                choice
+                for choice in self._build_checkboxes(request, entry)
+                if choice.value in ticked
+            ]
             reason = unicodedata.normalize("NFC", " ".join("".join(typed.get("ly-do", ())).split()))
             errors = (
                 {}
@@ -108,7 +112,7 @@ class _TakedownPages(DeskPages):
                 )
             plan = BatchPlan(request)
             for choice in () if errors else chosen:
-                if plan.add(code, choice.event(position, reason)):
+                if plan.add(code, choice.build_event(position, reason)):
                     errors["chon"] = t(
                         "Sổ không nhận việc này. Hãy kiểm tra lý do rồi thử lại.",
                         "The log would refuse this. Check the reason and try again.",
@@ -132,7 +136,9 @@ class _TakedownPages(DeskPages):
                 reason=reason,
             )
 
-    def _choices(self, request: DeskRequest, entry: TimelineEntry) -> list[_Choice]:
+    def _build_checkboxes(
+        self, request: DeskRequest, entry: TimelineEntry
+    ) -> list[_TakedownCheckbox]:
         registry, t = request.ledger.registry(request.code), request.formatter.t
         is_withheld = entry.position in registry.withheld_entries
         label = (
@@ -140,8 +146,10 @@ class _TakedownPages(DeskPages):
             if is_withheld
             else t("Ẩn phần chữ", "Withhold the text")
         )
-        choices = [_Choice(label, None, is_withheld)]
-        submissions = submissions_at(self.live, request.read, request.formatter, [entry.position])
+        choices = [_TakedownCheckbox(label, None, is_withheld)]
+        submissions = submissions_at_positions(
+            self.live, request.read, request.formatter, [entry.position]
+        )
         files = {file.sha256: file.label for submission in submissions for file in submission.files}
         if entry.record and entry.record.is_file:
             files.setdefault(entry.record.document, t("Văn bản gốc", "Source document"))
@@ -152,20 +160,20 @@ class _TakedownPages(DeskPages):
                 if is_down
                 else t("Xóa hẳn tệp", "Delete the file for good")
             )
-            choices.append(_Choice(f"{action}: {name}", sha256, is_down))
+            choices.append(_TakedownCheckbox(f"{action}: {name}", sha256, is_down))
         return choices
 
     def _render(
         self, request: DeskRequest, entry: TimelineEntry, typed: FormInput, errors: dict[str, str]
     ) -> Response:
-        response = self.page(
+        response = self.render_page(
             "takedown.html",
             f"{ROOT}/{request.code}/go-bo/{entry.position}",
             request.read,
             request.ledger,
             code=request.code,
             entry=entry,
-            choices=self._choices(request, entry),
+            choices=self._build_checkboxes(request, entry),
             is_available=_is_available(request),
             typed=typed,
             errors=errors,
@@ -175,7 +183,7 @@ class _TakedownPages(DeskPages):
         return response
 
 
-def _own_entry(request: DeskRequest, position: int) -> TimelineEntry:
+def _require_entry_of_own_authority(request: DeskRequest, position: int) -> TimelineEntry:
     """Return the entry at a position; an entry under another authority results in a 404."""
     entry = find_timeline_entry(request.read, position=position)
     is_own = entry is not None and entry.subject.partition("/")[0] == request.code

@@ -6,7 +6,7 @@ from typing import Any
 
 from services.portal.desk.conference import cycle_in_conference, is_conference_task
 from services.portal.desk.dossiers import SECTION_BY_EVENT
-from services.portal.desk.remedies import has_remedies
+from services.portal.desk.remedies import supports_corrections
 from services.portal.desk.request_context import (
     DeskRequest,
 )
@@ -21,7 +21,7 @@ from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.words.mending import mending
 
 
-def remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
+def correction_help_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
     """
     Return the template variables that explain how the task's event can later be corrected or withdrawn.
 
@@ -29,17 +29,17 @@ def remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
     """
     data = task.original.data if task.original else upcast(task.offer.data)
     remedy = REMEDIES.get(type(data))
-    note = mending(task.event, english=visit.formatter.english)
+    note = mending(task.event_name, english=visit.formatter.english)
     if task.original is not None:
         note = ""
-    elif remedy is not None and has_remedies(visit.ledger, type(data)):
+    elif remedy is not None and supports_corrections(visit.ledger, type(data)):
         t = visit.formatter.t
         note = (
             f"{t('Thời hạn sửa', 'Mistakes can be put right')}: {t(*remedy.until)}"
             if isinstance(remedy, Remedy)
             else t(*remedy.reason)
         )
-        if task.event == "scoring-closed":
+        if task.event_name == "scoring-closed":
             note = t(
                 "Chốt xong, chỉ cơ quan chủ trì mở lại được việc chấm điểm, khi năm thi đua chưa kết thúc.",
                 "Only the authority can reopen scoring, and only while the year is open.",
@@ -47,7 +47,7 @@ def remedy_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
     return {
         "mending": note,
         "remedy": remedy,
-        "has_remedies": remedy is not None and has_remedies(visit.ledger, type(data)),
+        "has_remedies": remedy is not None and supports_corrections(visit.ledger, type(data)),
         "original": task.original
         and find_timeline_entry(visit.read, position=task.original.position),
         "unfinished": unfinished_work(visit, task),
@@ -60,12 +60,12 @@ def back_links(visit: DeskRequest, task: Task) -> dict[str, str | None]:
     meeting = cycle_in_conference(visit.read, subject) if is_conference_task(task) else None
     return {
         # The conference page shows a secret ballot's progress even if no conference is convened.
-        "meeting": meeting or (subject if task.event == ELECTION_DRAFTED else None),
-        "awards": subject if task.event in SECTION_BY_EVENT else None,
+        "meeting": meeting or (subject if task.event_name == ELECTION_DRAFTED else None),
+        "awards": subject if task.event_name in SECTION_BY_EVENT else None,
     }
 
 
-def cluster_of(task: Task) -> dict[str, str]:
+def cluster_terminology_context(task: Task) -> dict[str, str]:
     """Return the template variables that make a page use the terminology of the task's cluster."""
     subject = task.offer.subject
     return {"cluster": subject.rpartition("/")[0]} if "/" in subject else {}

@@ -9,7 +9,7 @@ from functools import cache
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.replanning import with_replanning_offers
+from services.portal.desk.replanning import with_replanning_actions
 from services.portal.desk.secret_drafts import split_by_question
 from services.units import queries as units
 from thidua.contracts import service_of
@@ -44,7 +44,7 @@ _SCOPE_BY_NAME: Final[dict[str, str]] = {}
 _MAX_REMEMBERED_SCOPES: Final = 100_000
 
 
-class Original(NamedTuple):
+class OriginalEvent(NamedTuple):
     """A recorded event that is to be corrected or withdrawn, with its source document and stated date if it has them."""
 
     position: int
@@ -66,7 +66,7 @@ class Task:
     source: str
     offer: Offer
     until: datetime | None
-    original: Original | None = None
+    original: OriginalEvent | None = None
     """The recorded event that the task corrects or withdraws."""
     is_due: bool = False
     """Whether the progress board expects the task now, even if it has no deadline."""
@@ -81,10 +81,10 @@ class Task:
     @property
     def is_correction(self) -> bool:
         """Whether the task corrects an earlier event by publishing it again with different values."""
-        return self.original is not None and self.original.data.word() == self.event
+        return self.original is not None and self.original.data.word() == self.event_name
 
     @property
-    def event(self) -> str:
+    def event_name(self) -> str:
         """The short name of the event type, such as ``pledge-signed``."""
         return self.offer.data.word()
 
@@ -110,12 +110,14 @@ class Task:
         return self.offer.owed and self.until is not None and self.until - URGENT_WITHIN <= now
 
 
-def source_of(ledger: Ledger, code: str) -> str | None:
+def publisher_source_uri(ledger: Ledger, code: str) -> str | None:
     """Return the event ``source`` (publisher identifier) for a unit or authority code, or ``None`` if it is unknown."""
     return duties.source_of(next(iter(ledger.folds.values())), code)
 
 
-def tasks(ledger: Ledger, source: str, at: datetime, scope: str | None = None) -> tuple[Task, ...]:
+def available_tasks(
+    ledger: Ledger, source: str, at: datetime, scope: str | None = None
+) -> tuple[Task, ...]:
     """
     Return the tasks available to *source* at a given time, required tasks first and ordered by deadline.
 
@@ -128,9 +130,9 @@ def tasks(ledger: Ledger, source: str, at: datetime, scope: str | None = None) -
         actions = [
             offer
             for fold in ledger.folds.values()
-            for offer in offers(_scoped_judge(fold.judge), fold.view(), scope, source, at)
+            for offer in offers(_rules_limited_to_scope(fold.judge), fold.view(), scope, source, at)
         ]
-    return _as_tasks(ledger, source, with_replanning_offers(ledger, source, actions, at))
+    return _actions_to_tasks(ledger, source, with_replanning_actions(ledger, source, actions, at))
 
 
 def tasks_of_type(
@@ -139,17 +141,19 @@ def tasks_of_type(
     """Return the tasks of one event type in several cycles or registries, without judging any other action."""
     fold, word = ledger.folds[service_of(event.TYPE) or ""], event.word()
 
-    def candidates(view: View[Any], scope: str, source: str, at: datetime) -> Iterator[Offer]:
+    def candidate_actions(
+        view: View[Any], scope: str, source: str, at: datetime
+    ) -> Iterator[Offer]:
         every = fold.judge.offers(view, scope, source, at)
         return (offer for offer in every if offer.data.word() == word)
 
-    judge = replace(fold.judge, offers=candidates)
+    judge = replace(fold.judge, offers=candidate_actions)
     actions = (offer for scope in scopes for offer in offers(judge, fold.view(), scope, source, at))
-    return _as_tasks(ledger, source, actions)
+    return _actions_to_tasks(ledger, source, actions)
 
 
-def _as_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:
-    found = by_urgency(
+def _actions_to_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:
+    found = sort_by_urgency(
         Task(_task_name(variant), source, variant, duties.over_at(variant.due))
         for offer in actions
         if offer.data.word() not in NON_TASK_EVENTS
@@ -161,13 +165,13 @@ def _as_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Ta
     return found
 
 
-def by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
+def sort_by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
     """Return the tasks with the required ones first, each group starting with those that are due and ordered by deadline."""
 
-    def urgency(task: Task) -> tuple[bool, bool, float]:
+    def urgency_key(task: Task) -> tuple[bool, bool, float]:
         return not task.offer.owed, not task.is_due, task.until.timestamp() if task.until else inf
 
-    return tuple(sorted(unordered, key=urgency))
+    return tuple(sorted(unordered, key=urgency_key))
 
 
 def cached_task_scope(name: str) -> str | None:
@@ -176,9 +180,11 @@ def cached_task_scope(name: str) -> str | None:
 
 
 @cache
-def _scoped_judge(judge: Judge[Any]) -> Judge[Any]:
+def _rules_limited_to_scope(judge: Judge[Any]) -> Judge[Any]:
     """Return the judge with only those candidate actions that can become tasks of one scope."""
-    candidates = units.scoped_offers if judge.service == units.JUDGE.service else judge.offers
+    candidates = (
+        units.available_actions_in_scope if judge.service == units.JUDGE.service else judge.offers
+    )
 
     def task_candidates(view: View[Any], scope: str, source: str, at: datetime) -> Iterator[Offer]:
         return (
@@ -190,7 +196,7 @@ def _scoped_judge(judge: Judge[Any]) -> Judge[Any]:
     return replace(judge, offers=task_candidates)
 
 
-def newly_available(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task, ...]:
+def newly_available_tasks(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task, ...]:
     """Return the tasks that are available after an event but were not before it."""
     earlier_names = {task.name for task in before}
     return tuple(task for task in after if task.name not in earlier_names)

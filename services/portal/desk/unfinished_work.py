@@ -6,11 +6,11 @@ from typing import TYPE_CHECKING
 
 from services.portal.desk.display_names import task_title
 from services.portal.desk.step_tasks import task_for_step
-from services.portal.desk.tasks import source_of, tasks
+from services.portal.desk.tasks import available_tasks, publisher_source_uri
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.awards import proposals
-from services.reporting.projections.board import board
-from services.reporting.projections.cycles import milestones_of
+from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.cycles import list_milestones
 from thidua.contracts.units import CycleClosed
 
 if TYPE_CHECKING:
@@ -26,11 +26,11 @@ def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | No
     """
     if not isinstance(task.offer.data, CycleClosed):
         return None
-    cycle, names = task.offer.subject, visit.names(task)
+    cycle, names = task.offer.subject, visit.display_names(task)
     authority, cluster, _ = cycle.split("/")
-    progress, word = board(visit.read, cycle), visit.formatter.label
+    progress, word = read_progress_board(visit.read, cycle), visit.formatter.label
     proposed = {row["unit"] for row in visit.read.rows(proposals, cycle=cycle)}
-    reached = {item.milestone for item in milestones_of(visit.read, cycle)}
+    reached = {item.milestone for item in list_milestones(visit.read, cycle)}
     work = {
         authority: [
             word("milestone", name) for name in ("award", "notified") if name not in reached
@@ -40,12 +40,14 @@ def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | No
         word("step", item.step) for item in progress.next if not item.units
     )
     for code in (authority, *(row.unit for row in progress.rows)):
-        available = tasks(visit.ledger, source_of(visit.ledger, code) or "", visit.now, cycle)
+        available = available_tasks(
+            visit.ledger, publisher_source_uri(visit.ledger, code) or "", visit.now, cycle
+        )
         of_year = [item for item in available if item.offer.subject == cycle]
         titles = [
             task_title(item, names)
             for item in of_year
-            if item.offer.owed and item.event != task.event
+            if item.offer.owed and item.event_name != task.event_name
         ]
         titles += (
             word("step", cell.step)

@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.portal.desk.dossiers import proposed_units
 from services.portal.documents.dossier import uploaded_files
 from services.reporting.projections.awards import proposals
-from services.reporting.projections.file_signatures import signature_findings_of
-from services.reporting.projections.signed_papers import signed_papers_of
+from services.reporting.projections.file_signatures import read_signature_findings
+from services.reporting.projections.signed_papers import list_signed_documents
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -42,10 +42,10 @@ def unit_files(request: DeskRequest, cycle: str) -> UnitFiles | None:
     is_proposed = any(row["unit"] == code for row in read.rows(proposals, cycle=cycle))
     files = proposed_units(read, cycle, request.now, required) if is_proposed else ()
     dossier = next((item for item in files if item.unit == code), None)
-    signed = [item for item in signed_papers_of(read, cycle) if item.unit == code]
+    signed = [item for item in list_signed_documents(read, cycle) if item.unit == code]
     if not dossier and not signed:
         return None
     sent = [item._asdict() for item in uploaded_files(read, cycle, code)]
     return UnitFiles(
-        cycle, required is not None, dossier, sent, signed, signature_findings_of(read, cycle)
+        cycle, required is not None, dossier, sent, signed, read_signature_findings(read, cycle)
     )

@@ -20,8 +20,8 @@ from services.portal.desk.excel_files import (
 from services.portal.desk.represented_tasks import represented_tasks
 from services.portal.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.desk.tasks import Task
-from services.portal.desk.workbooks import match_to_tasks, rules_for
-from services.portal.importing.parsers import CheckedForm, check_task_form
+from services.portal.desk.workbooks import match_to_tasks, workbook_rules_for_unit
+from services.portal.importing.parsers import FormValidationResult, check_task_form
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from thidua.excel.checking import Report
@@ -46,11 +46,11 @@ def workbook_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLed
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     reader = WorkbookReader()
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _Pages(moments, renderer, live, language)
+        pages = _WorkbookPages(moments, renderer, live, language)
         pages.reader = reader
         routes.add_api_route(f"{prefix}{ROOT}{PAGE}", pages.upload_form)
         routes.add_api_route(f"{prefix}{ROOT}{PAGE}", pages.submit, methods=["POST"])
-        routes.add_api_route(f"{prefix}{ROOT}{TEMPLATE}", pages.template)
+        routes.add_api_route(f"{prefix}{ROOT}{TEMPLATE}", pages.download_template)
     return routes
 
 
@@ -63,21 +63,21 @@ class _TaskContext(NamedTuple):
     open_tasks: tuple[Task, ...]
 
 
-class _Pages(DeskPages):
+class _WorkbookPages(DeskPages):
     """The Excel pages' handlers for one language."""
 
     reader: WorkbookReader
 
     def upload_form(self, code: given.Code, task: TaskName) -> Response:
         """Render the page for downloading the template and uploading a workbook."""
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             return self._render_upload_page(self._task_context(read, code, task))
 
-    def template(self, code: given.Code, task: TaskName) -> Response:
+    def download_template(self, code: given.Code, task: TaskName) -> Response:
         """Return the unit's blank workbook as a download."""
         from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             rules = self._task_context(read, code, task).rules
         name = f"{rules.kind}-{code}-{rules.subject.rpartition('/')[2]}.xlsx"
         headers = {"content-disposition": f'attachment; filename="{name}"'}
@@ -91,19 +91,21 @@ class _Pages(DeskPages):
             form = await self.reader.read(request, reading)
             status = 422 if form.report.faults else 200
         except WorkbookError as error:
-            form = CheckedForm(Report((error.fault,)))
+            form = FormValidationResult(Report((error.fault,)))
             status = HTTP_STATUS_BY_ERROR.get(error.fault.code, 408)
         return await asyncio.to_thread(self._render_report, code, task, form, status)
 
     def _load_workbook_rules(self, code: str, name: str) -> tuple[Rules, str | None]:
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             context = self._task_context(read, code, name)
         own = code if context.visit.source.startswith("/units/") else None
         return context.rules, context.task.onbehalfof or own
 
-    def _render_report(self, code: str, name: str, form: CheckedForm, status: int) -> Response:
+    def _render_report(
+        self, code: str, name: str, form: FormValidationResult, status: int
+    ) -> Response:
         marked = annotated_workbook_url(form)
-        with self.moments.reading() as read:
+        with self.moments.open_snapshot() as read:
             response = self._render_upload_page(
                 self._task_context(read, code, name), form.report, form.file_names, marked
             )
@@ -119,22 +121,24 @@ class _Pages(DeskPages):
     ) -> Response:
         visit, task = context.visit, context.task
 
-        def title(item: Task) -> str:
-            return task_title(item, visit.names(item))
+        def format_task_title(item: Task) -> str:
+            return task_title(item, visit.display_names(item))
 
         matches = match_to_tasks(report, context.open_tasks) if report else []
-        return self.page(
+        return self.render_page(
             "workbook.html",
             f"{ROOT}/{visit.code}/{task.name}/excel",
             visit.read,
             visit.ledger,
             code=visit.code,
             task=task,
-            title=title(task),
+            title=format_task_title(task),
             report=report,
             marked=marked,
             shown=_MAX_ERRORS_SHOWN,
-            events=[(item, title(item.task) if item.task else None) for item in matches],
+            events=[
+                (item, format_task_title(item.task) if item.task else None) for item in matches
+            ],
             files=files,
             accept=ACCEPTED_EXTENSIONS,
             most=MAX_FILE // 1_000_000,
@@ -142,13 +146,13 @@ class _Pages(DeskPages):
 
     def _task_context(self, read: ReadSnapshot, code: str, name: str) -> _TaskContext:
         """Return the context for the named task; a closed task or one without an Excel form results in a 404."""
-        visit = self.visit(code, read)
-        task = require_found(visit.task(name), name)
+        visit = self.build_request_context(code, read)
+        task = require_found(visit.find_task(name), name)
         open_tasks = visit.tasks(visit.now, task.scope)
         if task.represented:
             scope = (visit.source, task.offer.subject, task.represented, visit.now)
             open_tasks = represented_tasks(visit.ledger, *scope)
-        rules = require_found(rules_for(read, task, task.onbehalfof or code), name)
+        rules = require_found(workbook_rules_for_unit(read, task, task.onbehalfof or code), name)
         return _TaskContext(
             visit,
             task,

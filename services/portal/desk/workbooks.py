@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.desk.excel_rules import form_rules
 from services.portal.desk.form_parsing import PENDING_FILE_PREFIX, to_form_input
-from services.portal.desk.form_validation import input_shapes
+from services.portal.desk.form_validation import input_field_specs
 from thidua.contracts import event_of
 from thidua.excel.forms import FORMS
 
@@ -34,15 +34,15 @@ class WorkbookEvent(NamedTuple):
     typed: FormInput
 
 
-def form_for(task: Task) -> Form | None:
+def excel_form_for_task(task: Task) -> Form | None:
     """Return the Excel form of a task, if there is one."""
     event = type(task.offer.data)
     return next((form for form in FORMS.values() if event_of(form.wire_type) is event), None)
 
 
-def rules_for(read: ReadSnapshot, task: Task, code: str) -> Rules | None:
+def workbook_rules_for_unit(read: ReadSnapshot, task: Task, code: str) -> Rules | None:
     """Return the validation rules for a unit's Excel workbook, which allow only that unit's rows."""
-    form = form_for(task)
+    form = excel_form_for_task(task)
     rules = form_rules(read, form.kind, task.offer.subject) if form else None
     if rules is None or form is None or all(item.key != "unit" for item in form.columns):
         return rules
@@ -60,7 +60,7 @@ def match_to_tasks(report: Report, tasks: Iterable[Task]) -> list[WorkbookEvent]
         if task is not None:
             unmatched.remove(task)
             data = draft.data.model_dump(mode="json", exclude_none=True)
-            shapes = input_shapes(task)
+            shapes = input_field_specs(task)
             typed = {**to_form_input(shapes, data), **_pending_files(shapes, draft)}
         matches.append(WorkbookEvent(draft, task, typed))
     return matches

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.ballots import queries as ballots
 from services.portal.desk.recording_steps import (
-    ClosingStep,
+    CloseScoringStep,
     HalfYearReportStep,
     PledgeStep,
     YearlyReportStep,
@@ -35,43 +35,45 @@ def year_checklist(recorder: Recorder) -> list[ChecklistItem]:
     request, cycle = recorder.request, recorder.cycle
     formatter = request.formatter
     desk = f"{formatter.root}{ROOT}/{request.code}"
-    year = ballots.YearEnd(request.ledger.folds[ballots.JUDGE.service], cycle, request.now)
-    is_approved = year.ranking is not None and year.approved_ranking == year.ranking.version
+    year = ballots.YearEndState(request.ledger.folds[ballots.JUDGE.service], cycle, request.now)
+    is_approved = year.ranking is not None and year.approved_ranking_version == year.ranking.version
     has_closed = year.conference is not None and year.conference.state == "closed"
 
-    def of_cluster(title: Word, path: str, *, is_done: bool) -> ChecklistItem:
+    def cluster_step_item(title: Word, path: str, *, is_done: bool) -> ChecklistItem:
         return ChecklistItem(formatter.t(title.vi, title.en), f"{desk}/{path}", is_done)
 
-    def of_units(title: Word, name: str, board_steps: Sequence[str]) -> ChecklistItem:
-        pending = {unit for step in board_steps for unit in recorder.pending(step)}
-        item = of_cluster(title, f"nhap-thay/{cycle}/{name}", is_done=not pending)
+    def per_unit_step_item(title: Word, name: str, board_steps: Sequence[str]) -> ChecklistItem:
+        pending = {unit for step in board_steps for unit in recorder.pending_units(step)}
+        item = cluster_step_item(title, f"nhap-thay/{cycle}/{name}", is_done=not pending)
         return item._replace(progress=f"{len(recorder.units) - len(pending)}/{len(recorder.units)}")
 
-    half_year = of_units(
+    half_year = per_unit_step_item(
         HalfYearReportStep.title, "bao-cao-6-thang", HalfYearReportStep.board_steps
     )
     return [
-        of_cluster(
+        cluster_step_item(
             Word("Nhập bảng chấm điểm", "Import the scoring table"),
             f"nhap/bang-diem/{cycle}",
             is_done=recorder.frame.rulebook is not None,
         ),
-        of_units(PledgeStep.title, "giao-uoc", PledgeStep.board_steps),
+        per_unit_step_item(PledgeStep.title, "giao-uoc", PledgeStep.board_steps),
         half_year._replace(is_optional=True),
-        of_units(YearlyReportStep.title, "bao-cao-nam", YearlyReportStep.board_steps),
-        of_units(Word("Bảng tự chấm điểm", "Self-assessed scores"), "tu-cham", ("self-score",)),
-        of_cluster(
-            ClosingStep.title, f"nhap-thay/{cycle}/chot-diem", is_done=year.ranking is not None
+        per_unit_step_item(YearlyReportStep.title, "bao-cao-nam", YearlyReportStep.board_steps),
+        per_unit_step_item(
+            Word("Bảng tự chấm điểm", "Self-assessed scores"), "tu-cham", ("self-score",)
         ),
-        of_cluster(
+        cluster_step_item(
+            CloseScoringStep.title, f"nhap-thay/{cycle}/chot-diem", is_done=year.ranking is not None
+        ),
+        cluster_step_item(
             Word("Ghi kết quả hội nghị", "Record the conference"),
             f"ghi-hoi-nghi/{cycle}",
             is_done=is_approved and has_closed,
         ),
-        of_cluster(
+        cluster_step_item(
             Word("Gửi hồ sơ đề nghị", "Submit the proposals"),
             f"nop-ho-so/{cycle}",
-            is_done=is_approved and year.reported_ranking == year.approved_ranking,
+            is_done=is_approved and year.reported_ranking_version == year.approved_ranking_version,
         ),
     ]
 

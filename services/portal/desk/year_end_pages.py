@@ -9,10 +9,10 @@ from fastapi import APIRouter, Request, Response
 
 from services.ballots import queries as ballots
 from services.portal.desk.batch_review import render_batch_review
-from services.portal.desk.conference_entry import ConferenceEntry
+from services.portal.desk.conference_entry import ConferenceRecordForm
 from services.portal.desk.conference_votes import INVALID_REASONS
 from services.portal.desk.entry_form import EntryForm
-from services.portal.desk.proposal_entry import ProposalEntry
+from services.portal.desk.proposal_entry import ProposalRecordForm
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
@@ -37,7 +37,10 @@ def year_end_pages(
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _YearEndPages(read_models, renderer, live, language)
-        for name, handler in ((_CONFERENCE, pages.conference), (_PROPOSALS, pages.proposals)):
+        for name, handler in (
+            (_CONFERENCE, pages.handle_conference_form),
+            (_PROPOSALS, pages.handle_proposals_form),
+        ):
             path = f"{prefix}{ROOT}/{{code}}/{name}/{{authority}}/{{cluster}}/{{year}}"
             routes.add_api_route(path, handler, methods=["GET", "POST"])
     return routes
@@ -46,11 +49,15 @@ def year_end_pages(
 class _YearEndPages(DeskPages):
     """The handlers for one language. A form is shown again until its input leads to a complete batch."""
 
-    async def conference(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
+    async def handle_conference_form(
+        self, request: Request, code: given.Code, cycle: given.Cycle
+    ) -> Response:
         """Show or process the conference form."""
         return await self._handle(request, code, cycle, self._respond_to_conference_form)
 
-    async def proposals(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
+    async def handle_proposals_form(
+        self, request: Request, code: given.Code, cycle: given.Cycle
+    ) -> Response:
         """Show or process the form that sends the proposals to the authority."""
         return await self._handle(request, code, cycle, self._respond_to_proposals_form)
 
@@ -63,16 +70,16 @@ class _YearEndPages(DeskPages):
     ) -> Response:
         typed = await read_form(request) if request.method == "POST" else {}
 
-        def run() -> Response:
-            with self.moments.reading() as read:
-                desk_request = self.visit(code, read)
-                require_found(desk_request.ledger.frame(cycle).opened or None, cycle)
+        def respond_in_snapshot() -> Response:
+            with self.moments.open_snapshot() as read:
+                desk_request = self.build_request_context(code, read)
+                require_found(desk_request.ledger.shared_cycle_state(cycle).opened or None, cycle)
                 return respond(EntryForm(desk_request, cycle, typed), typed)
 
-        return await asyncio.to_thread(run)
+        return await asyncio.to_thread(respond_in_snapshot)
 
     def _respond_to_conference_form(self, form: EntryForm, typed: FormInput) -> Response:
-        entry = ConferenceEntry(form)
+        entry = ConferenceRecordForm(form)
         version = form.plan.ledger.folds[ballots.JUDGE.service].version()
         context = {
             "entry": entry,
@@ -81,17 +88,17 @@ class _YearEndPages(DeskPages):
         }
         if not (context["is_supported"] and entry.presiders):
             return self._render_form(form, typed, "conference_form.html", _CONFERENCE, context)
-        entry.plan(is_submitted=bool(typed))
+        entry.plan_events(is_submitted=bool(typed))
         if not typed or form.errors or EDIT_FIELD in typed or entry.votes.has_new_step:
             return self._render_form(form, typed, "conference_form.html", _CONFERENCE, context)
         title = form.formatter.t("kết quả hội nghị", "the conference's results")
         return self._render_review(form, typed, "conference_review.html", _CONFERENCE, title, entry)
 
     def _respond_to_proposals_form(self, form: EntryForm, typed: FormInput) -> Response:
-        entry = ProposalEntry(form)
+        entry = ProposalRecordForm(form)
         is_submitted = bool(typed) and EDIT_FIELD not in typed
         if is_submitted and entry.sender is not None and entry.is_approved:
-            entry.plan()
+            entry.plan_events()
             if not form.errors:
                 title = form.formatter.t("hồ sơ đề nghị khen thưởng", "the award proposals")
                 template = "proposal_review.html"
@@ -102,7 +109,7 @@ class _YearEndPages(DeskPages):
         self, form: EntryForm, typed: FormInput, template: str, name: str, context: dict[str, Any]
     ) -> Response:
         request = form.request
-        response = self.page(
+        response = self.render_page(
             template,
             f"{ROOT}/{request.code}/{name}/{form.cycle}",
             request.read,
@@ -121,7 +128,7 @@ class _YearEndPages(DeskPages):
         template: str,
         name: str,
         title: str,
-        entry: ConferenceEntry | ProposalEntry,
+        entry: ConferenceRecordForm | ProposalRecordForm,
     ) -> Response:
         return render_batch_review(
             self,

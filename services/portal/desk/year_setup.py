@@ -19,7 +19,7 @@ from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation
 from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.rulebook import DeadlineName
-from thidua.deciding.registry import regulation_of, year_period
+from thidua.deciding.registry import cycle_date_range, regulation_in_force
 from thidua.law import in_force as law
 
 if TYPE_CHECKING:
@@ -42,7 +42,7 @@ class YearSetup:
     """
     The set-up of one cycle. Whatever the cycle already has is neither asked for nor signed again.
 
-    *template* applies only to a cluster's first year. ``errors`` holds messages by field after :meth:`plan`.
+    *template* applies only to a cluster's first year. ``errors`` holds messages by field after :meth:`plan_events`.
     """
 
     request: DeskRequest
@@ -51,12 +51,12 @@ class YearSetup:
     errors: dict[str, str] = field(default_factory=dict)
 
     @cached_property
-    def frame(self) -> Frame:
-        return self.request.ledger.frame(self.cycle)
+    def shared_cycle_state(self) -> Frame:
+        return self.request.ledger.shared_cycle_state(self.cycle)
 
     @cached_property
     def registry(self) -> Registry:
-        return self.request.ledger.registry(self.frame.authority)
+        return self.request.ledger.registry(self.shared_cycle_state.authority)
 
     @cached_property
     def today(self) -> date:
@@ -64,16 +64,20 @@ class YearSetup:
 
     @cached_property
     def members(self) -> list[str]:
-        return self.request.formatter.in_order(self.request.ledger.members(self.cycle, self.today))
+        return self.request.formatter.sort_by_name(
+            self.request.ledger.members(self.cycle, self.today)
+        )
 
     @property
     def is_first_year(self) -> bool:
         """Whether the cluster has neither organisational settings nor an earlier year, so it needs a template."""
         is_organised = any(
-            cluster == self.frame.cluster for cluster, _ in self.registry.organisations
+            cluster == self.shared_cycle_state.cluster for cluster, _ in self.registry.organisations
         )
-        has_earlier_year = self.request.ledger.frame(self.frame.before).opened
-        return not (is_organised or has_earlier_year or self.frame.opened)
+        has_earlier_year = self.request.ledger.shared_cycle_state(
+            self.shared_cycle_state.before
+        ).opened
+        return not (is_organised or has_earlier_year or self.shared_cycle_state.opened)
 
     @property
     def allows_recording(self) -> bool:
@@ -82,13 +86,17 @@ class YearSetup:
     @cached_property
     def regulation(self) -> dict[str, Any] | None:
         """The starting data of the year's regulation, or ``None`` if the cycle already has one."""
-        if regulation_of(self.registry, self.frame) is not None:
+        if regulation_in_force(self.registry, self.shared_cycle_state) is not None:
             return None
-        before = regulation_of(self.registry, self.request.ledger.frame(self.frame.before))
+        before = regulation_in_force(
+            self.registry, self.request.ledger.shared_cycle_state(self.shared_cycle_state.before)
+        )
         if before is None:
             return default_regulation(self.template or law.USUAL)
         data = before.model_dump(mode="json", exclude_none=True)
-        if law.regime(date(before.year, 12, 31)) != law.regime(date(self.frame.year, 12, 31)):
+        if law.regime(date(before.year, 12, 31)) != law.regime(
+            date(self.shared_cycle_state.year, 12, 31)
+        ):
             # The law sets the multiples, so those of an earlier law are not carried over.
             for title in data["titles"]:
                 del title["multiple"], title["factor"]
@@ -96,10 +104,10 @@ class YearSetup:
 
     def initial_input(self) -> FormInput:
         """Return the form's first values: the previous year's dates and titles, and recording by the authority."""
-        first_day, _ = year_period(self.registry, self.frame)
+        first_day, _ = cycle_date_range(self.registry, self.shared_cycle_state)
         values = {
             "decided_on": f"{min(first_day, self.today):%d/%m/%Y}",
-            "recorder": self.frame.authority,
+            "recorder": self.shared_cycle_state.authority,
         }
         regulation = self.regulation or {"deadlines": {}, "titles": []}
         for name, deadline in regulation["deadlines"].items():
@@ -116,7 +124,7 @@ class YearSetup:
             values[f"multiple/{title['code']}"] = "" if multiple == "0" else multiple
         return {name: (value,) for name, value in values.items()}
 
-    def plan(self, typed: FormInput) -> BatchPlan | None:
+    def plan_events(self, typed: FormInput) -> BatchPlan | None:
         """Return the dry-run batch for a submitted form, or ``None`` after filling ``errors``."""
         answers = {
             name: normalize("NFC", texts[0].strip()) for name, texts in typed.items() if texts
@@ -127,13 +135,13 @@ class YearSetup:
             version = plan.ledger.folds[service_of(data.TYPE) or ""].version()
             if refused := plan.add(subject, taken_by(data, version)):
                 problem = {"code": refused.code, "facts": refused.facts}
-                self.errors[field_name] = self.request.formatter.reason(problem)["detail"]
+                self.errors[field_name] = self.request.formatter.explain_refusal(problem)["detail"]
                 break
         return None if self.errors else plan
 
     def _validate_answers(self, answers: dict[str, str]) -> None:
         t = self.request.formatter.t
-        if self.frame.chair is None and answers.get("chair") not in self.members:
+        if self.shared_cycle_state.chair is None and answers.get("chair") not in self.members:
             self.errors["chair"] = t("Hãy chọn một đơn vị.", "Choose a unit.")
         if answers.get("deputy") and answers["deputy"] not in set(self.members) - {
             answers.get("chair")
@@ -144,11 +152,15 @@ class YearSetup:
                 "Hãy ghi số và ngày của văn bản, tối đa 300 ký tự.",
                 "Enter the document's number and date, in at most 300 characters.",
             )
-        if answers.get("recorder", "") not in {"", self.frame.authority, *self.members}:
+        if answers.get("recorder", "") not in {
+            "",
+            self.shared_cycle_state.authority,
+            *self.members,
+        }:
             self.errors["recorder"] = t("Hãy chọn một đơn vị.", "Choose a unit.")
         for name in ("decided_on", *(name for name in DEADLINES if answers.get(name))):
             if self._parse_day(answers.get(name, "")) is None:
-                example = f"15/03/{self.frame.year}"
+                example = f"15/03/{self.shared_cycle_state.year}"
                 self.errors[name] = t(
                     f"Hãy ghi ngày, ví dụ {example}.", f"Enter a date, such as {example}."
                 )
@@ -163,13 +175,15 @@ class YearSetup:
         """Parse day/month/year; without a year, the date lies in the cycle's calendar year."""
         match = _DAY.fullmatch(text)
         try:
-            return match and date(int(match[3] or self.frame.year), int(match[2]), int(match[1]))
+            return match and date(
+                int(match[3] or self.shared_cycle_state.year), int(match[2]), int(match[1])
+            )
         except ValueError:
             return None
 
     def _build_events(self, answers: dict[str, str]) -> Iterator[tuple[str, str, EventData]]:
         """Yield each event with its subject, and the field on which its refusal is shown."""
-        frame, basis = self.frame, answers["basis"]
+        frame, basis = self.shared_cycle_state, answers["basis"]
         settings = law.starting_point("organisation", self.template) if self.template else {}
         if settings and self.request.ledger.folds["units"].version() >= u.ClusterOrganised.SINCE:
             organisation = Organisation.model_validate_json(json.dumps(settings))
@@ -178,7 +192,7 @@ class YearSetup:
             )
             yield "basis", frame.authority, organised
         if self.regulation is not None:
-            yield "dates", frame.authority, self._regulation_from(answers, self.regulation)
+            yield "dates", frame.authority, self._build_regulation(answers, self.regulation)
         yield from (("basis", frame.authority, data) for data in self._statutory_values())
         if not frame.opened:
             yield "basis", self.cycle, u.CycleOpened(basis=basis)
@@ -194,7 +208,7 @@ class YearSetup:
                 )
                 yield "decided_on" if decided_on > self.today else office, self.cycle, officer
         if self.allows_recording and (recorder := answers.get("recorder")):
-            units = set(self.members) - {recorder, *frame.recording.units_of(recorder)}
+            units = set(self.members) - {recorder, *frame.recording.units_granted_to(recorder)}
             if units:
                 yield (
                     "recorder",
@@ -202,7 +216,7 @@ class YearSetup:
                     RecordingGranted(recorder=recorder, units=tuple(sorted(units)), basis=basis),
                 )
 
-    def _regulation_from(
+    def _build_regulation(
         self, answers: dict[str, str], start: dict[str, Any]
     ) -> u.RegulationIssuedV3:
         deadlines = {
@@ -221,7 +235,7 @@ class YearSetup:
             }
             titles.append({**title, **figures})
         chosen = {
-            "year": self.frame.year,
+            "year": self.shared_cycle_state.year,
             "basis": answers["basis"],
             "deadlines": deadlines,
             "titles": titles,
@@ -230,7 +244,7 @@ class YearSetup:
 
     def _statutory_values(self) -> Iterator[EventData]:
         """Yield the holidays and base salaries on file that the registry lacks; working days and rewards need them."""
-        year = self.frame.year
+        year = self.shared_cycle_state.year
         calendar = law.calendar(year)
         if calendar is not None and year not in self.registry.calendars:
             holidays, worked = (

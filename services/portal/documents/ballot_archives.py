@@ -65,7 +65,7 @@ class BallotArchiveCache:
         self._size, self._sealed = size, entries
         self._cache: OrderedDict[tuple[str, str], BallotArchiveDigest] = OrderedDict()
 
-    def of(self, read: ReadSnapshot, cycle: str, ballot: str) -> BallotArchiveDigest | None:
+    def get_digest(self, read: ReadSnapshot, cycle: str, ballot: str) -> BallotArchiveDigest | None:
         """
         Return the hash of a decided secret ballot's export archive.
 

@@ -53,7 +53,7 @@ class Letterhead:
 
 
 @dataclass(frozen=True, slots=True)
-class Notice:
+class DraftingInstruction:
     """An instruction to the person who completes the draft, to be deleted from the final document."""
 
     shape: ClassVar[str] = "notice"
@@ -117,7 +117,7 @@ class Subheading:
 
 
 @dataclass(frozen=True, slots=True)
-class Line:
+class Paragraph:
     """A paragraph of the body, optionally after a *label* in bold, such as an article's number."""
 
     shape: ClassVar[str] = "line"
@@ -134,7 +134,7 @@ class Note:
 
 
 @dataclass(frozen=True, slots=True)
-class Items:
+class BulletList:
     """A list with one paragraph per item."""
 
     shape: ClassVar[str] = "items"
@@ -222,15 +222,15 @@ class Annex:
 
 Block: TypeAlias = (
     Letterhead
-    | Notice
+    | DraftingInstruction
     | Title
     | Addressees
     | LegalBases
     | Heading
     | Subheading
-    | Line
+    | Paragraph
     | Note
-    | Items
+    | BulletList
     | CodeList
     | Table
     | Signatures
@@ -239,7 +239,7 @@ Block: TypeAlias = (
 
 
 @dataclass(frozen=True, slots=True)
-class Paper:
+class OfficialDocument:
     """
     The content of an official document, independent of its output format.
 

@@ -13,16 +13,16 @@ from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 
 from services.reporting.projections.ballot_queries import Ballot, BallotDetails, ballot_details
-from services.reporting.projections.conferences import Conference, conferences_of
-from services.reporting.projections.rules import cycle_regulation, rulebook
+from services.reporting.projections.conferences import Conference, list_conferences
+from services.reporting.projections.rules import cycle_regulation, find_rulebook
 from services.reporting.projections.secret_queries import (
     CheckedTrackers,
-    checked_trackers,
-    key_generation,
-    secret_election,
-    trackers_of,
+    count_voter_confirmed_votes,
+    find_secret_election,
+    list_key_generation_messages,
+    list_vote_trackers,
 )
-from services.reporting.projections.unit_queries import names
+from services.reporting.projections.unit_queries import get_name_lookup
 from thidua.clock import LOCAL, parse_instant
 
 if TYPE_CHECKING:
@@ -108,7 +108,7 @@ class CountingMinutes:
     by_hand: list[str]
 
 
-def counting_minutes(
+def build_counting_minutes(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, ballot: str
 ) -> CountingMinutes | None:
     """Return the minutes of a counted or voided ballot, or ``None`` for an unfinished or unknown one."""
@@ -117,9 +117,9 @@ def counting_minutes(
         return None
     summary = full.ballot
     conferences = [
-        each for each in conferences_of(read, cycle) if each.conference == summary.conference
+        each for each in list_conferences(read, cycle) if each.conference == summary.conference
     ]
-    rules = rulebook(read, cycle, summary.rulebook)
+    rules = find_rulebook(read, cycle, summary.rulebook)
     issued = cycle_regulation(read, cycle)
     bases = [each.basis for each in (issued, rules and rules.rules) if each]
     return CountingMinutes(
@@ -148,7 +148,7 @@ def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
     return ballot.decided or ballot.closed or ballot.opened
 
 
-def percent_of(votes: int, base: int) -> str:
+def format_percentage(votes: int, base: int) -> str:
     """Format *votes* as a percentage of *base*, rounded half up to two places, such as ``85.71``."""
     hundredths = (votes * 20_000 + base) // (2 * base)
     return f"{hundredths // 100}.{hundredths % 100:02}"
@@ -167,8 +167,8 @@ def _nominee_lines(ballot: Ballot, *, listed: bool) -> list[NomineeLine]:
                 yes=yes,
                 no=None if listed else marks.get("no", 0),
                 none=None if listed else marks.get("none", 0),
-                percent=percent_of(yes, ballot.base) if ballot.base else None,
-                outcome=ballot.outcome_of(code),
+                percent=format_percentage(yes, ballot.base) if ballot.base else None,
+                outcome=ballot.nominee_outcome(code),
             )
         )
     return lines
@@ -177,10 +177,10 @@ def _nominee_lines(ballot: Ballot, *, listed: bool) -> list[NomineeLine]:
 def _is_list_ballot(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool:
     """Return whether voters marked names in a list instead of answering for each nominee."""
     ballot = full.ballot
-    secret = secret_election(read, cycle, ballot.ballot)
+    secret = find_secret_election(read, cycle, ballot.ballot)
     if secret is not None:
         return secret.form == "list"
-    rules = rulebook(read, cycle, ballot.rulebook)
+    rules = find_rulebook(read, cycle, ballot.rulebook)
     questions = rules.rules.voting.questions if rules else ()
     return any(each.form == "choose" for each in questions if each.about == ballot.about)
 
@@ -188,22 +188,22 @@ def _is_list_ballot(read: ReadSnapshot, full: BallotDetails, cycle: str) -> bool
 def _build_secret_box(
     read: ReadSnapshot, boxes: BallotArchiveCache, ballot: Ballot, cycle: str
 ) -> SecretBox | None:
-    election = secret_election(read, cycle, ballot.ballot)
+    election = find_secret_election(read, cycle, ballot.ballot)
     if election is None or election.fingerprint is None:
         return None
-    votes = trackers_of(read, cycle, ballot.ballot) or []
-    box = boxes.of(read, cycle, ballot.ballot) if ballot.state == "decided" else None
+    votes = list_vote_trackers(read, cycle, ballot.ballot) or []
+    box = boxes.get_digest(read, cycle, ballot.ballot) if ballot.state == "decided" else None
     return SecretBox(
         fingerprint=election.fingerprint,
         holders=[
             KeyHolder(each.owner, each.source, each.office, each.decrypted)
-            for each in key_generation(read, cycle, ballot.ballot) or []
+            for each in list_key_generation_messages(read, cycle, ballot.ballot) or []
         ],
         bel_sha256=box.sha256 if box else None,
         bel_bytes=box.bytes if box else None,
         trackers=sorted(vote.tracker for vote in votes if vote.counts),
         replaced=sum(not vote.counts for vote in votes),
-        checked=checked_trackers(read, cycle, ballot.ballot),
+        checked=count_voter_confirmed_votes(read, cycle, ballot.ballot),
     )
 
 
@@ -212,10 +212,10 @@ def _names_on_count_day(
 ) -> dict[str, str]:
     moment = ballot_time(ballot, next(iter(conferences), None))
     day: date = parse_instant(moment).astimezone(LOCAL).date()
-    unit_names = names(read)
+    unit_names = get_name_lookup(read)
     codes = {*ballot.nominees, *ballot.roll}
     for each in conferences:
         codes |= {*each.present, *each.remote, *each.absent}
         codes |= {member["unit"] for member in each.board} | {each.presiding or cycle}
     codes -= {cycle}
-    return {code: unit_names.full(code, day) for code in sorted(codes)}
+    return {code: unit_names.full_name(code, day) for code in sorted(codes)}

@@ -6,12 +6,20 @@ from dataclasses import dataclass
 from hashlib import sha256
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.documents.blocks import Column, Heading, Items, Line, Paper, Table, Title
+from services.portal.documents.blocks import (
+    BulletList,
+    Column,
+    Heading,
+    OfficialDocument,
+    Paragraph,
+    Table,
+    Title,
+)
 from services.portal.documents.files import File, render_files
 from services.portal.documents.packing import reproducible_zip
 from services.portal.documents.papers import DOCUMENT_KINDS
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.dossiers import dossiers_of
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.requirements import (
     missing_required_documents,
     required_documents,
@@ -19,7 +27,7 @@ from services.reporting.projections.requirements import (
 from services.reporting.projections.scores import evidence
 from services.reporting.projections.takedowns import files_taken_down
 from services.reporting.projections.timeline import last_arrival_time
-from services.reporting.projections.unit_queries import names
+from services.reporting.projections.unit_queries import get_name_lookup
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -58,7 +66,7 @@ class Dossier:
     attached: tuple[Attachment, ...]
     missing: tuple[str, ...] | None
 
-    def archive(self, contents: Iterable[bytes] = ()) -> bytes:
+    def to_zip(self, contents: Iterable[bytes] = ()) -> bytes:
         """
         Return the award dossier as a ZIP archive.
 
@@ -71,7 +79,7 @@ class Dossier:
 
 def uploaded_files(read: ReadSnapshot, cycle: str, unit: str) -> tuple[Attachment, ...]:
     """Return the files uploaded with a unit's dossier, with later additions last, except those taken down."""
-    dossier = next((item for item in dossiers_of(read, cycle) if item.unit == unit), None)
+    dossier = next((item for item in list_dossiers(read, cycle) if item.unit == unit), None)
     documents = [*dossier.documents, *dossier.added] if dossier else []
     attached = []
     for place, item in enumerate(documents, 1):
@@ -91,14 +99,14 @@ def missing_documents(read: ReadSnapshot, cycle: str, unit: str) -> tuple[str, .
     required = required_documents(read, cycle)
     if required is None:
         return None
-    dossier = next((item for item in dossiers_of(read, cycle) if item.unit == unit), None)
-    proposed = [item.award for item in awards_of(read, cycle).rows if item.unit == unit]
+    dossier = next((item for item in list_dossiers(read, cycle) if item.unit == unit), None)
+    proposed = [item.award for item in read_awards(read, cycle).rows if item.unit == unit]
     kinds = {item["kind"] for item in (*dossier.documents, *dossier.added)} if dossier else set()
     titles = dossier.titles if dossier and dossier.titles else proposed
     return tuple(item.name_vi for item in missing_required_documents(required, titles, kinds))
 
 
-def common_drafts(
+def render_cluster_wide_drafts(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, footing: Provenance
 ) -> list[Draft]:
     """Generate the cluster-wide documents that every unit's dossier includes."""
@@ -119,10 +127,10 @@ def build_dossier(
     When building several dossiers, pass the documents that they share as the argument *common*, so that those
     are generated only once.
     """
-    if unit not in {item.unit for item in awards_of(read, cycle).rows}:
+    if unit not in {item.unit for item in read_awards(read, cycle).rows}:
         return None
     if common is None:
-        common = common_drafts(read, boxes, cycle, footing)
+        common = render_cluster_wide_drafts(read, boxes, cycle, footing)
     drafts = [*_render_drafts(read, boxes, cycle, footing, _UNIT_DOCUMENTS, unit), *common]
     from services.portal.documents.word import to_word  # noqa: PLC0415 - keeps the Word library out of startup
 
@@ -169,36 +177,41 @@ def _build_index(
     attached: Iterable[Attachment],
     hashes: Iterable[tuple[str, str]],
     missing: tuple[str, ...] | None,
-) -> Paper:
+) -> OfficialDocument:
     """Build the dossier's index of uploaded, missing and generated documents."""
     sent = [(f"{upload.called} ({upload.name})", upload.sha256) for upload in attached]
-    state: tuple[Line | Items, ...]
+    state: tuple[Paragraph | BulletList, ...]
     if missing is None:
-        state = (Line("Cơ quan chủ trì chưa quy định thành phần hồ sơ của năm nay."),)
+        state = (Paragraph("Cơ quan chủ trì chưa quy định thành phần hồ sơ của năm nay."),)
     elif missing:
-        state = (Line("Còn thiếu theo quy định của cơ quan chủ trì:"), Items(missing))
+        state = (Paragraph("Còn thiếu theo quy định của cơ quan chủ trì:"), BulletList(missing))
     else:
-        state = (Line("Đủ thành phần theo quy định của cơ quan chủ trì."),)
+        state = (Paragraph("Đủ thành phần theo quy định của cơ quan chủ trì."),)
     year = cycle.rpartition("/")[2]
     moment = last_arrival_time(read)
     if moment is None:
         msg = f"{cycle} is known from entries, and each has its moment"
         raise AssertionError(msg)
-    return Paper(
+    return OfficialDocument(
         f"Danh mục hồ sơ của {unit}, {cycle}",
         moment,
         (
-            Title("DANH MỤC HỒ SƠ", f"Đề nghị khen thưởng năm {year}, {names(read).full(unit)}"),
+            Title(
+                "DANH MỤC HỒ SƠ",
+                f"Đề nghị khen thưởng năm {year}, {get_name_lookup(read).full_name(unit)}",
+            ),
             Heading("I. Thành phần hồ sơ"),
             *state,
             Heading("II. Văn bản đơn vị đã gửi"),
-            _hash_table("Văn bản đã gửi", sent) if sent else Line("Đơn vị chưa gửi văn bản nào."),
+            _file_checksum_table("Văn bản đã gửi", sent)
+            if sent
+            else Paragraph("Đơn vị chưa gửi văn bản nào."),
             Heading("III. Bản nháp lập từ sổ thi đua, để đối chiếu hoặc để điền và ký"),
-            _hash_table("Bản nháp", hashes),
+            _file_checksum_table("Bản nháp", hashes),
         ),
     )
 
 
-def _hash_table(caption: str, files: Iterable[tuple[str, str]]) -> Table:
+def _file_checksum_table(caption: str, files: Iterable[tuple[str, str]]) -> Table:
     columns = (Column("TT", 12, figures=True), Column("Văn bản", 68), Column("Mã băm SHA-256", 80))
     return Table(caption, columns, tuple((f"{at}", *item) for at, item in enumerate(files, 1)))

@@ -11,8 +11,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.portal.documents.ballot_archives import BallotArchiveCache
-    from services.portal.documents.blocks import Paper
-    from services.portal.documents.papers import Kind
+    from services.portal.documents.blocks import OfficialDocument
+    from services.portal.documents.papers import DocumentKind
     from services.portal.documents.provenance import Provenance
     from services.reporting.snapshot import ReadSnapshot
 
@@ -31,13 +31,18 @@ class File:
     content: bytes
 
 
-def file_extensions(kind: Kind) -> tuple[str, ...]:
+def file_extensions(kind: DocumentKind) -> tuple[str, ...]:
     """Return the file extensions in which a kind of document is available."""
     return tuple(MEDIA) if kind.is_list else ("docx",)
 
 
 def render_file(
-    paper: Paper, kind: Kind, cycle: str, about: str, footing: Provenance, ending: str
+    paper: OfficialDocument,
+    kind: DocumentKind,
+    cycle: str,
+    about: str,
+    footing: Provenance,
+    ending: str,
 ) -> File:
     """Render a document as a file, named after its kind, subject and log position."""
     if ending == "docx":

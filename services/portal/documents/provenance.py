@@ -27,24 +27,27 @@ class Provenance:
     sandbox: bool
 
     @property
-    def words(self) -> str:
+    def checkpoint_footer_line(self) -> str:
         """The footer line that quotes the checkpoint."""
         if self.checkpoint is None:
             return "Mã xác nhận của sổ: vị trí này chưa có."
         return f"Mã xác nhận của sổ {self.checkpoint.origin}: {self.checkpoint.short}"
 
-    def lines(self, source: str) -> tuple[str, str]:
+    def footer_lines(self, source: str) -> tuple[str, str]:
         """Return the footer lines of every page: the source of the figures and the checkpoint."""
         prefix = f"{source}; " if source else ""
-        return f"Lập từ sổ thi đua: {prefix}số liệu đến vị trí {self.position}.", self.words
+        return (
+            f"Lập từ sổ thi đua: {prefix}số liệu đến vị trí {self.position}.",
+            self.checkpoint_footer_line,
+        )
 
     @property
-    def mark(self) -> str | None:
+    def sandbox_warning(self) -> str | None:
         """The warning printed on every page of a sandbox document, or ``None``."""
         return SANDBOX_MARK if self.sandbox else None
 
 
-def provenance_at(
+def provenance_at_position(
     files: TileFolder, origin: str | None, position: int, *, sandbox: bool
 ) -> Provenance:
     """

@@ -12,7 +12,7 @@ from docx.shared import Length, Mm, Pt, RGBColor
 
 from services.portal.documents import blocks as a
 from services.portal.documents.packing import strip_timestamps, xml_safe
-from services.portal.documents.word_template import WIDTH, blank_document, element
+from services.portal.documents.word_template import WIDTH, blank_document, create_xml_element
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -30,31 +30,31 @@ _LEFT: Final = WD_ALIGN_PARAGRAPH.LEFT
 _RED: Final = RGBColor(0x8B, 0x1A, 0x1A)
 
 
-def to_word(paper: a.Paper, footing: Provenance) -> bytes:
+def to_word(paper: a.OfficialDocument, footing: Provenance) -> bytes:
     """Render a document as ``.docx``; the same arguments always give the same bytes."""
     writer = _WordWriter(paper, footing)
     for block in paper.blocks:
-        writer.draw(block)
+        writer.append_block(block)
     return writer.to_bytes()
 
 
 class _WordWriter:
     """A writer that appends a document's blocks to a Word file."""
 
-    def __init__(self, paper: a.Paper, footing: Provenance) -> None:
+    def __init__(self, paper: a.OfficialDocument, footing: Provenance) -> None:
         self._word: Word = Document(io.BytesIO(blank_document()))
         about = self._word.core_properties
         about.title, about.created, about.modified = xml_safe(paper.title), paper.made, paper.made
         self._add_header_and_footer(
-            self._word.sections[0], footing.lines(paper.source), footing.mark
+            self._word.sections[0], footing.footer_lines(paper.source), footing.sandbox_warning
         )
 
-    def draw(self, block: a.Block) -> None:
+    def append_block(self, block: a.Block) -> None:
         """Append *block* to the document."""
         match block:
             case a.Letterhead():
                 self._add_letterhead(block)
-            case a.Notice(text):
+            case a.DraftingInstruction(text):
                 _add_formatted_text(
                     self._word.add_paragraph(), text, size=11, italic=True, red=True
                 )
@@ -65,14 +65,14 @@ class _WordWriter:
             case a.Addressees():
                 _add_formatted_text(self._word.add_paragraph(), "\n".join(block.lines))
                 self._add_spacer_paragraph()
-            case a.LegalBases() | a.Items():
+            case a.LegalBases() | a.BulletList():
                 self._add_body_text("\n".join(block.lines), italic=isinstance(block, a.LegalBases))
             case a.Heading():
                 self._add_heading(block)
             case a.Subheading(text):
                 subheading = self._add_body_paragraph(text)
                 subheading.runs[0].bold = subheading.paragraph_format.keep_with_next = True
-            case a.Line(text, label):
+            case a.Paragraph(text, label):
                 self._add_body_text(text, label)
             case a.Note(text):
                 _add_formatted_text(
@@ -274,8 +274,8 @@ def _format_as_horizontal_rule(line: Paragraph, indent: Length) -> None:
     form.left_indent = form.right_indent = indent
     form.space_after = Pt(4)
     form.line_spacing_rule, form.line_spacing = WD_LINE_SPACING.EXACTLY, Pt(3)
-    borders = element("w:pBdr")
-    borders.append(element("w:bottom", val="single", sz="6", space="0", color="auto"))
+    borders = create_xml_element("w:pBdr")
+    borders.append(create_xml_element("w:bottom", val="single", sz="6", space="0", color="auto"))
     # Word requires the borders to precede spacing and indents.
     form.element.get_or_add_pPr().insert_element_before(
         borders, "w:spacing", "w:ind", "w:jc", "w:rPr"
@@ -284,14 +284,14 @@ def _format_as_horizontal_rule(line: Paragraph, indent: Length) -> None:
 
 def _add_computed_field(line: Paragraph, code: str) -> None:
     """Add a field that Word computes, such as the page number."""
-    field = element("w:fldSimple", instr=code)
+    field = create_xml_element("w:fldSimple", instr=code)
     line.paragraph_format.element.append(field)
 
 
 def _set_last_row_property(table: Table, name: str) -> None:
     """Add the property *name* to a table's last row."""
     row = table.rows[-1].cells[0].paragraphs[0].paragraph_format.element.getparent().getparent()
-    row.get_or_add_trPr().append(element(name))
+    row.get_or_add_trPr().append(create_xml_element(name))
 
 
 def _set_column_widths(table: Table, widths: Sequence[int]) -> None:

@@ -40,7 +40,7 @@ def blank_document() -> bytes:
     word: Word = Document()
     for rels in (word.part.rels, word.part.package.rels):
         for key in [
-            key for key, relationship in rels.items() if not _is_kept(relationship.reltype)
+            key for key, relationship in rels.items() if not _should_keep_part(relationship.reltype)
         ]:
             del rels[key]
     styles: Any = word.styles.element
@@ -63,7 +63,7 @@ def blank_document() -> bytes:
     return buffer.getvalue()
 
 
-def _is_kept(kind: str) -> bool:
+def _should_keep_part(kind: str) -> bool:
     return kind.rpartition("/")[2] in _KEPT_PARTS
 
 
@@ -73,10 +73,10 @@ def _set_font_and_language(word: Word) -> None:
     run = defaults.find(qn("w:rPr"))
     for child in list(run):
         run.remove(child)
-    run.append(element("w:rFonts", ascii=FONT, hAnsi=FONT, eastAsia=FONT, cs=FONT))
-    run.append(element("w:sz", val="26"))
-    run.append(element("w:szCs", val="26"))
-    run.append(element("w:lang", val="vi-VN", eastAsia="vi-VN"))
+    run.append(create_xml_element("w:rFonts", ascii=FONT, hAnsi=FONT, eastAsia=FONT, cs=FONT))
+    run.append(create_xml_element("w:sz", val="26"))
+    run.append(create_xml_element("w:szCs", val="26"))
+    run.append(create_xml_element("w:lang", val="vi-VN", eastAsia="vi-VN"))
     word.settings.element.find(qn("w:themeFontLang")).set(qn("w:val"), "vi-VN")
 
 
@@ -106,7 +106,7 @@ def _format_styles(word: Word) -> None:
     styles["Heading1"].font.all_caps = True
 
 
-def element(name: str, **values: str) -> Any:
+def create_xml_element(name: str, **values: str) -> Any:
     """Create a WordprocessingML element, for features that python-docx does not expose."""
     node: Any = OxmlElement(name)
     for key, value in values.items():

@@ -38,7 +38,7 @@ _MAX_DIGITS: Final = 15
 _FIGURE: Final = re.compile(r"-?(\d{1,3}(?:\.\d{3})+|\d+)(?:,(\d+))?")
 
 
-def to_workbook(paper: a.Paper, footing: Provenance) -> bytes:
+def to_workbook(paper: a.OfficialDocument, footing: Provenance) -> bytes:
     """Render a document as ``.xlsx``; the same arguments always give the same bytes."""
     buffer = io.BytesIO()
     book = xlsxwriter.Workbook(buffer, {"in_memory": True})
@@ -47,10 +47,10 @@ def to_workbook(paper: a.Paper, footing: Provenance) -> bytes:
     book.set_properties({"title": xml_safe(paper.title), "created": created})
     with_table = None
     for number, blocks in enumerate(_split_into_sheets(paper.blocks), 1):
-        sheet = _SheetWriter(book, f"Trang {number}", blocks, footing.mark)
+        sheet = _SheetWriter(book, f"Trang {number}", blocks, footing.sandbox_warning)
         for block in blocks:
-            sheet.draw(block)
-        sheet.end(footing.lines(paper.source))
+            sheet.append_block(block)
+        sheet.finish_sheet(footing.footer_lines(paper.source))
         if sheet.has_table:
             with_table = with_table or sheet
     if with_table:
@@ -94,12 +94,12 @@ class _SheetWriter:
             '&C&"Times New Roman,Regular"&10' + "\n".join(filter(None, (mark, "Trang &P/&N")))
         )
 
-    def draw(self, block: a.Block) -> None:
+    def append_block(self, block: a.Block) -> None:
         """Append *block* to the sheet."""
         match block:
             case a.Letterhead():
                 self._write_letterhead(block)
-            case a.Notice(text):
+            case a.DraftingInstruction(text):
                 self._write_paragraph(
                     text, font_size=11, italic=True, font_color=_RED, align="center"
                 )
@@ -120,11 +120,11 @@ class _SheetWriter:
                 self._write_paragraph(text, bold=True, align="center" if centred else "left")
             case a.Subheading(text):
                 self._write_paragraph(text, bold=True)
-            case a.Line(text, label):
+            case a.Paragraph(text, label):
                 self._write_paragraphs(xml_safe(f"{label} {text}" if label else text).split("\n"))
             case a.Note(text):
                 self._write_paragraph(text, font_size=10, italic=True)
-            case a.Items():
+            case a.BulletList():
                 self._write_paragraphs(block.lines)
             case a.CodeList(label, texts):
                 self._write_paragraphs((label, *texts))
@@ -139,7 +139,7 @@ class _SheetWriter:
             self._write_paragraph(a.RECIPIENTS, font_size=12, bold=True, italic=True)
             self._write_paragraphs(recipients, font_size=11)
 
-    def end(self, foot: Iterable[str]) -> None:
+    def finish_sheet(self, foot: Iterable[str]) -> None:
         """Add the footer lines and configure the print layout."""
         self._end_row(_GAP)
         self._write_paragraphs(foot, font_size=10, align="center")

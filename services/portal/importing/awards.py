@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.importing import units
 from services.portal.importing.cells import Cell, CellError, Problem
 from services.portal.importing.numbering import split_number
-from services.portal.importing.tables import NUMBER, Field
+from services.portal.importing.tables import NUMBER, ColumnSpec
 from thidua.excel.cells import CellFaultError, day_of
 from thidua.words.codes import Word
 
@@ -19,26 +19,26 @@ if TYPE_CHECKING:
     from services.portal.importing.tables import Row, Table
     from thidua.deciding.registry import Registry
 
-YEAR: Final = Field(
+YEAR: Final = ColumnSpec(
     "year", Word("Năm thành tích", "Year"), "nam, nam khen thuong, nam thanh tich, nam hoc, year"
 )
-TITLE: Final = Field(
+TITLE: Final = ColumnSpec(
     "title",
     Word("Danh hiệu, hình thức khen thưởng", "Award"),
     "danh hieu, hinh thuc khen thuong, danh hieu thi dua, hinh thuc, khen thuong, thanh tich, award",
     unlike="cap, co quan, quyet dinh",
 )
-DECISION: Final = Field(
+DECISION: Final = ColumnSpec(
     "decision",
     Word("Số quyết định", "Decision"),
     "so quyet dinh, so qd, quyet dinh, so ngay quyet dinh, so ngay, so hieu, so, decision",
 )
-DATE: Final = Field(
+DATE: Final = ColumnSpec(
     "date",
     Word("Ngày quyết định", "Date"),
     "ngay quyet dinh, ngay qd, ngay ky, ngay ban hanh, ngay, date",
 )
-ISSUER: Final = Field(
+ISSUER: Final = ColumnSpec(
     "issuer",
     Word("Cấp khen thưởng", "Conferred by"),
     "cap khen thuong, co quan ban hanh, co quan quyet dinh, cap quyet dinh, cap khen, nguoi ky, issuer",
@@ -63,16 +63,16 @@ class ListedAward(NamedTuple):
     cell: Cell
 
 
-class AwardsReading(NamedTuple):
+class ParsedAwards(NamedTuple):
     """The listed awards in order."""
 
     awards: list[ListedAward]
     problems: list[Problem]
 
 
-def read_awards(tables: Iterable[Table], registry: Registry) -> AwardsReading:
+def read_awards(tables: Iterable[Table], registry: Registry) -> ParsedAwards:
     """Read awards. A blank unit or year repeats the one above, and a row with only a year starts that year."""
-    reading, directory = AwardsReading([], []), units.UnitDirectory(registry)
+    reading, directory = ParsedAwards([], []), units.UnitDirectory(registry)
     for table in tables:
         years = {
             column: match[1]
@@ -84,11 +84,13 @@ def read_awards(tables: Iterable[Table], registry: Registry) -> AwardsReading:
         for row in table.rows(reading.problems):
             if row.is_total:
                 continue
-            if len(row.filled) == 1 and _YEAR.fullmatch(split_number(row.filled[0].line).text):
-                year = split_number(row.filled[0].line).text
+            if len(row.non_empty_cells) == 1 and _YEAR.fullmatch(
+                split_number(row.non_empty_cells[0].single_line_text).text
+            ):
+                year = split_number(row.non_empty_cells[0].single_line_text).text
                 continue
             unit_row = row if row.cell(units.NAME.key).text or unit_row is None else unit_row
-            year = row.cell(YEAR.key).line or year
+            year = row.cell(YEAR.key).single_line_text or year
             try:
                 for cell, of_year in _iter_awards_in_row(row, years, year, reading.problems):
                     unit = _find_unit(unit_row, registry, directory)
@@ -111,11 +113,11 @@ def _iter_awards_in_row(
 ) -> Iterator[tuple[Cell, str]]:
     """Yield each award that a row names, with its year as written."""
     if years:
-        cells = [(cell, years[cell.column]) for cell in row.filled if cell.column in years]
+        cells = [(cell, years[cell.column]) for cell in row.non_empty_cells if cell.column in years]
     else:
         cells = [(row.cell(TITLE.key, inherit=True), year)]
         if not cells[0][0].text:
-            problems.append(row.left_out())
+            problems.append(row.skipped_row_warning())
     for cell, of_year in cells:
         for text in re.split(r";|\n(?=[-+•A-ZĐ])", cell.text):
             if title := split_number(text.strip()).text.strip(" .-–"):
@@ -123,17 +125,17 @@ def _iter_awards_in_row(
 
 
 def _find_unit(row: Row, registry: Registry, directory: units.UnitDirectory) -> str:
-    cell, code = row.cell(units.NAME.key), units.given_code(row.cell(units.CODE.key))
-    named = directory.named(split_number(cell.line).text)
+    cell, code = row.cell(units.NAME.key), units.parse_unit_code(row.cell(units.CODE.key))
+    named = directory.find_codes_by_name(split_number(cell.single_line_text).text)
     if code in named or (code in registry.units and not named):
         return code
     if len(named) > 1:
-        raise CellError(units.ambiguous_unit(cell, named))
+        raise CellError(units.ambiguous_unit_error(cell, named))
     if not named:
         raise CellError(
             cell.error(
-                f"Sổ chưa có đơn vị “{cell.line}”. Hãy sửa tên cho khớp, hoặc nhập danh sách đơn vị trước.",
-                f"No unit is called “{cell.line}”. Correct the name, or import the list of units first.",
+                f"Sổ chưa có đơn vị “{cell.single_line_text}”. Hãy sửa tên cho khớp, hoặc nhập danh sách đơn vị trước.",
+                f"No unit is called “{cell.single_line_text}”. Correct the name, or import the list of units first.",
             )
         )
     return named[0]
@@ -145,16 +147,16 @@ def _read_award(row: Row, unit: str, title: Cell, year: str) -> ListedAward:
         message = ("Hãy ghi năm thành tích, ví dụ 2023.", "Give the award's year, such as 2023.")
         raise CellError(row.cell(YEAR.key).error(*message))
     decision_cell, day = row.cell(DECISION.key, inherit=True), row.cell(DATE.key, inherit=True)
-    decision = decision_cell.name()
+    decision = decision_cell.parse_name()
     if not day.text and (dated := _DATE_IN_DECISION.search(decision)):
         decision, day = decision.replace(dated[0], ""), decision_cell._replace(text=dated[1])
     try:
-        decided_on = day_of(day.line) if day.text else None
+        decided_on = day_of(day.single_line_text) if day.text else None
     except CellFaultError:
         message = (
             "Hãy ghi ngày/tháng/năm, ví dụ 15/01/2024.",
             "Write day/month/year, such as 15/01/2024.",
         )
         raise CellError(day.error(*message)) from None
-    issuer = row.cell(ISSUER.key, inherit=True).name()
-    return ListedAward(unit, int(match[1]), title.name(), decision, decided_on, issuer, title)
+    issuer = row.cell(ISSUER.key, inherit=True).parse_name()
+    return ListedAward(unit, int(match[1]), title.parse_name(), decision, decided_on, issuer, title)

@@ -32,7 +32,7 @@ class Grid(NamedTuple):
     hidden: tuple[int, ...] = ()
     caption: str | None = None
 
-    def text(self, row: int, column: int) -> str:
+    def cell_text(self, row: int, column: int) -> str:
         """Return a cell's text, which is empty outside the grid."""
         cells = self.rows[row] if row < len(self.rows) else ()
         return cells[column] if column < len(cells) else ""
@@ -69,7 +69,7 @@ class Cell(NamedTuple):
     column: int | None
 
     @property
-    def line(self) -> str:
+    def single_line_text(self) -> str:
         """The text on one line."""
         return self.text.replace("\n", " ")
 
@@ -95,7 +95,7 @@ class Cell(NamedTuple):
         """Return a warning at this cell."""
         return Problem(vi, en, self, is_error=False)
 
-    def name(self, limit: int = 300) -> str:
+    def parse_name(self, limit: int = 300) -> str:
         """Return the text on one line; raise ``CellError`` if it is too long or a formula failed."""
         self._check_formula()
         if len(self.text) > limit:
@@ -104,13 +104,13 @@ class Cell(NamedTuple):
                 f"Shorten it to {limit} characters.",
             )
             raise CellError(self.error(*message))
-        return self.line
+        return self.single_line_text
 
-    def number(self, digits: int = 5) -> Decimal | None:
+    def parse_number(self, digits: int = 5) -> Decimal | None:
         """Return a number with at most two decimals, or ``None`` for a blank; raise ``CellError`` for anything else."""
         self._check_formula()
-        text = _POINTS_WORDS.sub("", self.line.strip("() "))
-        if text in _BLANKS and self.line in _BLANKS:
+        text = _POINTS_WORDS.sub("", self.single_line_text.strip("() "))
+        if text in _BLANKS and self.single_line_text in _BLANKS:
             return None
         try:
             # Values have at most two decimals, so the dot in 1.000 separates thousands.
@@ -118,7 +118,7 @@ class Cell(NamedTuple):
         except CellFaultError:
             value = None
         if value is None or abs(value) >= 10**digits or value != round(value, 2):
-            given = quoted(self.line)
+            given = quoted(self.single_line_text)
             raise CellError(
                 self.error(
                     f"Không đọc được “{given}”. Hãy ghi một số, nhiều nhất hai chữ số thập phân, ví dụ 12,5.",
@@ -137,6 +137,6 @@ class Cell(NamedTuple):
             )
 
 
-def written(number: Decimal) -> str:
+def format_number(number: Decimal) -> str:
     """Format a number for a message, without trailing zeros and with a decimal comma."""
     return f"{number.normalize():f}".replace(".", ",")

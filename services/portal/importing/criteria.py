@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pydantic import ValidationError
 
-from services.portal.importing.cells import CellError, Problem, written
+from services.portal.importing.cells import CellError, Problem, format_number
 from services.portal.importing.numbering import BULLET, HEADING, Outline, split_number
-from services.portal.importing.tables import NUMBER, Field
+from services.portal.importing.tables import NUMBER, ColumnSpec
 from thidua.contracts.rulebook import CriterionV3
-from thidua.excel._layout import plain_words
+from thidua.excel._layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -25,13 +25,13 @@ if TYPE_CHECKING:
     from services.portal.importing.tables import Row, Table
 
 CODE: Final = NUMBER._replace(headings=f"ma tieu chi, ma so, ma, {NUMBER.headings}, code")
-NAME: Final = Field(
+NAME: Final = ColumnSpec(
     "name",
     Word("Tên tiêu chí", "Criterion"),
     "ten tieu chi, tieu chi, noi dung tieu chi, noi dung, noi dung thi dua, tieu chuan, tieu chi danh gia, chi tieu, criterion",
     required=True,
 )
-MAXIMUM: Final = Field(
+MAXIMUM: Final = ColumnSpec(
     "maximum",
     Word("Điểm tối đa", "Maximum points"),
     "diem toi da, diem chuan, thang diem, toi da, diem quy dinh, so diem, muc diem, diem, maximum, points",
@@ -39,7 +39,7 @@ MAXIMUM: Final = Field(
     unlike="tu cham, tu danh gia, tham dinh, cach, huong dan, diem tru, diem thuong, dat duoc",
     is_numeric=True,
 )
-GUIDANCE: Final = Field(
+GUIDANCE: Final = ColumnSpec(
     "guidance",
     Word("Hướng dẫn chấm", "Guidance"),
     "huong dan cham diem, huong dan cham, huong dan, cach cham diem, cach cham, cach tinh diem, cach tinh, "
@@ -60,7 +60,7 @@ PENALTY: Final = re.compile(r"(?:phan |cac )?diem (?:tru|phat)\b")
 _ZERO: Final = Decimal(0)
 
 
-class CriteriaReading(NamedTuple):
+class ParsedCriteria(NamedTuple):
     """The criteria of a scoring table, their total, and the limit on bonus points if the table has one."""
 
     criteria: tuple[CriterionV3, ...]
@@ -70,7 +70,7 @@ class CriteriaReading(NamedTuple):
 
 
 @dataclass
-class Item:
+class CriterionRow:
     """A row of a scoring table before its role in the outline is known."""
 
     row: Row
@@ -90,7 +90,7 @@ class CriteriaOutline:
 
     def __init__(self, tables: Iterable[Table]) -> None:
         self.problems: list[Problem] = []
-        self.items: list[Item] = []
+        self.items: list[CriterionRow] = []
         self.outline = Outline()
         self.totals: list[tuple[Row, int, tuple[Node, ...]]] = []
         for table in tables:
@@ -98,29 +98,37 @@ class CriteriaOutline:
                 if row.is_total:
                     self.totals.append((row, len(self.items), tuple(self.outline.path)))
                 else:
-                    self._add(row)
+                    self._add_row(row)
 
-    def _add(self, row: Row) -> None:
+    def _add_row(self, row: Row) -> None:
         name = row.cell(NAME.key).text
-        if not name and len(row.filled) == 1 and row.filled[0] != row.cell(GUIDANCE.key):
-            name = row.filled[0].text if row.filled[0] != row.cell(MAXIMUM.key) else ""
-        number = row.cell(CODE.key).line
+        if (
+            not name
+            and len(row.non_empty_cells) == 1
+            and row.non_empty_cells[0] != row.cell(GUIDANCE.key)
+        ):
+            name = (
+                row.non_empty_cells[0].text
+                if row.non_empty_cells[0] != row.cell(MAXIMUM.key)
+                else ""
+            )
+        number = row.cell(CODE.key).single_line_text
         parts, text = split_number(name, "" if number == name.replace("\n", " ") else number)
         title, *details = re.split(rf"\n(?=[{BULLET}+*•(])", text)
-        item = Item(row, title.replace("\n", " "), None, details)
+        item = CriterionRow(row, title.replace("\n", " "), None, details)
         item.guidance += filter(None, [row.cell(GUIDANCE.key, inherit=True).text])
         stated = _POINTS_IN_NAME.search(item.name)
         item.name = (item.name[: stated.start()] if stated else item.name).rstrip(":")
         try:
-            item.points = item.points_cell.number()
+            item.points = item.points_cell.parse_number()
             if item.points is None and stated:
-                item.points = item.points_cell._replace(text=stated[1] or stated[2]).number()
+                item.points = item.points_cell._replace(text=stated[1] or stated[2]).parse_number()
         except CellError:
             item.is_unreadable = True
-        is_extra = any(pattern.match(plain_words(item.name)) for pattern in (BONUS, PENALTY))
+        is_extra = any(pattern.match(normalise_words(item.name)) for pattern in (BONUS, PENALTY))
         is_heading = item.name.isupper() or is_extra
         is_continuation = not (parts or is_heading or item.is_unreadable) and item.points is None
-        if is_continuation and self.items and len(row.filled) > 1 and not item.name:
+        if is_continuation and self.items and len(row.non_empty_cells) > 1 and not item.name:
             self.items[-1].guidance += [
                 line for line in item.guidance if line not in self.items[-1].guidance
             ]
@@ -129,7 +137,7 @@ class CriteriaOutline:
         self.items.append(item)
 
 
-def read_criteria(tables: Iterable[Table]) -> CriteriaReading:
+def read_criteria(tables: Iterable[Table]) -> ParsedCriteria:
     """Read a scoring table, and check that every heading and total equals the sum of its criteria."""
     return _CriteriaReader(CriteriaOutline(tables)).read()
 
@@ -143,7 +151,7 @@ class _CriteriaReader:
         self._bonus: Decimal | None = None
         self._sums: dict[Node, Decimal] = {}
 
-    def read(self) -> CriteriaReading:
+    def read(self) -> ParsedCriteria:
         self._remove_bonus_and_penalties(self._root, 1)
         total = self._resolve_children(self._root)
         self._check_totals(total)
@@ -151,14 +159,14 @@ class _CriteriaReader:
         if not criteria and not any(problem.is_error for problem in self._problems):
             message = ("Không thấy tiêu chí nào có điểm.", "No criterion with points was found.")
             self._problems.append(Problem(*message))
-        return CriteriaReading(criteria, total, self._bonus, self._problems)
+        return ParsedCriteria(criteria, total, self._bonus, self._problems)
 
     def _remove_bonus_and_penalties(self, parent: Node, depth: int) -> None:
         """Take out the parts for bonus and penalty points, which are awarded separately and not self-scored."""
         for node in list(parent.children):
             item = self._items[node.key]
-            is_bonus = BONUS.match(plain_words(item.name)) is not None
-            if not is_bonus and not PENALTY.match(plain_words(item.name)):
+            is_bonus = BONUS.match(normalise_words(item.name)) is not None
+            if not is_bonus and not PENALTY.match(normalise_words(item.name)):
                 if depth and item.points is None:
                     self._remove_bonus_and_penalties(node, depth - 1)
                 continue
@@ -186,9 +194,9 @@ class _CriteriaReader:
                 target = kept[-1] if kept else parent
                 if target is self._root or node.style == HEADING:
                     rows = (self._items[other.key].row for other in (node, *node.walk()))
-                    self._problems += (row.left_out() for row in rows)
+                    self._problems += (row.skipped_row_warning() for row in rows)
                 else:
-                    self._fold_into_guidance(target, [node])
+                    self._merge_children_into_guidance(target, [node])
             else:
                 message = ("Tiêu chí này chưa có điểm tối đa.", "This criterion has no maximum.")
                 self._problems.append(item.points_cell.error(*message))
@@ -209,20 +217,20 @@ class _CriteriaReader:
                         "The rows below are taken as this criterion's scoring levels and become its guidance.",
                     )
                 )
-            self._fold_into_guidance(node, node.children)
+            self._merge_children_into_guidance(node, node.children)
             node.children = []
         errors = sum(problem.is_error for problem in self._problems)
         below = self._resolve_children(node)
         if item.is_unreadable:
             try:
-                item.points_cell.number()
+                item.points_cell.parse_number()
             except CellError as error:
                 self._problems.append(error.problem)
         if item.points is None:
             return below
         is_sum_known = errors == sum(problem.is_error for problem in self._problems)
         if node.children and below != item.points and is_sum_known:
-            self._problems.append(_wrong_sum(item.points_cell, item.points, below))
+            self._problems.append(_wrong_sum_error(item.points_cell, item.points, below))
         if item.points < 0:
             message = ("Điểm tối đa không được âm.", "A maximum cannot be negative.")
             self._problems.append(item.points_cell.error(*message))
@@ -238,10 +246,12 @@ class _CriteriaReader:
         is_unreadable = any(self._items[child.key].is_unreadable for child in node.children)
         return not given or (max(given) == maximum and (parts != maximum or is_unreadable))
 
-    def _fold_into_guidance(self, target: Node, nodes: Iterable[Node]) -> None:
+    def _merge_children_into_guidance(self, target: Node, nodes: Iterable[Node]) -> None:
         for node in nodes:
             for item in (self._items[other.key] for other in (node, *node.walk())):
-                points = item.points_cell.line or (written(item.points) if item.points else "")
+                points = item.points_cell.single_line_text or (
+                    format_number(item.points) if item.points else ""
+                )
                 lines = self._items[target.key].guidance
                 lines.append(f"- {item.name}: {points}" if points else f"- {item.name}")
                 lines += [line for line in item.guidance if line not in lines]
@@ -253,9 +263,9 @@ class _CriteriaReader:
         for row, position, path in self._source.totals:
             cell = row.cell(MAXIMUM.key)
             try:
-                stated = cell.number()
+                stated = cell.parse_number()
             except CellError:
-                self._problems.append(row.left_out())
+                self._problems.append(row.skipped_row_warning())
                 continue
             so_far = sum((self._sums[node] for node in leaves if node.key < position), _ZERO)
             possible = {
@@ -266,7 +276,7 @@ class _CriteriaReader:
                 *map(self._sums.get, path),
             }
             if stated is not None and stated not in possible:
-                self._problems.append(_wrong_sum(cell, stated, so_far))
+                self._problems.append(_wrong_sum_error(cell, stated, so_far))
 
     def _iter_criteria(self) -> Iterator[CriterionV3]:
         """Yield the criteria in order. A top-level heading becomes the section title of the first one below it."""
@@ -302,11 +312,13 @@ class _CriteriaReader:
                     guidance=guidance or None,
                 )
             except ValidationError as error:
-                self._problems.append(_invalid_criterion(item, str(error.errors()[0]["loc"][0])))
+                self._problems.append(
+                    _invalid_criterion_error(item, str(error.errors()[0]["loc"][0]))
+                )
             section = None
 
 
-def _invalid_criterion(item: Item, attribute: str) -> Problem:
+def _invalid_criterion_error(item: CriterionRow, attribute: str) -> Problem:
     if attribute == "name_vi":
         return item.row.cell(NAME.key).error("Thiếu tên tiêu chí.", "The criterion has no name.")
     if attribute == "guidance":
@@ -320,8 +332,8 @@ def _invalid_criterion(item: Item, attribute: str) -> Problem:
     )
 
 
-def _wrong_sum(cell: Cell, stated: Decimal, actual: Decimal) -> Problem:
+def _wrong_sum_error(cell: Cell, stated: Decimal, actual: Decimal) -> Problem:
     return cell.error(
-        f"Ghi {written(stated)} điểm, nhưng các tiêu chí cộng lại được {written(actual)}. Hãy sửa trong tệp rồi chọn lại.",
+        f"Ghi {format_number(stated)} điểm, nhưng các tiêu chí cộng lại được {format_number(actual)}. Hãy sửa trong tệp rồi chọn lại.",
         f"It says {stated.normalize():f} points, but the criteria add up to {actual.normalize():f}. Correct the file and choose it again.",
     )

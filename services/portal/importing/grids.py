@@ -8,7 +8,7 @@ from datetime import date
 from typing import TYPE_CHECKING, Final
 
 from services.portal.importing.cells import UNCALCULATED, Grid
-from services.portal.importing.word_tables import DOCUMENT_PART, word_grids
+from services.portal.importing.word_tables import DOCUMENT_PART, read_word_tables
 from thidua.excel import xls
 from thidua.excel.book import open_book
 from thidua.excel.cells import CellFaultError, Shown, exact
@@ -32,7 +32,7 @@ def parse_grids(raw: bytes) -> tuple[Grid, ...]:
     Raise ``WorkbookError`` if the file cannot be read or exceeds the limits of :mod:`thidua.excel`.
     """
     if bounded(raw).startswith(b"PK") and DOCUMENT_PART in (parts := unpacked(raw)):
-        grids = word_grids(parts)
+        grids = read_word_tables(parts)
     elif raw.startswith(b"PK") or xls.is_xls(raw):
         grids = [_sheet_grid(sheet) for sheet in open_book(raw).sheets if not sheet.hidden]
     else:

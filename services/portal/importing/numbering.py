@@ -26,7 +26,7 @@ HEADING: Final = "heading"
 """The style of an unnumbered row in capitals, which outranks every number."""
 
 
-def roman(number: int) -> str:
+def to_roman_numeral(number: int) -> str:
     """Return a small number in Roman numerals."""
     text = ""
     for value, numeral in _NUMERALS:
@@ -35,14 +35,14 @@ def roman(number: int) -> str:
     return text
 
 
-class Numbered(NamedTuple):
+class NumberedText(NamedTuple):
     """A text and the parts of its number, such as ``("1", "2")``. A bullet is its own number."""
 
     parts: tuple[str, ...]
     text: str
 
 
-def split_number(text: str, number: str = "") -> Numbered:
+def split_number(text: str, number: str = "") -> NumberedText:
     """Separate a row's number from its text; the number is in its own cell or leads the text."""
     match = _ALONE.fullmatch(number)
     if match is None:
@@ -51,8 +51,8 @@ def split_number(text: str, number: str = "") -> Numbered:
         match = _LEADING.match(text)
         text = text[match.end() :] if match else text
     if match is None:
-        return Numbered((), text)
-    return Numbered(tuple(re.split("[.,]", match[match.lastindex or 0])), text)
+        return NumberedText((), text)
+    return NumberedText(tuple(re.split("[.,]", match[match.lastindex or 0])), text)
 
 
 @dataclass(eq=False)
@@ -133,4 +133,7 @@ def _extends_parent_number(parent: Node, parts: tuple[str, ...]) -> bool:
     prefix = parts[: len(parent.written)]
     if not prefix or len(prefix) == len(parts):
         return False
-    return parent.written in {prefix, (roman(int(prefix[0])),) if prefix[0].isdecimal() else ()}
+    return parent.written in {
+        prefix,
+        (to_roman_numeral(int(prefix[0])),) if prefix[0].isdecimal() else (),
+    }

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from thidua.excel.workbook_rules import RulesOf
 
 
-class CheckedForm(NamedTuple):
+class FormValidationResult(NamedTuple):
     """A form's report, the names of the evidence files that it cites and, if it has errors, its annotated copy."""
 
     report: Report
@@ -52,12 +52,12 @@ def read_grids(raw: bytes) -> tuple[Grid, ...]:
     return result
 
 
-def check_task_form(raw: bytes, rules: Rules, unit: str | None) -> CheckedForm:
+def check_task_form(raw: bytes, rules: Rules, unit: str | None) -> FormValidationResult:
     """Validate a form against *rules*; the evidence files that it names are attached later."""
     return _run_check(raw, rules, unit, attach_later=True)
 
 
-def check_any_form(raw: bytes, known: RulesOf) -> CheckedForm:
+def check_any_form(raw: bytes, known: RulesOf) -> FormValidationResult:
     """Validate a form against the rules that it contains, or else those that *known* finds."""
     checked = _run_check(raw, None, None, attach_later=False)
     rules = None if checked.rules_needed is None else known(*checked.rules_needed)
@@ -66,12 +66,12 @@ def check_any_form(raw: bytes, known: RulesOf) -> CheckedForm:
 
 def _run_check(
     raw: bytes, rules: Rules | None, unit: str | None, *, attach_later: bool
-) -> CheckedForm:
+) -> FormValidationResult:
     with limits_as_workbook_errors():
         try:
             return PARSERS.run(_check_form, raw, rules, unit, attach_later)
         except ParserLimitError as error:
-            if not isinstance(error.partial, CheckedForm):
+            if not isinstance(error.partial, FormValidationResult):
                 raise
             # Only the annotated copy is missing; the page still lists the errors.
             return error.partial
@@ -86,7 +86,7 @@ def _parse_grids(raw: bytes) -> tuple[Grid, ...] | Fault:
 
 def _check_form(
     raw: bytes, rules: Rules | None, unit: str | None, attach_later: bool
-) -> Generator[CheckedForm, None, None]:
+) -> Generator[FormValidationResult, None, None]:
     names: dict[str, None] = {}
     needed: list[tuple[Kind, str | None]] = []
 
@@ -101,7 +101,9 @@ def _check_form(
         files=collect_name if attach_later else nowhere,
         known=lambda kind, cycle: needed.append((kind, cycle)),
     )
-    checked = CheckedForm(replace(report, clean=None), tuple(names), None, next(iter(needed), None))
+    checked = FormValidationResult(
+        replace(report, clean=None), tuple(names), None, next(iter(needed), None)
+    )
     yield checked
     if report.faults and report.clean is not None:
         from thidua.excel.marking import marked  # noqa: PLC0415 - only the subprocess needs openpyxl

@@ -6,11 +6,16 @@ from collections import defaultdict
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.importing.cells import CellError, Problem, written
+from services.portal.importing.cells import CellError, Problem, format_number
 from services.portal.importing.criteria import BONUS, CODE, MAXIMUM, NAME, PENALTY, CriteriaOutline
-from services.portal.importing.tables import Field, find_tables, likely_tables, missing_columns
+from services.portal.importing.tables import (
+    ColumnSpec,
+    default_table_indexes,
+    find_tables,
+    missing_columns,
+)
 from thidua.contracts.rulebook import parents
-from thidua.excel._layout import plain_words
+from thidua.excel._layout import normalise_words
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -18,11 +23,11 @@ if TYPE_CHECKING:
     from decimal import Decimal
 
     from services.portal.importing.cells import Grid
-    from services.portal.importing.criteria import Item
+    from services.portal.importing.criteria import CriterionRow
     from services.portal.importing.numbering import Node
     from thidua.contracts.rulebook import ScoringTableV3
 
-SCORE: Final = Field(
+SCORE: Final = ColumnSpec(
     "score",
     Word("Điểm tự chấm", "Self-assessed points"),
     "diem tu cham, tu cham, don vi tu cham, diem tu danh gia, tu danh gia, diem dat duoc, diem dat, diem cham, diem, score, points",
@@ -30,7 +35,7 @@ SCORE: Final = Field(
     unlike="toi da, chuan, thang diem",
     is_numeric=True,
 )
-NOTE: Final = Field(
+NOTE: Final = ColumnSpec(
     "note", Word("Ghi chú", "Note"), "giai trinh, thuyet minh, minh chung, ghi chu, ly do, note"
 )
 _MAXIMUM: Final = MAXIMUM._replace(
@@ -42,7 +47,7 @@ FIELDS: Final = (CODE, NAME, _MAXIMUM, SCORE, NOTE)
 _NAME_KEY_LENGTH: Final = 200
 
 
-class ScoresReading(NamedTuple):
+class ParsedScores(NamedTuple):
     """Points and notes by criterion code. ``titles`` are the texts above the table, which usually name the unit."""
 
     points: dict[str, Decimal]
@@ -51,7 +56,7 @@ class ScoresReading(NamedTuple):
     problems: list[Problem]
 
 
-def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ScoresReading:
+def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ParsedScores:
     """
     Read the points of each criterion, found by its name or else by its number.
 
@@ -59,24 +64,26 @@ def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ScoresReading
     """
     found = find_tables(grids, FIELDS)
     if not found:
-        return ScoresReading(
+        return ParsedScores(
             {}, {}, [], [Problem("Tệp không có bảng nào.", "The file has no table.")]
         )
-    tables = [found[index] for index in likely_tables(found, FIELDS, one_sheet=True)]
+    tables = [found[index] for index in default_table_indexes(found, FIELDS, one_sheet=True)]
     titles = [text for table in tables for text in table.titles]
     # The numbers alone identify the criteria.
     needed = [SCORE] if CODE.key in tables[0].columns else FIELDS
     if missing := missing_columns(tables[0], needed):
-        return ScoresReading({}, {}, titles, missing)
+        return ParsedScores({}, {}, titles, missing)
     source = CriteriaOutline(tables)
-    reading = ScoresReading({}, {}, titles, source.problems)
+    reading = ParsedScores({}, {}, titles, source.problems)
     by_name = defaultdict(list)
     for criterion in scoring.criteria:
         by_name[_name_key(criterion.name_vi)].append(criterion.code)
     extras = {
         other
         for node in source.outline.root.walk()
-        if any(part.match(plain_words(source.items[node.key].name)) for part in (BONUS, PENALTY))
+        if any(
+            part.match(normalise_words(source.items[node.key].name)) for part in (BONUS, PENALTY)
+        )
         for other in (node, *node.walk())
     }
     levels: set[Node] = set()
@@ -89,7 +96,7 @@ def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ScoresReading
             _read_score(item, code, scoring, reading)
         elif code is None and item.row.cell(SCORE.key).text and not node.children:
             if node in extras or node in levels:
-                reading.problems.append(item.row.left_out())
+                reading.problems.append(item.row.skipped_row_warning())
             else:
                 reading.problems.append(
                     item.row.cell(NAME.key).error(
@@ -101,7 +108,7 @@ def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ScoresReading
 
 
 def _name_key(name: str) -> str:
-    return plain_words(shorten(name, _NAME_KEY_LENGTH, placeholder=""))
+    return normalise_words(shorten(name, _NAME_KEY_LENGTH, placeholder=""))
 
 
 def _find_criterion_code(
@@ -115,10 +122,12 @@ def _find_criterion_code(
     return next((code for code in candidates if code in {number, f"A.{number}"}), None)
 
 
-def _read_score(item: Item, code: str, scoring: ScoringTableV3, reading: ScoresReading) -> None:
+def _read_score(
+    item: CriterionRow, code: str, scoring: ScoringTableV3, reading: ParsedScores
+) -> None:
     cell, maximum = item.row.cell(SCORE.key), scoring.lines[code].maximum
     try:
-        points = cell.number()
+        points = cell.parse_number()
     except CellError as error:
         reading.problems.append(error.problem)
         return
@@ -130,14 +139,14 @@ def _read_score(item: Item, code: str, scoring: ScoringTableV3, reading: ScoresR
     elif item.points not in {None, maximum}:
         reading.problems.append(
             item.points_cell.error(
-                f"Tiêu chí {code} của cụm có điểm tối đa là {written(maximum)}. Tệp có thể theo bảng điểm khác.",
+                f"Tiêu chí {code} của cụm có điểm tối đa là {format_number(maximum)}. Tệp có thể theo bảng điểm khác.",
                 f"The maximum of criterion {code} is {maximum}. The file may follow another scoring table.",
             )
         )
     elif not 0 <= points <= maximum:
         reading.problems.append(
             cell.error(
-                f"Tiêu chí {code} được từ 0 đến {written(maximum)} điểm.",
+                f"Tiêu chí {code} được từ 0 đến {format_number(maximum)} điểm.",
                 f"Criterion {code} earns from 0 to {maximum} points.",
             )
         )

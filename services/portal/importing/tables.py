@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.importing.cells import Cell, Problem
-from thidua.excel._layout import is_note_row, is_signature_row, is_total_row, plain_words
+from thidua.excel._layout import is_note_row, is_signature_row, is_total_row, normalise_words
 from thidua.excel.faults import quoted
 from thidua.words.codes import Word
 
@@ -27,7 +27,7 @@ _NUMBER: Final = re.compile(r"[\d.,]+")
 _ROW_NUMBER: Final = re.compile(r"(?:[\d.]{1,8}|[IVX]{1,4}|[A-Za-zđ]|[-+])[.)]?")
 
 
-class Field(NamedTuple):
+class ColumnSpec(NamedTuple):
     """
     A kind of column that an import can use.
 
@@ -43,7 +43,9 @@ class Field(NamedTuple):
     is_numeric: bool = False
 
 
-NUMBER: Final = Field("number", Word("Số thứ tự", "Number"), "stt, tt, so tt, so thu tu, muc, no")
+NUMBER: Final = ColumnSpec(
+    "number", Word("Số thứ tự", "Number"), "stt, tt, so tt, so thu tu, muc, no"
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -60,12 +62,14 @@ class Row:
         if column is None:
             return Cell("", grid, self.index, None)
         top = (
-            self.table.merged_tops.get((self.index, column), self.index) if inherit else self.index
+            self.table.first_rows_of_merged_cells.get((self.index, column), self.index)
+            if inherit
+            else self.index
         )
-        return Cell(grid.text(top, column), grid, self.index, column)
+        return Cell(grid.cell_text(top, column), grid, self.index, column)
 
     @property
-    def filled(self) -> list[Cell]:
+    def non_empty_cells(self) -> list[Cell]:
         """The cells that have text."""
         grid = self.table.grid
         return [
@@ -74,9 +78,9 @@ class Row:
             if text
         ]
 
-    def left_out(self) -> Problem:
+    def skipped_row_warning(self) -> Problem:
         """Return the warning that this row was not imported."""
-        text = quoted(" | ".join(cell.line for cell in self.filled))
+        text = quoted(" | ".join(cell.single_line_text for cell in self.non_empty_cells))
         place = Cell("", self.table.grid, self.index, None)
         return place.warning(f"Bỏ qua “{text}”.", f"“{text}” is left out.")
 
@@ -96,7 +100,7 @@ class Table:
     columns: Mapping[str, int]
 
     @cached_property
-    def merged_tops(self) -> Mapping[tuple[int, int], int]:
+    def first_rows_of_merged_cells(self) -> Mapping[tuple[int, int], int]:
         """The first row of the merged area that covers a cell in the area's first column."""
         return {
             (row, left): top
@@ -126,12 +130,12 @@ class Table:
             is_signed = is_signed or is_signature_row(cells)
             row = Row(self, index, is_total_row(cells))
             if is_signed or index in hidden or is_note_row(cells):
-                problems.append(row.left_out())
+                problems.append(row.skipped_row_warning())
             else:
                 yield row
 
 
-def find_table(grid: Grid, fields: Sequence[Field]) -> Table:
+def find_table(grid: Grid, fields: Sequence[ColumnSpec]) -> Table:
     """Find the header that names most of *fields*; without one, guess the columns from their content."""
     width = max(map(len, grid.rows), default=0)
     best, best_score = None, (0, 0)
@@ -145,7 +149,7 @@ def find_table(grid: Grid, fields: Sequence[Field]) -> Table:
             min(len(scores), len(filled)) > 1 and not any(map(_NUMBER.fullmatch, filled))
         )
         if filled and is_plausible and (exact, len(scores)) > best_score:
-            first = top + height + _is_column_numbers(grid, top + height)
+            first = top + height + _is_column_number_row(grid, top + height)
             headings = tuple(" – ".join(texts) for texts in levels)
             columns = {key: column for key, (column, _) in scores.items()}
             best, best_score = Table(grid, top, first, headings, columns), (exact, len(scores))
@@ -153,7 +157,7 @@ def find_table(grid: Grid, fields: Sequence[Field]) -> Table:
     return replace(table, columns=_with_guessed_columns(table, fields))
 
 
-def find_tables(grids: Iterable[Grid], fields: Sequence[Field]) -> list[Table]:
+def find_tables(grids: Iterable[Grid], fields: Sequence[ColumnSpec]) -> list[Table]:
     """Find the table of each grid. A Word table without a header continues the one before it, if it is as wide."""
     tables: list[Table] = []
     for grid in grids:
@@ -167,8 +171,8 @@ def find_tables(grids: Iterable[Grid], fields: Sequence[Field]) -> list[Table]:
     return tables
 
 
-def likely_tables(
-    tables: Sequence[Table], fields: Sequence[Field], *, one_sheet: bool
+def default_table_indexes(
+    tables: Sequence[Table], fields: Sequence[ColumnSpec], *, one_sheet: bool
 ) -> list[int]:
     """Return the indexes of the tables to import unless the user chooses others."""
     required = {field.key for field in fields if field.required}
@@ -182,7 +186,7 @@ def likely_tables(
     return best[:1] if one_sheet and tables[best[0]].grid.caption is None else best
 
 
-def missing_columns(table: Table, fields: Iterable[Field]) -> list[Problem]:
+def missing_columns(table: Table, fields: Iterable[ColumnSpec]) -> list[Problem]:
     """Return an error for each required field that has no column."""
     return [
         Problem(
@@ -202,7 +206,7 @@ def _header_height(grid: Grid, top: int) -> int:
     # Text files have no merged cells, but a second header row fills the gaps of the first.
     upper, lower = grid.rows[top], grid.rows[top + 1] if top + 1 < len(grid.rows) else ()
     filled = [column for column, text in enumerate(lower) if text]
-    fills_gap = any(not grid.text(top, column) for column in filled)
+    fills_gap = any(not grid.cell_text(top, column) for column in filled)
     starts_later = any(upper[: filled[0]]) if filled else False
     has_numbers = any(_NUMBER.fullmatch(text) and len(text) < len("2000") for text in lower)
     is_second = sum(map(bool, upper)) > 1 and fills_gap and starts_later and not has_numbers
@@ -213,7 +217,7 @@ def _heading_levels(grid: Grid, top: int, height: int, width: int) -> list[list[
     """Return the heading texts above each column, from the top down."""
     levels: list[list[str]] = []
     for column in range(width):
-        texts = [grid.text(row, column).replace("\n", " ") for row in range(top, top + height)]
+        texts = [grid.cell_text(row, column).replace("\n", " ") for row in range(top, top + height)]
         if not texts[0] and any(texts) and levels:
             texts[0] = levels[-1][0] if len(levels[-1]) > 1 else ""
         levels.append([text for text in texts if text])
@@ -221,7 +225,7 @@ def _heading_levels(grid: Grid, top: int, height: int, width: int) -> list[list[
 
 
 def _assign_columns(
-    levels: Sequence[Sequence[str]], fields: Sequence[Field]
+    levels: Sequence[Sequence[str]], fields: Sequence[ColumnSpec]
 ) -> dict[str, tuple[int, int]]:
     """Return the column and score of each field that a heading names, giving the best matches first choice."""
     matches = sorted(
@@ -238,11 +242,11 @@ def _assign_columns(
     return assigned
 
 
-def _heading_score(texts: Sequence[str], field: Field) -> int:
+def _heading_score(texts: Sequence[str], field: ColumnSpec) -> int:
     if max(map(len, texts)) > _MAX_HEADING_LENGTH:
         return 0
     whole, last = (
-        plain_words(_IN_BRACKETS.sub(" ", text)) for text in (" ".join(texts), texts[-1])
+        normalise_words(_IN_BRACKETS.sub(" ", text)) for text in (" ".join(texts), texts[-1])
     )
     if any(f" {phrase} " in f" {whole} " for phrase in field.unlike.split(", ") if phrase):
         return 0
@@ -255,7 +259,7 @@ def _heading_score(texts: Sequence[str], field: Field) -> int:
     return max((len(phrase) + 50 * whole.startswith(phrase) for phrase in contained), default=0)
 
 
-def _is_column_numbers(grid: Grid, row: int) -> bool:
+def _is_column_number_row(grid: Grid, row: int) -> bool:
     """Return whether a row only labels the columns, as in ``A, B, (1), (2)``."""
     texts = [text for text in grid.rows[row] if text] if row < len(grid.rows) else []
     labels = [match[1] for text in texts if (match := _COLUMN_NUMBER.fullmatch(text))]
@@ -264,7 +268,7 @@ def _is_column_numbers(grid: Grid, row: int) -> bool:
     return len(labels) == len(texts) > 1 and labels[letters:] == counted
 
 
-def _with_guessed_columns(table: Table, fields: Sequence[Field]) -> Mapping[str, int]:
+def _with_guessed_columns(table: Table, fields: Sequence[ColumnSpec]) -> Mapping[str, int]:
     """Add the row numbers and the main text column if no heading names them; without a header, also the figures."""
     columns, body = dict(table.columns), table.grid.rows[table.first_row :]
     free = {
@@ -274,17 +278,17 @@ def _with_guessed_columns(table: Table, fields: Sequence[Field]) -> Mapping[str,
         and (texts := [row[column] for row in body if column < len(row) and row[column]])
     }
 
-    def is_mostly(pattern: re.Pattern[str], column: int) -> bool:
+    def most_cells_match(pattern: re.Pattern[str], column: int) -> bool:
         return sum(bool(pattern.fullmatch(text)) for text in free[column]) * 2 > len(free[column])
 
     first = min(free, default=None)
     if first is not None and NUMBER.key not in columns:
         is_leftmost = all(first < column for column in columns.values())
-        if is_leftmost and is_mostly(_ROW_NUMBER, first):
+        if is_leftmost and most_cells_match(_ROW_NUMBER, first):
             columns[NUMBER.key] = first
             del free[first]
     main = next(field for field in fields if field.required)
-    prose = [column for column in free if not is_mostly(_NUMBER, column)]
+    prose = [column for column in free if not most_cells_match(_NUMBER, column)]
     if main.key not in columns and prose:
         columns[main.key] = max(prose, key=lambda column: (len(free[column]), -column))
     figures = [column for column in free if column not in prose]

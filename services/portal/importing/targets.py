@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.importing.cells import CellError, Problem
 from services.portal.importing.numbering import split_number
-from services.portal.importing.tables import NUMBER, Field
+from services.portal.importing.tables import NUMBER, ColumnSpec
 from thidua.contracts.pledges import TargetV2
 from thidua.words.codes import Word
 
@@ -16,16 +16,16 @@ if TYPE_CHECKING:
 
     from services.portal.importing.tables import Row, Table
 
-NAME: Final = Field(
+NAME: Final = ColumnSpec(
     "name",
     Word("Tên chỉ tiêu", "Target"),
     "ten chi tieu, noi dung, noi dung chi tieu, chi tieu, chi tieu thi dua, noi dung thi dua, target",
     required=True,
 )
-MEASURE: Final = Field(
+MEASURE: Final = ColumnSpec(
     "measure", Word("Đơn vị tính", "Unit of measure"), "don vi tinh, dvt, don vi, measure"
 )
-VALUE: Final = Field(
+VALUE: Final = ColumnSpec(
     "value",
     Word("Mức phấn đấu", "Value"),
     "muc phan dau, phan dau, ke hoach, muc dang ky, dang ky, chi tieu giao, muc tieu, so luong, gia tri, chi tieu, muc, value",
@@ -46,25 +46,27 @@ _MAX_NAME: Final = 7000
 _FIGURE_DIGITS: Final = 15
 
 
-class TargetsReading(NamedTuple):
+class ParsedTargets(NamedTuple):
     """The targets in order, numbered from one."""
 
     targets: tuple[TargetV2, ...]
     problems: list[Problem]
 
 
-def read_targets(tables: Iterable[Table]) -> TargetsReading:
+def read_targets(tables: Iterable[Table]) -> ParsedTargets:
     """Read targets. A value is a minimum unless it or the name says otherwise, as in ``không quá 5``."""
     targets: list[TargetV2] = []
     problems: list[Problem] = []
     for table in tables:
         heading = ""
         for row in table.rows(problems):
-            parts, name = split_number(row.cell(NAME.key).line, row.cell(NUMBER.key).line)
+            parts, name = split_number(
+                row.cell(NAME.key).single_line_text, row.cell(NUMBER.key).single_line_text
+            )
             is_detail = bool(parts) and (parts[0].islower() or not parts[0].isalnum())
             heading = heading if is_detail else name.rstrip(":")
             if row.is_total or not row.cell(VALUE.key).text:
-                problems.append(row.left_out())
+                problems.append(row.skipped_row_warning())
                 continue
             try:
                 # "- Quốc tế" means nothing without the line above it.
@@ -76,23 +78,23 @@ def read_targets(tables: Iterable[Table]) -> TargetsReading:
         problems.append(
             Problem("Không thấy chỉ tiêu nào có số.", "No target with a value was found.")
         )
-    return TargetsReading(tuple(targets), problems)
+    return ParsedTargets(tuple(targets), problems)
 
 
 def _read_target(row: Row, name: str, number: int) -> TargetV2:
     cell, name_cell = row.cell(VALUE.key), row.cell(NAME.key)._replace(text=name)
-    match = _VALUE.fullmatch(cell.name())
-    value = cell._replace(text=match["number"]).number(_FIGURE_DIGITS) if match else None
+    match = _VALUE.fullmatch(cell.parse_name())
+    value = cell._replace(text=match["number"]).parse_number(_FIGURE_DIGITS) if match else None
     if match is None or value is None:
         raise CellError(
             cell.error(
-                f"Không đọc được “{cell.line}”. Hãy ghi một số, ví dụ 95% hoặc không quá 3.",
-                f"“{cell.line}” cannot be read. Write one number, such as 95% or at most 3.",
+                f"Không đọc được “{cell.single_line_text}”. Hãy ghi một số, ví dụ 95% hoặc không quá 3.",
+                f"“{cell.single_line_text}” cannot be read. Write one number, such as 95% or at most 3.",
             )
         )
     if not name:
         raise CellError(name_cell.error("Thiếu tên chỉ tiêu.", "The target has no name."))
-    measure = row.cell(MEASURE.key, inherit=True).name() or match["measure"]
+    measure = row.cell(MEASURE.key, inherit=True).parse_name() or match["measure"]
     if not measure:
         place = cell if row.cell(MEASURE.key).column is None else row.cell(MEASURE.key)
         message = ("Thiếu đơn vị tính, ví dụ % hoặc lượt.", "Add a unit of measure, such as %.")
@@ -100,7 +102,7 @@ def _read_target(row: Row, name: str, number: int) -> TargetV2:
     is_limit = match["most"] or match["down"] or re.search(r"không (?:vượt )?quá$", name)
     return TargetV2(
         target=f"chi-tieu-{number}",
-        name_vi=name_cell.name(_MAX_NAME),
+        name_vi=name_cell.parse_name(_MAX_NAME),
         measure=measure,
         value=value,
         sense="at-most" if is_limit else "at-least",

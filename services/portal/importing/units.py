@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.importing.cells import CellError, Problem
 from services.portal.importing.numbering import split_number
-from services.portal.importing.tables import NUMBER, Field
-from thidua.excel._layout import plain_words
+from services.portal.importing.tables import NUMBER, ColumnSpec
+from thidua.excel._layout import normalise_words
 from thidua.excel.wording import comparable, comparable_unit
 from thidua.words.codes import Word
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from services.portal.importing.tables import Row, Table
     from thidua.deciding.registry import Registry
 
-NAME: Final = Field(
+NAME: Final = ColumnSpec(
     "name",
     Word("Tên đơn vị", "Unit"),
     "ten don vi, don vi, ten co quan don vi, co quan don vi, don vi thanh vien, thanh vien, ten co quan, co quan, "
@@ -28,17 +28,17 @@ NAME: Final = Field(
     required=True,
     unlike="ma, viet tat, so luong, loai, truong don vi",
 )
-CODE: Final = Field(
+CODE: Final = ColumnSpec(
     "code",
     Word("Mã đơn vị", "Unit code"),
     "ma don vi, ma dinh danh, ma co quan, ma so, ma, code",
     unlike="cum, khoi, thue",
 )
-SHORT: Final = Field(
+SHORT: Final = ColumnSpec(
     "short", Word("Tên viết tắt", "Short name"), "ten viet tat, viet tat, ten ngan, short name"
 )
-KIND: Final = Field("kind", Word("Loại đơn vị", "Kind"), "loai don vi, loai hinh, loai, kind")
-CLUSTER: Final = Field(
+KIND: Final = ColumnSpec("kind", Word("Loại đơn vị", "Kind"), "loai don vi, loai hinh, loai, kind")
+CLUSTER: Final = ColumnSpec(
     "cluster",
     Word("Cụm, khối", "Cluster"),
     "ten cum, cum thi dua, cum khoi thi dua, khoi thi dua, cum khoi, ten khoi, thuoc cum, cum, khoi, cluster",
@@ -81,7 +81,7 @@ class ListedUnit(NamedTuple):
     cell: Cell
 
 
-class UnitsReading(NamedTuple):
+class ParsedUnits(NamedTuple):
     """The listed units in order, and the names of their clusters by code."""
 
     units: list[ListedUnit]
@@ -100,7 +100,7 @@ class UnitDirectory:
                 for text in (name.name_vi, name.short_vi):
                     self._codes.setdefault(name_key(text), {})[unit.code] = None
 
-    def named(self, name: str) -> list[str]:
+    def find_codes_by_name(self, name: str) -> list[str]:
         """Return the codes of the units with this name. Units that have ended count only if no other matches."""
         codes = list(self._codes.get(name_key(name), ()))
         return [code for code in codes if self._registry.units[code].ended is None] or codes
@@ -120,7 +120,7 @@ def short_name(name: str) -> str:
 
 def derive_code(name: str, taken: Container[str]) -> str:
     """Return an unused code made of a name's words; its first words shrink to initials until it fits."""
-    words = plain_words(name).upper().split() or ["DV"]
+    words = normalise_words(name).upper().split() or ["DV"]
     stem = ""
     for shortened in range(len(words) + 1):
         initials = "".join(word if word.isdecimal() else word[0] for word in words[:shortened])
@@ -132,9 +132,9 @@ def derive_code(name: str, taken: Container[str]) -> str:
     return next(code for code in candidates if code not in taken and _CODE.fullmatch(code))
 
 
-def given_code(cell: Cell) -> str:
+def parse_unit_code(cell: Cell) -> str:
     """Return the code in a cell in the log's alphabet, or an empty string for a blank; raise ``CellError`` if it cannot be one."""
-    code = plain_words(cell.name()).upper().replace(" ", "-")
+    code = normalise_words(cell.parse_name()).upper().replace(" ", "-")
     if cell.text and not _CODE.fullmatch(code := code.zfill(2)):
         raise CellError(
             cell.error(
@@ -147,7 +147,7 @@ def given_code(cell: Cell) -> str:
 
 def read_units(
     tables: Iterable[Table], registry: Registry, taken: Collection[str], default_cluster: str = ""
-) -> UnitsReading:
+) -> ParsedUnits:
     """
     Read a list of units and recognise those that *registry* already has, by code or else by name.
 
@@ -162,7 +162,7 @@ def read_units(
     ]
     # Codes that the list gives must not be derived for an earlier row.
     reader.reserved |= {
-        plain_words(row.cell(CODE.key).text).upper().replace(" ", "-") for row, _, _ in lines
+        normalise_words(row.cell(CODE.key).text).upper().replace(" ", "-") for row, _, _ in lines
     }
     for row, cell, cluster in lines:
         try:
@@ -171,7 +171,7 @@ def read_units(
             reader.problems.append(error.problem)
     if not lines:
         reader.problems.append(Problem("Không thấy đơn vị nào.", "No unit was found."))
-    return UnitsReading(reader.units, reader.clusters, reader.problems)
+    return ParsedUnits(reader.units, reader.clusters, reader.problems)
 
 
 def _cluster_name(text: str) -> str:
@@ -193,25 +193,27 @@ def _iter_unit_rows(
     )
     cluster = default or _cluster_name(next(titled, ""))
     for row in table.rows(problems):
-        cell, number = row.cell(NAME.key), row.cell(NUMBER.key).line
+        cell, number = row.cell(NAME.key), row.cell(NUMBER.key).single_line_text
         if row.is_total:
             continue
         if own := row.cell(CLUSTER.key).text:
             cluster = _cluster_name(own)
-        parts, text = split_number(cell.line or row.filled[0].line, number)
+        parts, text = split_number(
+            cell.single_line_text or row.non_empty_cells[0].single_line_text, number
+        )
         is_roman = len(parts) == 1 and set(parts[0]) <= set("IVX")
         if not own and (is_roman or (_CLUSTER_NAME.match(text) and not number.isdecimal())):
             cluster = _cluster_name(text)
         elif cell.text:
-            for name in _names_in(cell.text, is_list=bool(own)):
+            for name in _split_unit_names(cell.text, is_list=bool(own)):
                 yield row, cell._replace(text=name), row.cell(CLUSTER.key)._replace(text=cluster)
         elif row.cell(CODE.key).text:
             problems.append(cell.error("Thiếu tên đơn vị.", "The unit has no name."))
-        elif not own and len(row.filled) > bool(number):
-            problems.append(row.left_out())
+        elif not own and len(row.non_empty_cells) > bool(number):
+            problems.append(row.skipped_row_warning())
 
 
-def _names_in(text: str, *, is_list: bool) -> list[str]:
+def _split_unit_names(text: str, *, is_list: bool) -> list[str]:
     """Return the names in a cell. Beside a cluster's name, one cell may list all of its members."""
     lines = text.split("\n")
     is_numbered = all(split_number(line).parts for line in lines)
@@ -239,9 +241,9 @@ class _UnitListReader:
         self._listed: dict[str, list[ListedUnit]] = {}
 
     def add(self, row: Row, cell: Cell, cluster_cell: Cell) -> None:
-        name, given = cell.name(), given_code(row.cell(CODE.key))
-        short = row.cell(SHORT.key).name() or short_name(name)
-        cluster = self._cluster_code(cluster_cell.name())
+        name, given = cell.parse_name(), parse_unit_code(row.cell(CODE.key))
+        short = row.cell(SHORT.key).parse_name() or short_name(name)
+        cluster = self._cluster_code(cluster_cell.parse_name())
         earlier = self._listed.setdefault(given or name_key(name), [])
         if earlier and given and name_key(earlier[0].name) != name_key(name):
             raise CellError(_duplicate_unit_problem(row.cell(CODE.key), earlier[0].cell))
@@ -260,12 +262,12 @@ class _UnitListReader:
         self.reserved.add(code)
         is_new = known is None and not earlier
         earlier.append(
-            ListedUnit(code, name, short, row.cell(KIND.key).name(), cluster, is_new, cell)
+            ListedUnit(code, name, short, row.cell(KIND.key).parse_name(), cluster, is_new, cell)
         )
         self.units.append(earlier[-1])
 
     def _registered_code(self, cell: Cell, code_cell: Cell) -> str | None:
-        named, code = self._directory.named(cell.line), code_cell.text
+        named, code = self._directory.find_codes_by_name(cell.single_line_text), code_cell.text
         if code in self._taken and code not in named:
             unit = self._registry.units.get(code)
             holder = unit.names[-1].name_vi if unit else code
@@ -285,7 +287,7 @@ class _UnitListReader:
                 )
             )
         elif len(named) > 1:
-            raise CellError(ambiguous_unit(cell, named))
+            raise CellError(ambiguous_unit_error(cell, named))
         return named[0] if named and not code else None
 
     def _cluster_code(self, name: str) -> str:
@@ -293,7 +295,7 @@ class _UnitListReader:
             return ""
         key = comparable(name)
         if key not in self._cluster_codes:
-            words = re.sub(r"\bthi dua\b|\bso\b(?= \d)", "", plain_words(name))
+            words = re.sub(r"\bthi dua\b|\bso\b(?= \d)", "", normalise_words(name))
             self._cluster_codes[key] = derive_code(words, self.reserved)
             self.reserved.add(self._cluster_codes[key])
         code = self._cluster_codes[key]
@@ -301,7 +303,7 @@ class _UnitListReader:
         return code
 
 
-def ambiguous_unit(cell: Cell, codes: Iterable[str]) -> Problem:
+def ambiguous_unit_error(cell: Cell, codes: Iterable[str]) -> Problem:
     """Return the error for a name that several registered units have."""
     listing = ", ".join(codes)
     return cell.error(
@@ -312,8 +314,8 @@ def ambiguous_unit(cell: Cell, codes: Iterable[str]) -> Problem:
 
 def _duplicate_unit_problem(cell: Cell, first: Cell) -> Problem:
     return cell.error(
-        f"“{cell.line}” đã có ở dòng {first.row + 1}. Hai đơn vị khác nhau cần khác tên hoặc khác mã; "
+        f"“{cell.single_line_text}” đã có ở dòng {first.row + 1}. Hai đơn vị khác nhau cần khác tên hoặc khác mã; "
         "một đơn vị thuộc hai cụm thì ghi cùng tên, cùng mã ở cột “Mã đơn vị”.",
-        f"“{cell.line}” is also in row {first.row + 1}. Two units need different names or codes; "
+        f"“{cell.single_line_text}” is also in row {first.row + 1}. Two units need different names or codes; "
         "for one unit in two clusters, repeat its name and its code in a column “Code”.",
     )

@@ -8,7 +8,7 @@ from xml.etree.ElementTree import Element, TreeBuilder
 from xml.parsers import expat
 
 from services.portal.importing.cells import Grid
-from services.portal.importing.numbering import roman
+from services.portal.importing.numbering import to_roman_numeral
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import MAX_COLUMNS, Bounds, parse_xml
 
@@ -23,7 +23,7 @@ _SPECIAL_CHARACTERS: Final = {"tab": " ", "br": "\n", "cr": "\n", "noBreakHyphen
 _NOT_DISPLAYED: Final = frozenset({"pPr", "del", "moveFrom", "drawing", "pict", "AlternateContent"})
 
 
-def word_grids(parts: Mapping[str, bytes]) -> list[Grid]:
+def read_word_tables(parts: Mapping[str, bytes]) -> list[Grid]:
     """Return the tables of an unpacked .docx file in order; raise ``WorkbookError`` if it exceeds the limits."""
     reader = _DocumentReader(parts)
     reader.read_blocks(_parse_xml(parts[DOCUMENT_PART]))
@@ -35,7 +35,7 @@ def _parse_xml(part: bytes) -> Element:
     builder, bounds, parser = TreeBuilder(), Bounds(), expat.ParserCreate()
     depth = 0
 
-    def start(name: str, attributes: dict[str, str]) -> None:
+    def on_start_element(name: str, attributes: dict[str, str]) -> None:
         nonlocal depth
         depth += 1
         if depth > _MAX_DEPTH:
@@ -45,12 +45,12 @@ def _parse_xml(part: bytes) -> Element:
             _local_name(name), {_local_name(key): value for key, value in attributes.items()}
         )
 
-    def end(name: str) -> None:
+    def on_end_element(name: str) -> None:
         nonlocal depth
         depth -= 1
         builder.end(_local_name(name))
 
-    parser.StartElementHandler, parser.EndElementHandler = start, end
+    parser.StartElementHandler, parser.EndElementHandler = on_start_element, on_end_element
     parser.CharacterDataHandler = builder.data
     parse_xml(part, parser)
     return builder.close()
@@ -103,7 +103,7 @@ class _Numbering:
         self._counters: dict[str | None, dict[int, int]] = {}
         self._started: set[tuple[str | None, int]] = set()
 
-    def label(self, paragraph: Element) -> str:
+    def next_list_label(self, paragraph: Element) -> str:
         """Count a paragraph and return the number or bullet in front of it, if it has one."""
         properties = paragraph.find("pPr/numPr")
         style = self._styles.get(_attribute_value(paragraph, "pPr/pStyle"))
@@ -113,7 +113,7 @@ class _Numbering:
             _attribute_value(properties, "numId"),
             _integer_attribute(properties, "ilvl", 0),
         )
-        level = self._level(name, depth)
+        level = self._level_definition(name, depth)
         if level is None:
             return ""
         # Lists with one definition share their counters unless one of them restarts.
@@ -128,17 +128,19 @@ class _Numbering:
         if _attribute_value(level, "numFmt") == "bullet":
             return "-"
 
-        def number(match: re.Match[str]) -> str:
+        def format_counter(match: re.Match[str]) -> str:
             at = int(match[1]) - 1
-            shown = self._level(name, at)
+            shown = self._level_definition(name, at)
             style = (
                 "decimal" if level.find("isLgl") is not None else _attribute_value(shown, "numFmt")
             )
             return _format_number(counters.get(at, _integer_attribute(shown, "start", 1)), style)
 
-        return re.sub(r"%([1-9])", number, (_attribute_value(level, "lvlText") or "")[:_MAX_LABEL])
+        return re.sub(
+            r"%([1-9])", format_counter, (_attribute_value(level, "lvlText") or "")[:_MAX_LABEL]
+        )
 
-    def _level(self, name: str | None, depth: int) -> Element | None:
+    def _level_definition(self, name: str | None, depth: int) -> Element | None:
         if name not in self._definitions:
             return None
         override = self._overrides.get((name, str(depth)))
@@ -149,8 +151,8 @@ class _Numbering:
 def _format_number(number: int, style: str | None) -> str:
     letter = chr(ord("A") + (number - 1) % 26)
     return {
-        "upperRoman": roman(number),
-        "lowerRoman": roman(number).lower(),
+        "upperRoman": to_roman_numeral(number),
+        "lowerRoman": to_roman_numeral(number).lower(),
         "upperLetter": letter,
         "lowerLetter": letter.lower(),
         "none": "",
@@ -182,7 +184,7 @@ class _DocumentReader:
     def _paragraph_text(self, paragraph: Element) -> str:
         runs = _find_descendants(paragraph, "t", *_SPECIAL_CHARACTERS)
         text = "".join(_SPECIAL_CHARACTERS.get(run.tag) or run.text or "" for run in runs)
-        return f"{self._numbering.label(paragraph)} {text}".strip()
+        return f"{self._numbering.next_list_label(paragraph)} {text}".strip()
 
     def _read_table(self, table: Element, caption: str) -> None:
         rows: list[tuple[str, ...]] = []

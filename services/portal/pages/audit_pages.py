@@ -11,24 +11,24 @@ from fastapi.responses import HTMLResponse
 from services.archive.check_results import read_checks, status_indicators
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.desk.event_fields import cited_files, describe_event
-from services.portal.desk.submissions import desks_that_can_correct
+from services.portal.desk.submissions import publishers_that_can_correct
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.qr_codes import qr_code
-from services.portal.sealed_entries import sealed_entry
+from services.portal.sealed_entries import read_archived_entry_with_proof
 from services.reporting.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from services.reporting.projections import ALL
-from services.reporting.projections.corrections import corrections_of
+from services.reporting.projections.corrections import list_corrections
 from services.reporting.projections.parked import parked_entries
-from services.reporting.projections.refused import refused_at
-from services.reporting.projections.takedowns import takedowns_of
+from services.reporting.projections.refused import find_refused_event
+from services.reporting.projections.takedowns import read_entry_takedowns
 from services.reporting.projections.timeline import (
     entries_by_outcome,
     find_timeline_entry,
     timeline_entries,
-    timeline_entries_at,
+    timeline_entries_at_positions,
 )
 
 if TYPE_CHECKING:
@@ -47,13 +47,13 @@ def audit_pages(
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien/{position}")
-    def entry(position: given.Position) -> HTMLResponse:
-        with moments.reading() as read:
+    def entry_page(position: given.Position) -> HTMLResponse:
+        with moments.open_snapshot() as read:
             record = require_found(find_timeline_entry(read, position=position), position)
-            proven = sealed_entry(archive, position)
+            proven = read_archived_entry_with_proof(archive, position)
             signed = json.loads(proven.payload) if proven and proven.payload else None
             is_recorded = signed is not None and record.outcome == "recorded"
-            event = read.mask.payload(signed, position) if signed and is_recorded else None
+            event = read.mask.mask_payload(signed, position) if signed and is_recorded else None
             fields = (
                 describe_event(
                     record.type,
@@ -67,28 +67,30 @@ def audit_pages(
             )
             context: dict[str, Any] = {
                 "entry": record,
-                "desks": [] if read.is_earlier else desks_that_can_correct(record),
-                "refusal": refused_at(read, position),
+                "desks": [] if read.is_earlier else publishers_that_can_correct(record),
+                "refusal": find_refused_event(read, position),
                 "proven": proven,
                 "said": fields,
                 # The signed bytes would show what is withheld, or a refused event's text.
                 "shows_bytes": event == signed,
-                **takedowns_of(
+                **read_entry_takedowns(
                     read, record.subject, position, {file.sha256 for file in cited_files(fields)}
                 ),
             }
             source = f"/v1/timeline/{position}"
             path = f"/su-kien/{position}"
-            return renderer.page("entry.html", language, path, read, source=source, **context)
+            return renderer.render_page(
+                "entry.html", language, path, read, source=source, **context
+            )
 
     @routes.get("/dinh-chinh/{subject:path}")
-    def corrections(subject: Annotated[str, Path(pattern=given.SUBJECT)]) -> HTMLResponse:
-        with moments.reading() as read:
+    def corrections_page(subject: Annotated[str, Path(pattern=given.SUBJECT)]) -> HTMLResponse:
+        with moments.open_snapshot() as read:
             require_found(
                 next(iter(timeline_entries(read, subject=subject, most=1)), None), subject
             )
-            found = corrections_of(read, subject)
-            return renderer.page(
+            found = list_corrections(read, subject)
+            return renderer.render_page(
                 "corrections.html",
                 language,
                 f"/dinh-chinh/{subject}",
@@ -96,28 +98,28 @@ def audit_pages(
                 source=f"/v1/corrections?subject={subject}",
                 subject=subject,
                 corrections=found,
-                originals=timeline_entries_at(read, [item.original for item in found]),
+                originals=timeline_entries_at_positions(read, [item.original for item in found]),
             )
 
     @routes.get("/kiem-tra")
-    def audit() -> HTMLResponse:
+    def audit_page() -> HTMLResponse:
         checks, checkpoint = read_checks(archive.folder), archive.checkpoint()
         label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             is_long = read.position > LONG_LOG and not read.is_earlier
             are_shown = is_built_by_this_release(read) and not is_long
-            return renderer.page(
+            return renderer.render_page(
                 "audit.html",
                 language,
                 "/kiem-tra",
                 read,
                 source="/v1/checks",
-                figures=moments.figures.of(read)
+                figures=moments.figures.get_or_compute(read)
                 if are_shown
                 else FingerprintSnapshot(read.position, {}),
                 is_long=is_long,
                 called={model.name: (model.vi, model.en) for model in ALL},
-                gate=archive.gate(),
+                gate=archive.read_gate_state(),
                 checkpoint=checkpoint,
                 qr=qr_code(checkpoint.text, label) if checkpoint else None,
                 checks=checks,
@@ -127,12 +129,12 @@ def audit_pages(
             )
 
     @routes.get("/bien-nhan")
-    def receipt(
+    def receipt_page(
         hash: Annotated[str, Query(max_length=MAX_RECEIPT_LENGTH)] = "",  # noqa: A002 - the query parameter's name
     ) -> HTMLResponse:
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             checked = check_receipt(read, archive, hash) if hash.strip() else None
-            return renderer.page(
+            return renderer.render_page(
                 "receipt.html", language, "/bien-nhan", read, given=hash, checked=checked
             )
 

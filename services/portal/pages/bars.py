@@ -28,7 +28,7 @@ class Bar(NamedTuple):
     passed: bool
 
 
-def bars(figures: Iterable[Figure]) -> list[Bar]:
+def build_chart_bars(figures: Iterable[Figure]) -> list[Bar]:
     """Return the chart bars for *figures*, or no bars if a value is negative or all values are zero."""
     listed = list(figures)
     values = [Decimal(figure.value) for figure in listed]

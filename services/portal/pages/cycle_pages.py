@@ -8,46 +8,50 @@ from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
 from services.portal.documents.dossier import missing_documents
-from services.portal.pages.bars import Figure, bars
+from services.portal.pages.bars import Figure, build_chart_bars
 from services.portal.pages.ranking_chart import ranking_chart
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.progress import STEPS
-from services.reporting.projections.awards import awards_of
+from services.reporting.projections.awards import read_awards
 from services.reporting.projections.ballot_queries import (
     ballot_details,
-    ballots_of,
-    nominations_of,
+    list_ballots,
+    list_nominations,
 )
-from services.reporting.projections.board import board, reached_milestones
-from services.reporting.projections.classes import classes_of
-from services.reporting.projections.commendations import commendations_of
-from services.reporting.projections.conferences import conferences_of
-from services.reporting.projections.cycles import cycle_of, milestones_of
-from services.reporting.projections.dossiers import dossiers_of
-from services.reporting.projections.eligibility import eligibility
-from services.reporting.projections.examples import examples_of, filter_examples
-from services.reporting.projections.file_signatures import signature_findings_of
-from services.reporting.projections.inspections import inspections_of
+from services.reporting.projections.board import reached_milestones, read_progress_board
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.conferences import list_conferences
+from services.reporting.projections.cycles import find_cycle, list_milestones
+from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.eligibility import list_eligibility_results
+from services.reporting.projections.examples import filter_examples, list_good_practice_examples
+from services.reporting.projections.file_signatures import read_signature_findings
+from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.leadership import acting_officers
-from services.reporting.projections.officers import officers_of
+from services.reporting.projections.officers import read_officers
 from services.reporting.projections.outdated import outdated_results
-from services.reporting.projections.period_reports import period_reports_of
-from services.reporting.projections.pledge_queries import movement_launch, pledge
-from services.reporting.projections.ranking import ranking, ranking_versions
+from services.reporting.projections.period_reports import list_period_reports
+from services.reporting.projections.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.ranking import find_ranking, ranking_versions
 from services.reporting.projections.record_summary import record_summary
-from services.reporting.projections.records import records_of
-from services.reporting.projections.rules import conferring_bodies, rulebook
-from services.reporting.projections.score_queries import evidence_of, reports_of, scores
+from services.reporting.projections.records import read_paper_records
+from services.reporting.projections.rules import awarding_bodies_by_title, find_rulebook
+from services.reporting.projections.score_queries import (
+    list_evidence_files,
+    list_reports,
+    read_unit_scores,
+)
 from services.reporting.projections.secret_queries import upcoming_elections
-from services.reporting.projections.timeline import timeline_entries, timeline_entries_at
+from services.reporting.projections.timeline import timeline_entries, timeline_entries_at_positions
 from services.reporting.projections.tracker_search import (
     MIN_PREFIX_LENGTH,
     find_tracker,
     parse_tracker_prefix,
 )
-from services.reporting.projections.unit_queries import unit as unit_of
+from services.reporting.projections.unit_queries import find_unit
 from services.reporting.snapshot import ReadSnapshot
 from services.reporting.stages import cycle_stages
 
@@ -81,9 +85,9 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
         source: str,
         load_context: Callable[[ReadSnapshot], dict[str, Any]],
     ) -> HTMLResponse:
-        with moments.reading() as read:
-            of_year = require_found(cycle_of(read, cycle), cycle)
-            return renderer.page(
+        with moments.open_snapshot() as read:
+            of_year = require_found(find_cycle(read, cycle), cycle)
+            return renderer.render_page(
                 template,
                 language,
                 f"/nam/{cycle}{suffix}",
@@ -99,7 +103,11 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
     @routes.get(f"{YEAR}/nhap-thay")
     def records_page(cycle: given.Cycle) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
-            return {"entries": list(timeline_entries_at(read, records_of(read, cycle)).values())}
+            return {
+                "entries": list(
+                    timeline_entries_at_positions(read, read_paper_records(read, cycle)).values()
+                )
+            }
 
         return render_cycle_page(
             "record_list.html", cycle, "/nhap-thay", "/records", query_page_data
@@ -132,8 +140,8 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
     @routes.get(YEAR)
     def board_page(cycle: given.Cycle) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
-            of_units, passed = board(read, cycle), milestones_of(read, cycle)
-            year = cycle_of(read, cycle)
+            of_units, passed = read_progress_board(read, cycle), list_milestones(read, cycle)
+            year = find_cycle(read, cycle)
             return {
                 "board": of_units,
                 "steps": STEPS,
@@ -141,11 +149,11 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
                 "year_stages": cycle_stages(
                     of_units, reached_milestones(read, cycle), closed=bool(year and year.closed)
                 ),
-                "ballots": ballots_of(read, cycle),
-                "awards": awards_of(read, cycle).rows,
-                "officers": officers_of(read, cycle),
+                "ballots": list_ballots(read, cycle),
+                "awards": read_awards(read, cycle).rows,
+                "officers": read_officers(read, cycle),
                 "led": acting_officers(read, cycle),
-                "launch": movement_launch(read, cycle),
+                "launch": find_campaign_launch(read, cycle),
                 "latest": timeline_entries(read, subject=cycle, most=RECENT_EVENTS_SHOWN),
             }
 
@@ -154,20 +162,20 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
     @routes.get(f"{YEAR}/xep-hang")
     def ranking_page(cycle: given.Cycle, version: given.Version = None) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
-            found_ranking = ranking(read, cycle, version)
+            found_ranking = find_ranking(read, cycle, version)
             if version is not None:
                 require_found(found_ranking, version)
             versions = ranking_versions(read, cycle)
-            rules = rulebook(read, cycle, found_ranking.rulebook) if found_ranking else None
+            rules = find_rulebook(read, cycle, found_ranking.rulebook) if found_ranking else None
             lines = found_ranking.rows if found_ranking else []
             return {
                 "ranking": found_ranking,
                 "chart": ranking_chart(lines),
                 "versions": versions,
                 "table": rules.rules.scoring if rules else None,
-                "replaced": found_ranking and ranking(read, cycle, found_ranking.version - 1),
-                "classes": classes_of(read, cycle, version),
-                "eligibility": eligibility(read, cycle),
+                "replaced": found_ranking and find_ranking(read, cycle, found_ranking.version - 1),
+                "classes": read_performance_classes(read, cycle, version),
+                "eligibility": list_eligibility_results(read, cycle),
             }
 
         return render_cycle_page("ranking.html", cycle, "/xep-hang", "/ranking", query_page_data)
@@ -175,35 +183,37 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
     @routes.get(f"{YEAR}/don-vi/{{code}}")
     def unit_page(cycle: given.Cycle, code: given.Code) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
-            require_found(unit_of(read, code), code)
-            ranked = ranking(read, cycle)
+            require_found(find_unit(read, code), code)
+            ranked = find_ranking(read, cycle)
             lines = ranked.rows if ranked else []
-            rules = rulebook(read, cycle)
+            rules = find_rulebook(read, cycle)
             criteria = rules.rules.scoring.criteria if rules else ()
-            sent = (item for item in dossiers_of(read, cycle) if item.unit == code)
-            classes = classes_of(read, cycle)
+            sent = (item for item in list_dossiers(read, cycle) if item.unit == code)
+            classes = read_performance_classes(read, cycle)
             return {
                 "code": code,
                 "missing": _missing_documents(read, cycle, sent).get(code),
                 "line": next((line for line in lines if line.unit == code), None),
                 "ranking": ranked,
-                "classed": classes.of(code) if classes else None,
-                "scores": scores(read, cycle, code),
+                "classed": classes.class_for_unit(code) if classes else None,
+                "scores": read_unit_scores(read, cycle, code),
                 "criteria": {item.code: item for item in criteria},
                 "table": rules.rules.scoring if rules else None,
-                "reports": reports_of(read, cycle, code),
+                "reports": list_reports(read, cycle, code),
                 "examples": [
                     item
-                    for item in examples_of(read, cycle)
+                    for item in list_good_practice_examples(read, cycle)
                     if code in (item.unit, *(each["unit"] for each in item.adopted))
                 ],
-                "periodic": period_reports_of(read, cycle, code),
-                "evidence": evidence_of(read, cycle, code),
-                "signatures": signature_findings_of(read, cycle),
-                "row": next((r for r in board(read, cycle).rows if r.unit == code), None),
-                "awards": [item for item in awards_of(read, cycle).rows if item.unit == code],
+                "periodic": list_period_reports(read, cycle, code),
+                "evidence": list_evidence_files(read, cycle, code),
+                "signatures": read_signature_findings(read, cycle),
+                "row": next(
+                    (r for r in read_progress_board(read, cycle).rows if r.unit == code), None
+                ),
+                "awards": [item for item in read_awards(read, cycle).rows if item.unit == code],
                 "commendations": [
-                    item for item in commendations_of(read, cycle) if item.unit == code
+                    item for item in list_commendations(read, cycle) if item.unit == code
                 ],
             }
 
@@ -214,10 +224,10 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
     @routes.get(f"{YEAR}/giao-uoc")
     def pledge_page(cycle: given.Cycle) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
-            signed = pledge(read, cycle)
+            signed = find_pledge(read, cycle)
             targets = signed.targets if signed else []
             drawn = {
-                item.target: bars(
+                item.target: build_chart_bars(
                     Figure(r.unit, r.counted, item.value, r.met) for r in item.results
                 )
                 for item in targets
@@ -231,7 +241,7 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
         cycle: given.Cycle, field: given.FilterText = None, place: given.FilterText = None
     ) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
-            every = examples_of(read, cycle)
+            every = list_good_practice_examples(read, cycle)
             return {
                 "examples": filter_examples(every, field, place),
                 "fields": sorted({item.field for item in every}),
@@ -248,7 +258,7 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
             cycle,
             "/kiem-tra",
             "/inspections",
-            lambda read: {"inspections": inspections_of(read, cycle)},
+            lambda read: {"inspections": list_inspections(read, cycle)},
         )
 
 
@@ -257,10 +267,10 @@ def _add_award_pages(routes: APIRouter, render_cycle_page: Show) -> None:
     def ballots_page(cycle: given.Cycle) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             return {
-                "ballots": ballots_of(read, cycle),
-                "conferences": conferences_of(read, cycle),
+                "ballots": list_ballots(read, cycle),
+                "conferences": list_conferences(read, cycle),
                 "led": acting_officers(read, cycle),
-                "nominations": nominations_of(read, cycle),
+                "nominations": list_nominations(read, cycle),
                 "ahead": upcoming_elections(read, cycle),
             }
 
@@ -279,8 +289,8 @@ def _add_award_pages(routes: APIRouter, render_cycle_page: Show) -> None:
             item = full.ballot
             votes = {code: item.marks.get(code, {}).get("yes", 0) for code in item.nominees}
             needed = None if item.needed is None or item.tie_round else str(item.needed)
-            drawn = bars(
-                Figure(code, str(given), needed, item.outcome_of(code) == "passed")
+            drawn = build_chart_bars(
+                Figure(code, str(given), needed, item.nominee_outcome(code) == "passed")
                 for code, given in votes.items()
             )
             context = {"full": full, "drawn": drawn}
@@ -298,22 +308,24 @@ def _add_award_pages(routes: APIRouter, render_cycle_page: Show) -> None:
             "/khen-thuong",
             "/awards",
             lambda read: {
-                "awards": awards_of(read, cycle),
-                "commendations": commendations_of(read, cycle),
-                "conferred_by": conferring_bodies(read, cycle),
+                "awards": read_awards(read, cycle),
+                "commendations": list_commendations(read, cycle),
+                "conferred_by": awarding_bodies_by_title(read, cycle),
             },
         )
 
     @routes.get(f"{YEAR}/ho-so")
     def dossiers_page(cycle: given.Cycle) -> HTMLResponse:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
-            sent = dossiers_of(read, cycle)
-            proposed = {item.unit for item in awards_of(read, cycle).rows if item.proposal_position}
+            sent = list_dossiers(read, cycle)
+            proposed = {
+                item.unit for item in read_awards(read, cycle).rows if item.proposal_position
+            }
             return {
                 "dossiers": sent,
                 "missing": _missing_documents(read, cycle, sent),
                 "owing": sorted(proposed - {item.unit for item in sent}),
-                "signatures": signature_findings_of(read, cycle),
+                "signatures": read_signature_findings(read, cycle),
             }
 
         return render_cycle_page("dossiers.html", cycle, "/ho-so", "/dossiers", query_page_data)

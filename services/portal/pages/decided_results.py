@@ -11,9 +11,9 @@ from services.portal.pages.home_page import CLUSTERS_PER_PAGE, YearFilter
 from services.portal.rendering.navigation import DECIDED_RESULTS
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.paging import PageNumber, paginate
-from services.reporting.projections.awards import awards, awards_of
+from services.reporting.projections.awards import awards, read_awards
 from services.reporting.projections.outdated import outdated_results
-from services.reporting.projections.ranking import ranking, rankings
+from services.reporting.projections.ranking import find_ranking, rankings
 
 if TYPE_CHECKING:
     from services.portal.history_cache import ReadModelProvider
@@ -42,13 +42,13 @@ def decided_results_page(
 
     @routes.get(DECIDED_RESULTS)
     def decided_results(year: YearFilter = "", page: PageNumber = 1) -> HTMLResponse:
-        with read_models.reading() as read:
+        with read_models.open_snapshot() as read:
             cycles = _cycles_with_decisions(read)
             years = sorted({cycle.rpartition("/")[2] for cycle in cycles}, reverse=True)
             year = year if year in years else next(iter(years), "")
             of_year = [cycle for cycle in cycles if cycle.endswith(f"/{year}")]
             shown = paginate(of_year, page, CLUSTERS_PER_PAGE)
-            return renderer.page(
+            return renderer.render_page(
                 "decided_results.html",
                 language,
                 DECIDED_RESULTS,
@@ -56,7 +56,7 @@ def decided_results_page(
                 years=years,
                 chosen_year=year,
                 page=shown,
-                results=[_decided_year(read, cycle) for cycle in shown.items],
+                results=[_build_decided_year(read, cycle) for cycle in shown.items],
             )
 
     return routes
@@ -68,15 +68,15 @@ def _cycles_with_decisions(read: ReadSnapshot) -> list[str]:
     return sorted(ranked | awarded)
 
 
-def _decided_year(read: ReadSnapshot, cycle: str) -> DecidedYear:
-    latest = ranking(read, cycle)
+def _build_decided_year(read: ReadSnapshot, cycle: str) -> DecidedYear:
+    latest = find_ranking(read, cycle)
     rows = latest.rows if latest and latest.approved and not latest.reopened else []
     return DecidedYear(
         cycle,
         [(row.rank, row.unit, row.total) for row in rows],
         [
             (award.award, award.unit, award.decision, award.decided_on)
-            for award in awards_of(read, cycle).rows
+            for award in read_awards(read, cycle).rows
             if award.state == "decided"
         ],
         is_under_review=not rows or bool(outdated_results(read, cycle)),

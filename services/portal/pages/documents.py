@@ -14,18 +14,18 @@ from services.portal.documents.papers import (
     DOCUMENT_KINDS,
     available_documents,
     build_document,
+    list_document_subjects,
     subject_labels,
-    subjects_of,
 )
-from services.portal.documents.provenance import provenance_at
+from services.portal.documents.provenance import provenance_at_position
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.qr_codes import qr_code
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.cycles import cycle_of
-from services.reporting.projections.file_signatures import signature_findings_of
-from services.reporting.projections.signed_papers import signed_papers_of
-from services.reporting.projections.unit_queries import names
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.file_signatures import read_signature_findings
+from services.reporting.projections.signed_papers import list_signed_documents
+from services.reporting.projections.unit_queries import get_name_lookup
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
@@ -61,14 +61,14 @@ def document_pages(
     routes = APIRouter()
     label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
 
-    def render(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
+    def render_document_page(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
         checkpoint = archive.checkpoint()
-        with read_models.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
+        with read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
             paper = require_found(
                 build_document(read, boxes, DOCUMENT_KINDS[kind], cycle, about), f"{kind}/{about}"
             )
-            return renderer.page(
+            return renderer.render_page(
                 "paper.html",
                 language,
                 path,
@@ -84,11 +84,13 @@ def document_pages(
             )
 
     @routes.get(f"/nam/{_YEAR}/van-ban")
-    def papers(cycle: given.Cycle) -> HTMLResponse:
-        with read_models.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
-            proposed = names(read).in_order({award.unit for award in awards_of(read, cycle).rows})
-            return renderer.page(
+    def document_list_page(cycle: given.Cycle) -> HTMLResponse:
+        with read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            proposed = get_name_lookup(read).sort_by_name(
+                {award.unit for award in read_awards(read, cycle).rows}
+            )
+            return renderer.render_page(
                 "papers.html",
                 language,
                 f"/nam/{cycle}/van-ban",
@@ -96,18 +98,18 @@ def document_pages(
                 cycle=cycle,
                 papers=list(available_documents(read, boxes, cycle)),
                 labels=subject_labels(read, boxes, cycle, language),
-                signed=signed_papers_of(read, cycle),
-                signatures=signature_findings_of(read, cycle),
+                signed=list_signed_documents(read, cycle),
+                signatures=read_signature_findings(read, cycle),
                 dossiers={unit: missing_documents(read, cycle, unit) for unit in proposed},
             )
 
     @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}")
     @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}.docx")
-    def paper_of_kind(request: Request, cycle: given.Cycle, kind: Paper) -> RedirectResponse:
+    def document_kind_page(request: Request, cycle: given.Cycle, kind: Paper) -> RedirectResponse:
         """Redirect to the year's only document of a kind, or to the list if it has several or none."""
-        with read_models.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
-            subjects = subjects_of(read, boxes, DOCUMENT_KINDS[kind], cycle)
+        with read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            subjects = list_document_subjects(read, boxes, DOCUMENT_KINDS[kind], cycle)
         base = f"{'/en' if language == 'en' else ''}/nam/{cycle}/van-ban"
         query = f"?{request.url.query}" if request.url.query else ""
         if len(subjects) == 1 and request.url.path.endswith(".docx"):
@@ -117,12 +119,14 @@ def document_pages(
         return RedirectResponse(f"{base}{query}#{kind}")
 
     @routes.get(_PAPER)
-    def paper(cycle: given.Cycle, kind: Paper, about: About) -> HTMLResponse:
-        return render(cycle, kind, about, f"/nam/{cycle}/van-ban/{kind}/{about}")
+    def document_page(cycle: given.Cycle, kind: Paper, about: About) -> HTMLResponse:
+        return render_document_page(cycle, kind, about, f"/nam/{cycle}/van-ban/{kind}/{about}")
 
     @routes.get(f"/nam/{_YEAR}/bo-phieu/{{ballot}}/bien-ban")
-    def minutes(cycle: given.Cycle, ballot: given.Slug) -> HTMLResponse:
-        return render(cycle, _COUNTING, ballot, f"/nam/{cycle}/bo-phieu/{ballot}/bien-ban")
+    def counting_minutes_page(cycle: given.Cycle, ballot: given.Slug) -> HTMLResponse:
+        return render_document_page(
+            cycle, _COUNTING, ballot, f"/nam/{cycle}/bo-phieu/{ballot}/bien-ban"
+        )
 
     return routes
 
@@ -134,10 +138,10 @@ def document_files(
     routes = APIRouter()
 
     @routes.get(f"{_PAPER}.{{ending:office_file}}")
-    def paper(cycle: given.Cycle, kind: Paper, about: About, ending: str) -> Response:
+    def download_document(cycle: given.Cycle, kind: Paper, about: About, ending: str) -> Response:
         document_kind, name = DOCUMENT_KINDS[kind], f"{kind}/{about}"
-        with read_models.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
+        with read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
             document = require_found(build_document(read, boxes, document_kind, cycle, about), name)
             footer = _build_footer(archive, read.position, sandbox=sandbox)
         require_found(ending in file_extensions(document_kind) or None, f"{name}.{ending}")
@@ -149,18 +153,18 @@ def document_files(
         )
 
     @routes.get(f"/nam/{_YEAR}/bo-phieu/{{ballot}}/bien-ban.docx")
-    def minutes(cycle: given.Cycle, ballot: given.Slug) -> Response:
-        return paper(cycle, _COUNTING, ballot, "docx")
+    def download_counting_minutes(cycle: given.Cycle, ballot: given.Slug) -> Response:
+        return download_document(cycle, _COUNTING, ballot, "docx")
 
     @routes.get(f"/nam/{_YEAR}/ho-so/{{code}}.zip")
-    def dossier(cycle: given.Cycle, code: given.Code) -> Response:
+    def download_dossier(cycle: given.Cycle, code: given.Code) -> Response:
         """
         Return the public files of a unit's award dossier.
 
         The workspace adds the unit's uploaded files for users whose key gives access to them.
         """
-        with read_models.reading() as read:
-            require_found(cycle_of(read, cycle), cycle)
+        with read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
             footer = _build_footer(archive, read.position, sandbox=sandbox)
             document = require_found(build_dossier(read, boxes, cycle, code, footer), code)
         headers = {"content-disposition": f'attachment; filename="{document.name}"'}
@@ -171,5 +175,7 @@ def document_files(
 
 def _build_footer(archive: SealedLog, position: int, *, sandbox: bool) -> Provenance:
     newest = archive.checkpoint()
-    files = archive.files(newest.size if newest else 0)
-    return provenance_at(files, newest.origin if newest else None, position, sandbox=sandbox)
+    files = archive.tile_folder(newest.size if newest else 0)
+    return provenance_at_position(
+        files, newest.origin if newest else None, position, sandbox=sandbox
+    )

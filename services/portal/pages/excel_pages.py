@@ -19,7 +19,7 @@ from services.portal.desk.excel_files import (
     data_url,
 )
 from services.portal.desk.excel_rules import form_rules
-from services.portal.importing.parsers import CheckedForm, check_any_form
+from services.portal.importing.parsers import FormValidationResult, check_any_form
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.cycles import all_cycles
@@ -44,15 +44,15 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
     routes = APIRouter()
     reader = WorkbookReader()
 
-    def page(status: int = 200, number: int = 1, **given: Any) -> HTMLResponse:
-        with moments.reading() as read:
+    def render_page(status: int = 200, number: int = 1, **given: Any) -> HTMLResponse:
+        with moments.open_snapshot() as read:
             opened = [item.cycle for item in all_cycles(read) if item.opened]
             cycles = paginate(opened, number, _CYCLES_PER_PAGE)
             offered = {
                 cycle: [FORMS[kind] for kind in KINDS if form_rules(read, kind, cycle)]
                 for cycle in cycles.items
             }
-            response = renderer.page(
+            response = renderer.render_page(
                 "excel.html",
                 language,
                 PATH,
@@ -66,30 +66,30 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
         response.status_code = status
         return response
 
-    def known(kind: Kind, cycle: str | None) -> Rules | None:
-        with moments.reading() as read:
+    def load_form_rules(kind: Kind, cycle: str | None) -> Rules | None:
+        with moments.open_snapshot() as read:
             return form_rules(read, kind, cycle) if cycle else None
 
     @routes.get(PATH)
-    def upload(number: PageNumber = 1) -> HTMLResponse:
-        return page(number=number)
+    def upload_page(number: PageNumber = 1) -> HTMLResponse:
+        return render_page(number=number)
 
     @routes.post(PATH)
-    async def checked(request: Request) -> HTMLResponse:
+    async def check_uploaded_workbook(request: Request) -> HTMLResponse:
         try:
-            form = await reader.read(request, partial(check_any_form, known=known))
+            form = await reader.read(request, partial(check_any_form, known=load_form_rules))
         except WorkbookError as error:
             report = Report((error.fault,))
-            return page(HTTP_STATUS_BY_ERROR.get(error.fault.code, 408), report=report)
+            return render_page(HTTP_STATUS_BY_ERROR.get(error.fault.code, 408), report=report)
         files = await asyncio.to_thread(_download_urls, form)
-        return page(422 if form.report.faults else 200, report=form.report, files=files)
+        return render_page(422 if form.report.faults else 200, report=form.report, files=files)
 
     @routes.get(PATH + "/mau/{kind}/{authority}/{cluster}/{year}")
-    def form(kind: str, authority: str, cluster: str, year: str) -> Response:
+    def download_blank_form(kind: str, authority: str, cluster: str, year: str) -> Response:
         from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         item = require_found(form_of(kind), kind)
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             cycle = f"{authority}/{cluster}/{year}"
             rules = form_rules(read, item.kind, cycle)
         name = f"{item.kind}-{cluster}-{year}.xlsx"
@@ -99,7 +99,7 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
     return routes
 
 
-def _download_urls(form: CheckedForm) -> dict[str, str | None]:
+def _download_urls(form: FormValidationResult) -> dict[str, str | None]:
     """Return the download URL of either the annotated workbook or the events to sign."""
     if form.report.faults:
         return {**NO_DOWNLOADS, "marked": annotated_workbook_url(form)}

@@ -10,10 +10,10 @@ from fastapi.responses import HTMLResponse
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.name_order import name_key
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.cycles import cycle_of, cycles, milestones
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.cycles import cycles, find_cycle, milestones
 from services.reporting.projections.outdated import outdated_results
-from services.reporting.projections.ranking import ranking
+from services.reporting.projections.ranking import find_ranking
 from services.reporting.projections.units import clusters
 
 if TYPE_CHECKING:
@@ -44,12 +44,14 @@ def home_page(read_models: ReadModelProvider, renderer: Renderer, language: str)
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/")
-    def home(
+    def show_home(
         year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
     ) -> HTMLResponse:
-        with read_models.reading() as read:
+        with read_models.open_snapshot() as read:
             context = _home_context(read, int(year) if year else None, cluster, page)
-            return renderer.page("home.html", language, "/", read, source="/v1/cycles", **context)
+            return renderer.render_page(
+                "home.html", language, "/", read, source="/v1/cycles", **context
+            )
 
     return routes
 
@@ -63,34 +65,34 @@ def _home_context(read: ReadSnapshot, year: int | None, cluster: str, page: int)
     years = {cycle: int(number) for cycle, number in read.values(cycles, "cycle", "year")}
     results = read.values(milestones, "last_at", "cycle", milestone={"ranking", "award"})
     latest_result = {cycle: position for position, cycle in sorted(results)}
-    matching = [cycle for cycle in years if not cluster or _cluster_of(cycle) == cluster]
+    matching = [cycle for cycle in years if not cluster or _cluster_from_cycle(cycle) == cluster]
     if year is None:
         with_results = [cycle for cycle in matching if cycle in latest_result]
         year = max((years[cycle] for cycle in with_results or matching), default=None)
     selected = sorted(
         (cycle for cycle in matching if years[cycle] == year),
-        key=lambda cycle: (-latest_result.get(cycle, 0), places.get(_cluster_of(cycle), 0)),
+        key=lambda cycle: (-latest_result.get(cycle, 0), places.get(_cluster_from_cycle(cycle), 0)),
     )
     shown = paginate(selected, page, CLUSTERS_PER_PAGE)
-    found = (cycle_of(read, cycle) for cycle in shown.items)
+    found = (find_cycle(read, cycle) for cycle in shown.items)
     return {
         "clusters": list(places),
         "years": sorted(set(years.values()), reverse=True),
         "chosen_year": year,
         "chosen_cluster": cluster,
         "page": shown,
-        "summaries": [_results_of(read, cycle) for cycle in found if cycle is not None],
+        "summaries": [_read_cycle_results(read, cycle) for cycle in found if cycle is not None],
     }
 
 
-def _cluster_of(cycle: str) -> str:
+def _cluster_from_cycle(cycle: str) -> str:
     return cycle.rpartition("/")[0]
 
 
-def _results_of(read: ReadSnapshot, cycle: Cycle) -> CycleResults:
+def _read_cycle_results(read: ReadSnapshot, cycle: Cycle) -> CycleResults:
     return CycleResults(
         cycle,
-        ranking(read, cycle.cycle),
-        awards_of(read, cycle.cycle).rows,
+        find_ranking(read, cycle.cycle),
+        read_awards(read, cycle.cycle).rows,
         bool(outdated_results(read, cycle.cycle)),
     )

@@ -12,7 +12,7 @@ from services.portal.rendering.page_route import PageRoute
 from services.reporting.columns import DESCRIPTION_KEY
 from services.reporting.projections import ALL
 from services.reporting.projections.search_index import search_entries
-from services.reporting.projections.search_queries import withheld_in_index
+from services.reporting.projections.search_queries import withheld_positions_in_index
 from services.reporting.projections.timeline import last_arrival_time
 
 if TYPE_CHECKING:
@@ -32,8 +32,8 @@ def open_data_pages(moments: ReadModelProvider, renderer: Renderer, language: st
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get(PATH)
-    def tables() -> HTMLResponse:
-        with moments.reading() as read:
+    def table_list_page() -> HTMLResponse:
+        with moments.open_snapshot() as read:
             row_counts = {name: read.count(table) for name, table in _TABLES.items()}
             context: dict[str, Any] = {
                 "models": ALL,
@@ -41,15 +41,15 @@ def open_data_pages(moments: ReadModelProvider, renderer: Renderer, language: st
                 "most": MAX_ROWS,
                 "meaning": DESCRIPTION_KEY,
             }
-            return renderer.page("open_data.html", language, PATH, read, **context)
+            return renderer.render_page("open_data.html", language, PATH, read, **context)
 
     @routes.get(PATH + "/{name}")
-    def columns(name: Name) -> HTMLResponse:
+    def table_columns_page(name: Name) -> HTMLResponse:
         table = require_found(_TABLES.get(name), name)
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             context = {"table": table, "rows": read.count(table), "most": MAX_ROWS}
             path = f"{PATH}/{name}"
-            return renderer.page(
+            return renderer.render_page(
                 "open_data_table.html", language, path, read, meaning=DESCRIPTION_KEY, **context
             )
 
@@ -61,31 +61,33 @@ def open_data_files(moments: ReadModelProvider) -> APIRouter:
     routes = APIRouter()
 
     @routes.get(PATH + "/tu-dien.csv")
-    def dictionary() -> Response:
+    def download_data_dictionary() -> Response:
         from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-        return _attachment(open_data.data_dictionary({}), spreadsheets.CSV, "tu-dien.csv")
+        return _download_response(open_data.data_dictionary({}), spreadsheets.CSV, "tu-dien.csv")
 
     @routes.get(PATH + "/{name}.{kind}")
-    def table(name: Name, kind: Annotated[str, Path(pattern="^(csv|xlsx)$")]) -> Response:
+    def download_table(name: Name, kind: Annotated[str, Path(pattern="^(csv|xlsx)$")]) -> Response:
         from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         wanted = require_found(_TABLES.get(name), name)
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)
             rows, moment = read.rows(wanted), last_arrival_time(read)
             if wanted is search_entries and read.mask and rows:
                 # The index also holds each text as separate words, which the mask does not recognise.
-                hidden = set(withheld_in_index(read))
+                hidden = set(withheld_positions_in_index(read))
                 rows = [row for row in rows if row["position"] not in hidden]
         if kind == "csv":
-            return _attachment(open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv")
+            return _download_response(
+                open_data.table_csv(wanted, rows), spreadsheets.CSV, f"{name}.csv"
+            )
         book = open_data.tables_to_workbook([(wanted, rows)], moment)
-        return _attachment(book, spreadsheets.XLSX, f"{name}.xlsx")
+        return _download_response(book, spreadsheets.XLSX, f"{name}.xlsx")
 
     return routes
 
 
-def _attachment(content: bytes, media: str, name: str) -> Response:
+def _download_response(content: bytes, media: str, name: str) -> Response:
     headers = {"content-disposition": f'attachment; filename="{name}"'}
     return Response(content, media_type=media, headers=headers)

@@ -43,12 +43,12 @@ def ranking_chart(rows: Sequence[RankedUnit]) -> RankingChart | None:
     step = _tick_step(max(scores) - min(scores))
     low, high = floor(min(scores) / step) * step, ceil(max(scores) / step) * step
 
-    def position(score: str | int) -> str:
+    def axis_position(score: str | int) -> str:
         return f"{(Decimal(score) - low) * 100 / (high - low):.1f}"
 
     return RankingChart(
-        [Dot(row, position(row.total), position(row.self_score)) for row in rows],
-        [(tick, position(tick)) for tick in range(low, high + 1, step)],
+        [Dot(row, axis_position(row.total), axis_position(row.self_score)) for row in rows],
+        [(tick, axis_position(tick)) for tick in range(low, high + 1, step)],
     )
 
 

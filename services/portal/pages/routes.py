@@ -20,13 +20,13 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.paging import PageNumber, paginate
-from services.reporting.projections.awards import awards_of
+from services.reporting.projections.awards import read_awards
 from services.reporting.projections.cycles import all_cycles
-from services.reporting.projections.imported_awards import imported_awards_of
+from services.reporting.projections.imported_awards import list_imported_awards
 from services.reporting.projections.officers import officers_by_year
-from services.reporting.projections.organisations import shared_terms
+from services.reporting.projections.organisations import read_shared_terminology
 from services.reporting.projections.parked import parked_entries
-from services.reporting.projections.ranking import RankedUnit, ranking
+from services.reporting.projections.ranking import RankedUnit, find_ranking
 from services.reporting.projections.refused import refused_events
 from services.reporting.projections.timeline import (
     recorded_event_types,
@@ -35,11 +35,11 @@ from services.reporting.projections.timeline import (
 from services.reporting.projections.title_holders import current_title_holders
 from services.reporting.projections.unit_queries import (
     Unit,
-    names,
+    find_unit,
+    get_name_lookup,
     unit_codes,
     unit_summaries,
 )
-from services.reporting.projections.unit_queries import unit as unit_of
 from services.reporting.projections.units import clusters, memberships
 from services.reporting.projections.units import units as unit_table
 from thidua.text import collation_key
@@ -66,7 +66,7 @@ def add_pages(
 ) -> None:
     """Add all public pages, each of which accepts an ``as_of`` parameter."""
 
-    def add(routes: APIRouter, prefix: str = "") -> None:
+    def include_page_router(routes: APIRouter, prefix: str = "") -> None:
         # Include each router directly, because nested routers build their routes twice.
         app.include_router(
             routes,
@@ -77,19 +77,19 @@ def add_pages(
         )
 
     # File routes go first; otherwise a page's path parameter would capture the ".docx" or ".csv" suffix.
-    add(document_files(moments, archive, boxes, sandbox=renderer.sandbox))
-    add(open_data_files(moments))
+    include_page_router(document_files(moments, archive, boxes, sandbox=renderer.sandbox))
+    include_page_router(open_data_files(moments))
     for language, prefix in (("vi", ""), ("en", "/en")):
-        add(home_page(moments, renderer, language), prefix)
-        add(decided_results_page(moments, renderer, language), prefix)
-        add(_registry_pages(moments, renderer, language), prefix)
-        add(_log_pages(moments, renderer, language), prefix)
-        add(audit_pages(moments, archive, renderer, language), prefix)
-        add(cycle_pages(moments, renderer, language), prefix)
-        add(document_pages(moments, archive, boxes, renderer, language), prefix)
-        add(excel_pages(moments, renderer, language), prefix)
-        add(search_pages(moments, renderer, language), prefix)
-        add(open_data_pages(moments, renderer, language), prefix)
+        include_page_router(home_page(moments, renderer, language), prefix)
+        include_page_router(decided_results_page(moments, renderer, language), prefix)
+        include_page_router(_registry_pages(moments, renderer, language), prefix)
+        include_page_router(_log_pages(moments, renderer, language), prefix)
+        include_page_router(audit_pages(moments, archive, renderer, language), prefix)
+        include_page_router(cycle_pages(moments, renderer, language), prefix)
+        include_page_router(document_pages(moments, archive, boxes, renderer, language), prefix)
+        include_page_router(excel_pages(moments, renderer, language), prefix)
+        include_page_router(search_pages(moments, renderer, language), prefix)
+        include_page_router(open_data_pages(moments, renderer, language), prefix)
 
 
 def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
@@ -97,15 +97,15 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
 
     @routes.get("/tro-giup")
     def help_page() -> HTMLResponse:
-        with moments.reading() as read:
-            return renderer.page("help.html", language, "/tro-giup", read)
+        with moments.open_snapshot() as read:
+            return renderer.render_page("help.html", language, "/tro-giup", read)
 
     @routes.get("/don-vi")
-    def units(page: PageNumber = 1) -> HTMLResponse:
-        with moments.reading() as read:
+    def unit_list_page(page: PageNumber = 1) -> HTMLResponse:
+        with moments.open_snapshot() as read:
             shown = paginate(unit_codes(read), page, UNITS_PER_PAGE)
-            names(read).load(shown.items)
-            return renderer.page(
+            get_name_lookup(read).load(shown.items)
+            return renderer.render_page(
                 "units.html",
                 language,
                 "/don-vi",
@@ -117,27 +117,27 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
             )
 
     @routes.get("/don-vi/{code}")
-    def unit(code: given.Code) -> HTMLResponse:
-        with moments.reading() as read:
-            record = require_found(unit_of(read, code), code)
-            return renderer.page(
+    def unit_page(code: given.Code) -> HTMLResponse:
+        with moments.open_snapshot() as read:
+            record = require_found(find_unit(read, code), code)
+            return renderer.render_page(
                 "unit.html",
                 language,
                 f"/don-vi/{code}",
                 read,
                 source=f"/v1/units/{code}",
                 unit=record,
-                years=_unit_years(read, record),
-                imported=imported_awards_of(read, code),
+                years=_unit_results_by_year(read, record),
+                imported=list_imported_awards(read, code),
             )
 
     @routes.get("/cum/{authority}/{cluster}")
-    def cluster(authority: given.Code, cluster: given.Code) -> HTMLResponse:
-        with moments.reading() as read:
+    def cluster_page(authority: given.Code, cluster: given.Code) -> HTMLResponse:
+        with moments.open_snapshot() as read:
             key = {"authority": authority, "cluster": cluster}
             record = require_found(read.first(clusters, **key), f"{authority}/{cluster}")
             cycles = all_cycles(read, **key)
-            return renderer.page(
+            return renderer.render_page(
                 "cluster.html",
                 language,
                 f"/cum/{authority}/{cluster}",
@@ -153,7 +153,9 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
     return routes
 
 
-def _unit_years(read: ReadSnapshot, unit: Unit) -> list[tuple[str, RankedUnit | None, list[Award]]]:
+def _unit_results_by_year(
+    read: ReadSnapshot, unit: Unit
+) -> list[tuple[str, RankedUnit | None, list[Award]]]:
     """Return each year of the unit's clusters with its place in the ranking and its awards, newest first."""
     joined = {(membership.authority, membership.cluster) for membership in unit.memberships}
     cycles = [
@@ -163,11 +165,11 @@ def _unit_years(read: ReadSnapshot, unit: Unit) -> list[tuple[str, RankedUnit | 
     ]
     years = []
     for cycle in sorted(cycles, key=lambda cycle: (-cycle.year, cycle.cycle)):
-        ranked = ranking(read, cycle.cycle)
+        ranked = find_ranking(read, cycle.cycle)
         place = (
             next((row for row in ranked.rows if row.unit == unit.unit), None) if ranked else None
         )
-        awards = [award for award in awards_of(read, cycle.cycle).rows if award.unit == unit.unit]
+        awards = [award for award in read_awards(read, cycle.cycle).rows if award.unit == unit.unit]
         years.append((cycle.cycle, place, awards))
     return years
 
@@ -179,7 +181,7 @@ def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:
         rows = read.rows(memberships, authority=authority, cluster=cluster)
     else:
         rows = read.rows(unit_table) if read.count(unit_table) <= UNITS_PER_PAGE else []
-    return names(read).in_order(
+    return get_name_lookup(read).sort_by_name(
         {row["unit"] for row in rows} | ({query.unit} if query.unit else set())
     )
 
@@ -188,14 +190,14 @@ def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) ->
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien")
-    def timeline(part: given.ListParameters) -> HTMLResponse:
+    def timeline_page(part: given.ListParameters) -> HTMLResponse:
         filters = {"subject": part.subject, "unit": part.unit, "type": part.type}
         wanted = {name: value for name, value in filters.items() if value is not None}
-        with moments.reading() as read:
+        with moments.open_snapshot() as read:
             entries = timeline_entries(read, most=part.most, before=part.before, **wanted)
             more = {**wanted, "before": entries[-1].position} if len(entries) == part.most else None
-            terms = CLUSTER if language == "en" else shared_terms(read)
-            return renderer.page(
+            terms = CLUSTER if language == "en" else read_shared_terminology(read)
+            return renderer.render_page(
                 "timeline.html",
                 language,
                 "/su-kien",
@@ -216,11 +218,11 @@ def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) ->
             )
 
     @routes.get("/tu-choi")
-    def refused(part: given.ListParameters) -> HTMLResponse:
-        with moments.reading() as read:
+    def refused_events_page(part: given.ListParameters) -> HTMLResponse:
+        with moments.open_snapshot() as read:
             entries = refused_events(read, subject=part.subject, most=part.most, before=part.before)
             more = entries[-1].position if len(entries) == part.most else None
-            return renderer.page(
+            return renderer.render_page(
                 "refused.html",
                 language,
                 "/tu-choi",
@@ -231,10 +233,10 @@ def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) ->
             )
 
     @routes.get("/de-rieng")
-    def parked() -> HTMLResponse:
-        with moments.reading() as read:
+    def parked_entries_page() -> HTMLResponse:
+        with moments.open_snapshot() as read:
             entries = parked_entries(read)
-            return renderer.page(
+            return renderer.render_page(
                 "parked.html", language, "/de-rieng", read, source="/v1/parked", entries=entries
             )
 

@@ -20,13 +20,13 @@ from services.reporting.projections.search_queries import (
     has_search_index,
 )
 from services.reporting.projections.units import clusters
-from services.reporting.search_tokens import contains, parse_query, tokenise
+from services.reporting.search_tokens import contains_phrase, parse_query, tokenise
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
 
 if TYPE_CHECKING:
-    from services.portal.documents.papers import Kind
+    from services.portal.documents.papers import DocumentKind
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
     from services.reporting.projections.search_queries import FoundEntries
@@ -49,7 +49,7 @@ _CATEGORIES: Final = {
 class FoundDocument(NamedTuple):
     """A kind of document whose name matches, and the cycles that match the rest of the query."""
 
-    kind: Kind
+    kind: DocumentKind
     cycles: list[str]
 
 
@@ -69,7 +69,9 @@ class SearchResults:
         tokens, wanted = [tokenise(word) for word in words], set(self.query.whole)
         hits = [index for index, word in enumerate(tokens) if wanted.intersection(word)]
         span = len(self.query.whole)
-        phrases = (i for i in hits if contains(sum(tokens[i : i + span], ()), self.query.whole))
+        phrases = (
+            i for i in hits if contains_phrase(sum(tokens[i : i + span], ()), self.query.whole)
+        )
         start = max(0, next(phrases, hits[0] if hits else 0) - _WORDS_BEFORE_MATCH)
         end = min(start + _EXCERPT_WORDS, len(words))
         shown = [(words[index], index in hits) for index in range(start, end)]
@@ -88,9 +90,9 @@ def search_pages(read_models: ReadModelProvider, renderer: Renderer, language: s
     ) -> HTMLResponse:
         is_too_long = len(q) > MAX_QUERY_LENGTH
         query = None if is_too_long else parse_query(q)
-        with read_models.reading() as read:
+        with read_models.open_snapshot() as read:
             is_ready = has_search_index(read)
-            response = renderer.page(
+            response = renderer.render_page(
                 "search.html",
                 language,
                 PATH,
@@ -144,14 +146,14 @@ def _find_documents(read: ReadSnapshot, query: SearchQuery) -> list[FoundDocumen
     found = []
     for kind in DOCUMENT_KINDS.values():
         name = tokenise(f"{kind.vi} {kind.en}")
-        rest = [phrase for phrase in query.phrases if not contains(name, phrase)]
+        rest = [phrase for phrase in query.phrases if not contains_phrase(name, phrase)]
         # One shared syllable, such as "biên" in a cluster's name, does not name a document.
         if rest and len(query.whole) - sum(map(len, rest)) <= 1:
             continue
         matching = [
             cycle
             for cycle, words in cycles.items()
-            if all(contains(words, phrase) for phrase in rest)
+            if all(contains_phrase(words, phrase) for phrase in rest)
         ]
         if matching:
             found.append(FoundDocument(kind, matching))

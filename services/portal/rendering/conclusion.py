@@ -12,7 +12,9 @@ if TYPE_CHECKING:
     from services.reporting.projections.ties import Tie
 
 
-def conclusion(ballot: Ballot, formatter: Formatter, name_of: Callable[[str], str]) -> str:
+def describe_ballot_outcome(
+    ballot: Ballot, formatter: Formatter, name_of: Callable[[str], str]
+) -> str:
     """
     Describe a ballot's outcome: who won, how any tie was broken and what happens next.
 
@@ -48,7 +50,7 @@ def conclusion(ballot: Ballot, formatter: Formatter, name_of: Callable[[str], st
     return " ".join(sentences)
 
 
-def threshold(ballot: Ballot, formatter: Formatter) -> str:
+def describe_vote_threshold(ballot: Ballot, formatter: Formatter) -> str:
     """Describe how many votes a nominee needs and how many winners the ballot can have."""
     share = str(ballot.share).replace("≥ ", "từ ").replace("> ", "trên ")
     base = formatter.label("base", ballot.base_of)

@@ -87,7 +87,7 @@ def add_error_handlers(
 ) -> None:
     """Register error handlers that return a problem document under ``/v1`` and call *render_page* elsewhere."""
 
-    def respond(
+    def render_error_response(
         request: Request, document: dict[str, Any], headers: dict[str, str] | None = None
     ) -> Response:
         if request.url.path.startswith(("/v1/", "/static/")):
@@ -97,39 +97,39 @@ def add_error_handlers(
         response.headers.update(headers or {})
         return response
 
-    def not_found(
+    def not_found_response(
         request: Request, given: object, *, status: int = 404, path: str | None = None
     ) -> Response:
         # A lone surrogate in the URL cannot be encoded as UTF-8.
         clean = str(given).encode("utf-8", "replace").decode()
         document = problem(Code.NOT_FOUND, {"given": clean}, path=path)
-        return respond(request, {**document, "status": status})
+        return render_error_response(request, {**document, "status": status})
 
     @app.exception_handler(NotFoundError)
-    async def unknown(request: Request, error: NotFoundError) -> Response:
-        return not_found(request, error.given)
+    async def handle_not_found(request: Request, error: NotFoundError) -> Response:
+        return not_found_response(request, error.given)
 
     @app.exception_handler(FormTooLargeError)
-    async def too_large(request: Request, _: FormTooLargeError) -> Response:
-        return respond(request, _FORM_TOO_LARGE)
+    async def handle_form_too_large(request: Request, _: FormTooLargeError) -> Response:
+        return render_error_response(request, _FORM_TOO_LARGE)
 
     @app.exception_handler(InvalidAsOfError)
-    async def no_such_moment(request: Request, error: InvalidAsOfError) -> Response:
-        return not_found(request, error.given, path="as_of")
+    async def handle_invalid_as_of(request: Request, error: InvalidAsOfError) -> Response:
+        return not_found_response(request, error.given, path="as_of")
 
     @app.exception_handler(RequestValidationError)
-    async def malformed(request: Request, error: RequestValidationError) -> Response:
+    async def handle_malformed_request(request: Request, error: RequestValidationError) -> Response:
         first = error.errors()[0]
-        return not_found(request, first.get("input"), path=str(first["loc"][-1]))
+        return not_found_response(request, first.get("input"), path=str(first["loc"][-1]))
 
     @app.exception_handler(HTTPException)
-    async def no_such_page(request: Request, error: HTTPException) -> Response:
-        return not_found(request, request.url.path, status=error.status_code)
+    async def handle_unknown_page(request: Request, error: HTTPException) -> Response:
+        return not_found_response(request, request.url.path, status=error.status_code)
 
-    async def unavailable(request: Request, error: Exception) -> Response:
+    async def handle_service_unavailable(request: Request, error: Exception) -> Response:
         log.warning("read_models_away", error=type(error).__name__)
         document = problem(Code.BUSY, {"seconds": RETRY_SECONDS}) | _UNAVAILABLE_MESSAGES
-        return respond(request, document, {"retry-after": str(RETRY_SECONDS)})
+        return render_error_response(request, document, {"retry-after": str(RETRY_SECONDS)})
 
     for kind in (
         NoReadModelsError,
@@ -139,4 +139,4 @@ def add_error_handlers(
         ArchiveFaultError,
         ArchiveUnreadableError,
     ):
-        app.add_exception_handler(kind, unavailable)
+        app.add_exception_handler(kind, handle_service_unavailable)

@@ -13,14 +13,17 @@ from urllib.parse import quote, urlencode
 
 from markupsafe import Markup, escape
 
-from services.portal.rendering.conclusion import conclusion, threshold
+from services.portal.rendering.conclusion import describe_ballot_outcome, describe_vote_threshold
 from services.reporting.projections.ballot_queries import ballot_names
-from services.reporting.projections.cycles import cycle_of
-from services.reporting.projections.organisations import shared_terms, terms_of
-from services.reporting.projections.records import Record, records_of
+from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.organisations import (
+    read_cluster_terminology,
+    read_shared_terminology,
+)
+from services.reporting.projections.records import Record, read_paper_records
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.timeline_sentences import publisher_display_name
-from services.reporting.projections.unit_queries import names
+from services.reporting.projections.unit_queries import get_name_lookup
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
@@ -54,17 +57,19 @@ class Formatter:
         self.language = language
         self.english = language == "en"
         self.root = "/en" if self.english else ""
-        self._names = names(read) if read else None
+        self._names = get_name_lookup(read) if read else None
         self._read = read
         self._record_subject = cycle
         scope = cluster or (cycle if cycle and "/" in cycle else None)
         self.terms = CLUSTER
         if read is not None:
-            self.terms = terms_of(read, scope) if scope else shared_terms(read)
+            self.terms = (
+                read_cluster_terminology(read, scope) if scope else read_shared_terminology(read)
+            )
         self._by_subject: dict[str, Formatter] = {}
 
     @cached_property
-    def _own_cycle_names(self) -> tuple[dict[str, str], dict[str, str]]:
+    def _current_cycle_names(self) -> tuple[dict[str, str], dict[str, str]]:
         """The names for this formatter's cycle. They are loaded on first use, because a page may list hundreds of cycles."""
         return self._cycle_names(self._record_subject)
 
@@ -95,7 +100,7 @@ class Formatter:
 
     def year_span(self, cycle: str) -> str:
         """Format the calendar year or years that a cycle spans, such as ``2020`` or ``2024–2025``."""
-        terms = terms_of(self._read, cycle) if self._read else self.terms
+        terms = read_cluster_terminology(self._read, cycle) if self._read else self.terms
         return terms.span(int(cycle.rpartition("/")[2]))
 
     def label(self, kind: str, code: str | None) -> str:
@@ -115,29 +120,29 @@ class Formatter:
         if self._names is None:
             return code
         in_full = self.english and not self._has_no_english(code)
-        return self.full_name(code) if in_full else self._names.short(code)
+        return self.full_name(code) if in_full else self._names.short_name(code)
 
     def _has_no_english(self, code: str) -> bool:
         names = self._names
-        return names is not None and names.full(code, english=True) == names.full(code)
+        return names is not None and names.full_name(code, english=True) == names.full_name(code)
 
     def full_name(self, code: str) -> str:
         """Return the full name of a unit, an authority, or a cluster given as ``<authority>/<cluster>``."""
-        return self._names.full(code, english=self.english) if self._names else code
+        return self._names.full_name(code, english=self.english) if self._names else code
 
-    def in_order(self, codes: Iterable[str]) -> list[str]:
+    def sort_by_name(self, codes: Iterable[str]) -> list[str]:
         """Return the codes of units or clusters, sorted by name."""
-        return self._names.in_order(codes) if self._names else sorted(codes)
+        return self._names.sort_by_name(codes) if self._names else sorted(codes)
 
-    def title(self, code: str) -> str:
+    def title_or_office_name(self, code: str) -> str:
         """Return the name of a title or office."""
-        titles, _ = self._own_cycle_names
+        titles, _ = self._current_cycle_names
         return titles.get(code) or self.label("office", code)
 
     def display_name(self, code: str) -> str | None:
         """Return the display name for the identifier of a ballot, title, office or unit; ``None`` if it is none of these."""
         office = WORDS["office"].get(code)
-        titles, ballots = self._own_cycle_names
+        titles, ballots = self._current_cycle_names
         known = ballots.get(code) or titles.get(code)
         return (
             known
@@ -151,7 +156,7 @@ class Formatter:
             return NOTHING
         return publisher_display_name(source, self._names, self.language)
 
-    def day(self, raw: str | None) -> str:
+    def format_date(self, raw: str | None) -> str:
         """Format a date, or the local date of a timestamp."""
         if not raw:
             return NOTHING
@@ -164,11 +169,11 @@ class Formatter:
         if not raw:
             return NOTHING
         if not _INSTANT.fullmatch(raw):
-            return self.day(raw)
+            return self.format_date(raw)
         local = parse_instant(raw).astimezone(LOCAL)
-        if local.time() == time.min and self._records:
+        if local.time() == time.min and self._paper_records_by_position:
             # A record states only a day, which the read models store as its start.
-            return self.day(raw)
+            return self.format_date(raw)
         if self.english:
             return f"{local:%Y-%m-%d %H:%M}"
         return f"{display_date(local.date())} {local:%H:%M}"
@@ -202,20 +207,26 @@ class Formatter:
             return NOTHING
         return Markup('<span lang="vi">{}</span>').format(raw) if self.english else raw
 
-    def reason(self, problem: Mapping[str, Any], subject: str | None = None) -> dict[str, str]:
+    def explain_refusal(
+        self, problem: Mapping[str, Any], subject: str | None = None
+    ) -> dict[str, str]:
         """Return the translated title, explanation and suggested fix for the reason that an event was refused."""
-        titles, ballots = self._cycle_names(subject) if subject else self._own_cycle_names
+        titles, ballots = self._cycle_names(subject) if subject else self._current_cycle_names
         terms = self.terms
         if self._read is not None and subject is not None and "/" in subject:
-            terms = terms_of(self._read, subject)
+            terms = read_cluster_terminology(self._read, subject)
         words = CATALOGUE[Code(problem["code"])].words(
-            problem["facts"], lambda fact: self.fact_label(fact, {**ballots, **titles}), terms
+            problem["facts"],
+            lambda fact: self.format_refusal_detail(fact, {**ballots, **titles}),
+            terms,
         )
         if self.english:
             return {"title": words.title_en, "detail": words.detail_en, "fix": words.fix_en}
         return {"title": words.title_vi, "detail": words.detail_vi, "fix": words.fix_vi}
 
-    def fact_label(self, fact: str, of_year: Mapping[str, str] = MappingProxyType({})) -> str:
+    def format_refusal_detail(
+        self, fact: str, of_year: Mapping[str, str] = MappingProxyType({})
+    ) -> str:
         """
         Format a value for display in the message that explains why an event was refused.
 
@@ -225,7 +236,7 @@ class Formatter:
         # A submitted value may look like a date without being a valid one.
         with suppress(ValueError, OverflowError):
             if _DAY.fullmatch(fact):
-                return self.day(fact)
+                return self.format_date(fact)
             if _MOMENT.fullmatch(fact):
                 return self.timestamp(format_instant(parse_rfc3339(fact)))
         return of_year.get(fact) or (self.name(fact) if _UNIT.fullmatch(fact) else fact)
@@ -234,25 +245,25 @@ class Formatter:
         """Return an HTML link to a page of this site."""
         return Markup('<a href="{}">{}</a>').format(self.root + path, shown)
 
-    def unit(self, code: str, cycle: str | None = None) -> Markup:
+    def unit_link(self, code: str, cycle: str | None = None) -> Markup:
         """Return a link to a unit's page, or to its page in a cycle."""
         path = f"/nam/{cycle}/don-vi/{quote(code)}" if cycle else f"/don-vi/{quote(code)}"
         language = Markup(' lang="vi"') if self.english and self._has_no_english(code) else ""
         return Markup('<a href="{}"{}>{}</a>').format(self.root + path, language, self.name(code))
 
-    def units(self, codes: list[str], cycle: str | None = None) -> Markup:
+    def unit_links(self, codes: list[str], cycle: str | None = None) -> Markup:
         """Return comma-separated links to several units."""
-        linked = Markup(", ").join(self.unit(code, cycle) for code in codes)
+        linked = Markup(", ").join(self.unit_link(code, cycle) for code in codes)
         return linked or escape(NOTHING)
 
     @cached_property
-    def _records(self) -> Mapping[int, Record]:
+    def _paper_records_by_position(self) -> Mapping[int, Record]:
         read, subject = self._read, self._record_subject
-        return records_of(read, subject) if read is not None and subject else {}
+        return read_paper_records(read, subject) if read is not None and subject else {}
 
-    def record_label(self, position: int | None) -> Markup:
+    def recorded_from_paper_label(self, position: int | None) -> Markup:
         """Return a label that names who recorded an entry of the page's cycle from paper; it is empty for other entries."""
-        record = self._records.get(position or 0)
+        record = self._paper_records_by_position.get(position or 0)
         if record is None:
             return Markup()
         recorder = self.name(record.recorder)
@@ -270,15 +281,15 @@ class Formatter:
         if position is None:
             return escape(NOTHING)
         shown = label or self.t("chi\N{NO-BREAK SPACE}tiết", "details")
-        return self.link(f"/su-kien/{position}", shown) + self.record_label(position)
+        return self.link(f"/su-kien/{position}", shown) + self.recorded_from_paper_label(position)
 
     def position_link(self, position: int | None) -> Markup:
         """Return a link to a log entry that is labelled with its position, for the verification pages."""
         return self.entry_link(position, f"{self.t('mục', 'entry')}\N{NO-BREAK SPACE}{position}")
 
-    def ballot(self, cycle: str, ballot: str) -> Markup:
+    def ballot_link(self, cycle: str, ballot: str) -> Markup:
         """Return a link to a ballot, labelled with its title or office."""
-        _, ballots = self._own_cycle_names
+        _, ballots = self._current_cycle_names
         label = ballots.get(ballot, ballot)
         return self.link(f"/nam/{cycle}/bo-phieu/{quote(ballot)}", label)
 
@@ -286,16 +297,16 @@ class Formatter:
         """Return the name of a ballot in any cycle, derived from its title or office."""
         return self._cycle_names(cycle)[1].get(ballot, ballot)
 
-    def decision(self, decision: str | None, on: str | None) -> Markup:
+    def format_decision(self, decision: str | None, on: str | None) -> Markup:
         """Format a decision with its date, unless the decision's text already contains the date."""
         text = escape(self.user_text(decision))
         if on is None or (
             decision is not None and display_date(date.fromisoformat(on)) in decision
         ):
             return text
-        return text + Markup(", {}").format(self.day(on))
+        return text + Markup(", {}").format(self.format_date(on))
 
-    def target(self, sense: str, value: str, measure: str) -> str:
+    def format_pledge_target(self, sense: str, value: str, measure: str) -> str:
         """Format a pledge target, such as ``ít nhất 80%`` or ``giảm không quá 30%``."""
         number, comparison = Decimal(value), self.label("sense", sense)
         if number < 0:
@@ -306,34 +317,38 @@ class Formatter:
         gap = "" if measure == "%" else " "
         return f"{comparison} {self.number(str(abs(number)))}{gap}{measure}"
 
-    def conclusion(self, ballot: Ballot, called: Mapping[str, str] | None = None) -> str:
+    def describe_ballot_outcome(
+        self, ballot: Ballot, called: Mapping[str, str] | None = None
+    ) -> str:
         """
         Describe a ballot's outcome in words.
 
         Unit names come from the argument *called* if it is given. Otherwise the current names are used.
         """
-        return conclusion(ballot, self, self.name if called is None else lambda code: called[code])
+        return describe_ballot_outcome(
+            ballot, self, self.name if called is None else lambda code: called[code]
+        )
 
-    def threshold(self, ballot: Ballot) -> str:
+    def describe_vote_threshold(self, ballot: Ballot) -> str:
         """Describe the number of votes that a ballot required."""
-        return threshold(ballot, self)
+        return describe_vote_threshold(ballot, self)
 
-    def cycle(self, cycle: str) -> str:
+    def cycle_name(self, cycle: str) -> str:
         """Format a cycle as its cluster's name and year."""
         cluster, _, year = cycle.rpartition("/")
-        terms = terms_of(self._read, cycle) if self._read else self.terms
+        terms = read_cluster_terminology(self._read, cycle) if self._read else self.terms
         named = terms.span(int(year)) if self.english else f"năm {terms.year(int(year))}"
         return f"{self.full_name(cluster)}, {named}"
 
-    def subject(self, subject: str) -> Markup:
+    def subject_link(self, subject: str) -> Markup:
         """
         Return a link to the cycle or registry that a log entry belongs to.
 
         A cycle that is not opened has no page, so it is returned as plain text.
         """
         if "/" in subject:
-            label = self.cycle(subject)
-            has_page = self._read is not None and cycle_of(self._read, subject) is not None
+            label = self.cycle_name(subject)
+            has_page = self._read is not None and find_cycle(self._read, subject) is not None
             return self.link(f"/nam/{subject}", label) if has_page else escape(label)
         return self.link("/don-vi", f"{self.t('Sổ đơn vị', 'Registry')}: {self.full_name(subject)}")
 

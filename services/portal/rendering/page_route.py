@@ -30,15 +30,15 @@ class Address:
     path: str
     query: tuple[tuple[str, str], ...]
 
-    def here(self, **overrides: str | int) -> str:
+    def with_query_overrides(self, **overrides: str | int) -> str:
         """Return the path and query string, with *overrides* added or replacing existing parameters."""
         query = [(name, value) for name, value in self.query if name not in overrides]
         query += [(name, str(value)) for name, value in overrides.items()]
         return f"{self.path}?{urlencode(query)}" if query else self.path
 
-    def file(self, number: int, kind: str) -> str:
+    def table_download_url(self, number: int, kind: str) -> str:
         """Return the download URL of the page's table with the given number."""
-        return self.here(**{TABLE_PARAMETER: f"{number}.{kind}"})
+        return self.with_query_overrides(**{TABLE_PARAMETER: f"{number}.{kind}"})
 
 
 _CURRENT_ADDRESS: Final[ContextVar[Address | None]] = ContextVar("address", default=None)
@@ -56,18 +56,18 @@ class PageRoute(APIRoute):
         """Return a handler that responds with the page, or with the requested table as a file."""
         page = super().get_route_handler()
 
-        async def render(request: Request) -> Response:
+        async def render_page(request: Request) -> Response:
             _CURRENT_ADDRESS.set(request_address(request))
             return await page(request)
 
-        async def handle(request: Request) -> Response:
+        async def handle_request(request: Request) -> Response:
             if TABLE_PARAMETER not in request.query_params:
-                return await render(request)
+                return await render_page(request)
             from services.portal.rendering.table_export import export_table  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-            return await export_table(render, request, TABLE_PARAMETER)
+            return await export_table(render_page, request, TABLE_PARAMETER)
 
-        return handle
+        return handle_request
 
 
 def request_address(request: Request) -> Address:

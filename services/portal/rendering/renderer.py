@@ -57,7 +57,7 @@ class Renderer:
             lstrip_blocks=True,
         )
 
-    def page(
+    def render_page(
         self,
         template: str,
         language: str,
@@ -91,9 +91,9 @@ class Renderer:
         }
         formatter = Formatter(language, read, cycle, cluster)
         html = self._render(template, formatter, path, **common, **context)
-        return HTMLResponse(_pin_links(html, read.position) if read.is_earlier else html)
+        return HTMLResponse(_add_as_of_to_links(html, read.position) if read.is_earlier else html)
 
-    def fault(self, path: str, document: dict[str, Any]) -> HTMLResponse:
+    def render_error_page(self, path: str, document: dict[str, Any]) -> HTMLResponse:
         """Render a problem document as an error page."""
         english = path == "/en" or path.startswith("/en/")
         formatter = Formatter("en" if english else "vi")
@@ -147,14 +147,14 @@ def _authority_name(read: ReadSnapshot, cycle: str | None, *, english: bool) -> 
     return None if row is None else str((english and row["name_en"]) or row["name_vi"])
 
 
-def _pin_links(html: str, position: int) -> str:
+def _add_as_of_to_links(html: str, position: int) -> str:
     """Add the ``as_of`` parameter to a page's internal links, so that linked pages show the same log position."""
 
-    def pin_link(match: re.Match[str]) -> str:
+    def add_as_of_to_link(match: re.Match[str]) -> str:
         path = match[1]
         if "as_of=" in path:
             return match[0]
         separator = "&amp;" if "?" in path else "?"
         return f'href="{path}{separator}as_of={position}'
 
-    return _LINK.sub(pin_link, html)
+    return _LINK.sub(add_as_of_to_link, html)

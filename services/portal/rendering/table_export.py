@@ -56,7 +56,7 @@ async def export_table(render: PageHandler, request: Request, parameter: str) ->
             query = {**request.query_params, parameter: f"{number}.csv"}
             return RedirectResponse(f"?{urlencode(query)}")
     sheet = spreadsheets.Sheet(f"{number}", table.head, rows)
-    book = await run_in_threadpool(spreadsheets.workbook, table.caption, [sheet])
+    book = await run_in_threadpool(spreadsheets.build_xlsx_workbook, table.caption, [sheet])
     return Response(book, media_type=spreadsheets.XLSX, headers=headers)
 
 

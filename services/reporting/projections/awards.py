@@ -6,16 +6,16 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
-    code,
-    day,
-    document,
-    event_hash,
-    flag,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    boolean_column,
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -24,98 +24,100 @@ from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
 
-proposals = read_model(
+proposals = define_table(
     "proposals",
     "Đề nghị khen thưởng của cụm",
     "The cluster's proposals",
-    code("cycle", key=True),
-    code("title", key=True),
-    code("unit", key=True),
-    number("order", "thứ tự đề nghị", "order of the proposal"),
-    code("ballot"),
-    number("votes", "số phiếu", "votes"),
-    flag("against_ranking", "khác thứ tự xếp hạng", "against the order of the ranking"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    code_column("cycle", key=True),
+    code_column("title", key=True),
+    code_column("unit", key=True),
+    integer_column("order", "thứ tự đề nghị", "order of the proposal"),
+    code_column("ballot"),
+    integer_column("votes", "số phiếu", "votes"),
+    boolean_column("against_ranking", "khác thứ tự xếp hạng", "against the order of the ranking"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-awards = read_model(
+awards = define_table(
     "awards",
     "Quyết định khen thưởng",
     "The authority's decisions",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code(
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column(
         "award",
         "danh hiệu, hình thức được quyết định",
         "title or commendation decided on",
         key=True,
     ),
-    code("state"),
-    number("reward", "tiền thưởng, đồng", "reward in đồng"),
-    text("decision", "số quyết định", "decision"),
-    day("decided_on"),
-    text("reason"),
-    text("replaced_by"),
-    text("replaces", "thay cho hình thức", "title that it replaces"),
-    text("ended_by", "quyết định thu hồi hoặc thay thế", "decision that revoked or replaced it"),
-    day("ended_on", "ngày thu hồi hoặc thay thế", "date of the revocation or replacement"),
-    position(
+    code_column("state"),
+    integer_column("reward", "tiền thưởng, đồng", "reward in đồng"),
+    text_column("decision", "số quyết định", "decision"),
+    date_column("decided_on"),
+    text_column("reason"),
+    text_column("replaced_by"),
+    text_column("replaces", "thay cho hình thức", "title that it replaces"),
+    text_column(
+        "ended_by", "quyết định thu hồi hoặc thay thế", "decision that revoked or replaced it"
+    ),
+    date_column("ended_on", "ngày thu hồi hoặc thay thế", "date of the revocation or replacement"),
+    position_column(
         "ended_at", "mục thu hồi hoặc thay thế", "log position of the revocation or replacement"
     ),
-    moment("rx"),
-    event_hash(),
-    position(),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-state_titles = read_model(
+state_titles = define_table(
     "state_titles",
     "Đề nghị danh hiệu cấp Nhà nước",
     "Proposals for State-level titles",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code("title", key=True),
-    text("basis"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("title", key=True),
+    text_column("basis"),
+    timestamp_column("rx"),
+    position_column(),
 )
-council_votes = read_model(
+council_votes = define_table(
     "council_votes",
     "Biểu quyết của Hội đồng",
     "Votes of the council",
-    code("cycle", key=True),
-    code("title", key=True),
-    day("held_on"),
-    number("present", "số người có mặt", "number of people present"),
-    document("votes", "số phiếu của từng đơn vị", "votes by unit"),
-    document(
+    code_column("cycle", key=True),
+    code_column("title", key=True),
+    date_column("held_on"),
+    integer_column("present", "số người có mặt", "number of people present"),
+    json_column("votes", "số phiếu của từng đơn vị", "votes by unit"),
+    json_column(
         "chair_agrees",
         "đơn vị mà Chủ tịch Hội đồng tán thành",
         "units that the council's chair supports",
     ),
-    moment("rx"),
-    position(),
+    timestamp_column("rx"),
+    position_column(),
 )
-replaced_council_votes = read_model(
+replaced_council_votes = define_table(
     "replaced_council_votes",
     "Biểu quyết của Hội đồng đã được thay bằng lần sau",
     "Votes of the council that a later vote replaced",
-    code("cycle", key=True),
-    code("title", key=True),
-    position(key=True),
-    document("vote", "nội dung biểu quyết", "the vote"),
+    code_column("cycle", key=True),
+    code_column("title", key=True),
+    position_column(key=True),
+    json_column("vote", "nội dung biểu quyết", "the vote"),
 )
-notices = read_model(
+notices = define_table(
     "notices",
     "Thông báo kết quả",
     "Notices of results",
-    code("cycle", key=True),
-    code("unit", key=True),
-    day("notified_on", "ngày thông báo", "date of the notice"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    date_column("notified_on", "ngày thông báo", "date of the notice"),
+    timestamp_column("rx"),
+    position_column(),
 )
 
 AWARDS = Projection(
@@ -133,7 +135,9 @@ AWARDS = Projection(
 
 
 @AWARDS.on(b.ProposalRecorded)
-def _on_proposal_recorded(entry: ProjectedEntry, data: b.ProposalRecorded, rows: Rows) -> None:
+def _on_proposal_recorded(
+    entry: ProjectedEntry, data: b.ProposalRecorded, rows: BufferedRows
+) -> None:
     rows.put(
         proposals,
         cycle=entry.subject,
@@ -143,27 +147,29 @@ def _on_proposal_recorded(entry: ProjectedEntry, data: b.ProposalRecorded, rows:
         ballot=data.ballot,
         votes=data.votes,
         against_ranking=data.against_ranking,
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
 
 
 @AWARDS.on(b.StateTitleProposed)
-def _on_state_title_proposed(entry: ProjectedEntry, data: b.StateTitleProposed, rows: Rows) -> None:
+def _on_national_title_proposed(
+    entry: ProjectedEntry, data: b.StateTitleProposed, rows: BufferedRows
+) -> None:
     rows.put(
         state_titles,
         cycle=entry.subject,
         unit=data.unit,
         title=data.title,
         basis=data.basis,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @AWARDS.on(b.CouncilVoted)
-def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -> None:
+def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: BufferedRows) -> None:
     earlier = rows.get(council_votes, entry.subject, data.title)
     if earlier is not None and entry.correction is None:
         vote = {name: value for name, value in earlier.items() if name != "position"}
@@ -177,36 +183,38 @@ def _on_council_voted(entry: ProjectedEntry, data: b.CouncilVoted, rows: Rows) -
         present=data.present,
         votes=dict(data.votes),
         chair_agrees=list(data.chair_agrees),
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @AWARDS.on(b.AwardDecided)
-def _on_award_decided(entry: ProjectedEntry, data: b.AwardDecided, rows: Rows) -> None:
+def _on_award_decided(entry: ProjectedEntry, data: b.AwardDecided, rows: BufferedRows) -> None:
     decided_on = format_log_time(data.decided_on)
     columns = {"reward": data.reward, "decision": data.decision, "decided_on": decided_on}
     _set_award_state(entry, rows, data.unit, data.award, "decided", **columns)
 
 
 @AWARDS.on(b.AwardRefused)
-def _on_award_refused(entry: ProjectedEntry, data: b.AwardRefused, rows: Rows) -> None:
+def _on_award_refused(entry: ProjectedEntry, data: b.AwardRefused, rows: BufferedRows) -> None:
     if entry.correction is not None:
         rows.upsert(awards, entry.subject, data.unit, data.title, reason=data.reason)
         return
-    refused_on = entry.day.isoformat()
+    refused_on = entry.effective_date.isoformat()
     columns = {"reward": 0, "reason": data.reason, "decided_on": refused_on}
     _set_award_state(entry, rows, data.unit, data.title, "refused", **columns)
 
 
 @AWARDS.on(b.AwardRevoked)
-def _on_award_revoked(entry: ProjectedEntry, data: b.AwardRevoked, rows: Rows) -> None:
-    _end_award(entry, data, rows, state="revoked")
+def _on_award_revoked(entry: ProjectedEntry, data: b.AwardRevoked, rows: BufferedRows) -> None:
+    _record_revocation_or_downgrade(entry, data, rows, state="revoked")
 
 
 @AWARDS.on(b.AwardDowngraded)
-def _on_award_downgraded(entry: ProjectedEntry, data: b.AwardDowngraded, rows: Rows) -> None:
-    _end_award(entry, data, rows, state="downgraded", replaced_by=data.to)
+def _on_award_downgraded(
+    entry: ProjectedEntry, data: b.AwardDowngraded, rows: BufferedRows
+) -> None:
+    _record_revocation_or_downgrade(entry, data, rows, state="downgraded", replaced_by=data.to)
     decided_on = format_log_time(data.decided_on)
     columns = {"decision": data.decision, "decided_on": decided_on, "reason": data.reason}
     new = {"reward": data.reward, "replaces": data.award}
@@ -214,7 +222,7 @@ def _on_award_downgraded(entry: ProjectedEntry, data: b.AwardDowngraded, rows: R
 
 
 @AWARDS.on(b.ResultNotified)
-def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Rows) -> None:
+def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: BufferedRows) -> None:
     if entry.correction is not None:
         _delete_notices(entry, data, rows)
     for unit in data.units:
@@ -223,27 +231,29 @@ def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: Row
             cycle=entry.subject,
             unit=unit,
             notified_on=format_log_time(data.notified_on),
-            rx=entry.effective,
+            rx=entry.effective_time,
             position=entry.position,
         )
 
 
 @AWARDS.on_withdrawn(b.BallotOpened, b.TieDecided, b.TitleAgreed)
-def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
     for proposal in proposals_of_annulled_result(entry, item, rows):
         rows.delete(proposals, entry.subject, proposal["title"], proposal["unit"])
         _delete_refusal(entry, rows, proposal["unit"], proposal["title"])
 
 
 @AWARDS.on_withdrawn(b.StateTitleProposed)
-def _on_state_title_withdrawn(
-    entry: ProjectedEntry, item: b.StateTitleProposed, rows: Rows
+def _on_national_title_withdrawn(
+    entry: ProjectedEntry, item: b.StateTitleProposed, rows: BufferedRows
 ) -> None:
     rows.delete(state_titles, entry.subject, item.unit, item.title)
 
 
 @AWARDS.on_withdrawn(b.CouncilVoted)
-def _on_council_vote_withdrawn(entry: ProjectedEntry, item: b.CouncilVoted, rows: Rows) -> None:
+def _on_council_vote_withdrawn(
+    entry: ProjectedEntry, item: b.CouncilVoted, rows: BufferedRows
+) -> None:
     rows.delete(council_votes, entry.subject, item.title)
     if replaced := rows.where(replaced_council_votes, cycle=entry.subject, title=item.title):
         latest = max(replaced, key=lambda row: row["position"])
@@ -252,17 +262,17 @@ def _on_council_vote_withdrawn(entry: ProjectedEntry, item: b.CouncilVoted, rows
 
 
 @AWARDS.on_withdrawn(b.AwardDecided)
-def _on_award_withdrawn(entry: ProjectedEntry, item: b.AwardDecided, rows: Rows) -> None:
+def _on_award_withdrawn(entry: ProjectedEntry, item: b.AwardDecided, rows: BufferedRows) -> None:
     rows.delete(awards, entry.subject, item.unit, item.award)
 
 
 @AWARDS.on_withdrawn(b.AwardRefused)
-def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.AwardRefused, rows: Rows) -> None:
+def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.AwardRefused, rows: BufferedRows) -> None:
     _delete_refusal(entry, rows, item.unit, item.title)
 
 
 @AWARDS.on_withdrawn(b.AwardRevoked, b.AwardDowngraded)
-def _on_award_restored(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+def _on_award_restored(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
     ending = dict.fromkeys(("reason", "replaced_by", "ended_by", "ended_on", "ended_at"))
     rows.upsert(awards, entry.subject, item.unit, item.award, state="decided", **ending)
     if isinstance(item, b.AwardDowngraded):
@@ -270,12 +280,12 @@ def _on_award_restored(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
 
 
 @AWARDS.on_withdrawn(b.ResultNotified)
-def _on_notice_withdrawn(entry: ProjectedEntry, item: b.ResultNotified, rows: Rows) -> None:
+def _on_notice_withdrawn(entry: ProjectedEntry, item: b.ResultNotified, rows: BufferedRows) -> None:
     _delete_notices(entry, item, rows)
 
 
 def proposals_of_annulled_result(
-    entry: ProjectedEntry, item: b.BallotOpened | b.TieDecided | b.TitleAgreed, rows: Rows
+    entry: ProjectedEntry, item: b.BallotOpened | b.TieDecided | b.TitleAgreed, rows: BufferedRows
 ) -> list[Row]:
     """
     Return the award proposals that are cancelled when the result they rest on is annulled.
@@ -288,7 +298,7 @@ def proposals_of_annulled_result(
     return [proposal for proposal in resulting if proposal["unit"] not in kept]
 
 
-def _delete_refusal(entry: ProjectedEntry, rows: Rows, unit: str, title: str) -> None:
+def _delete_refusal(entry: ProjectedEntry, rows: BufferedRows, unit: str, title: str) -> None:
     row = rows.get(awards, entry.subject, unit, title)
     if row is None or row["state"] != "refused":
         return
@@ -299,13 +309,13 @@ def _delete_refusal(entry: ProjectedEntry, rows: Rows, unit: str, title: str) ->
         rows.upsert(awards, entry.subject, unit, title, state=state)
 
 
-def _delete_notices(entry: ProjectedEntry, item: b.ResultNotified, rows: Rows) -> None:
+def _delete_notices(entry: ProjectedEntry, item: b.ResultNotified, rows: BufferedRows) -> None:
     for row in rows.where(notices, cycle=entry.subject, notified_on=item.notified_on.isoformat()):
         rows.delete(notices, entry.subject, row["unit"])
 
 
 def _set_award_state(
-    entry: ProjectedEntry, rows: Rows, unit: str, award: str, state: str, **columns: object
+    entry: ProjectedEntry, rows: BufferedRows, unit: str, award: str, state: str, **columns: object
 ) -> None:
     rows.upsert(
         awards,
@@ -313,17 +323,17 @@ def _set_award_state(
         unit,
         award,
         state=state,
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
         **columns,
     )
 
 
-def _end_award(
+def _record_revocation_or_downgrade(
     entry: ProjectedEntry,
     data: b.AwardRevoked | b.AwardDowngraded,
-    rows: Rows,
+    rows: BufferedRows,
     **columns: object,
 ) -> None:
     """Record the revocation or downgrade of an award, keeping the original decision, date and log position."""
@@ -388,7 +398,7 @@ class Awards:
     state_titles: list[dict[str, Any]]
 
 
-def awards_of(read: ReadSnapshot, cycle: str) -> Awards:
+def read_awards(read: ReadSnapshot, cycle: str) -> Awards:
     """Return the proposals and awards of a cycle, in the order in which they were proposed."""
     proposed = {(row["unit"], row["title"]): row for row in read.rows(proposals, cycle=cycle)}
     decided = {(row["unit"], row["award"]): row for row in read.rows(awards, cycle=cycle)}

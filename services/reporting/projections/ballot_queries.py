@@ -7,18 +7,18 @@ from operator import itemgetter
 from typing import TYPE_CHECKING, Any, Literal
 
 from services.reporting.projections.ballots import ballots, counts, nominations, votes
-from services.reporting.projections.conference_records import VoteRecord, vote_records_of
-from services.reporting.projections.organisations import terms_of
+from services.reporting.projections.conference_records import VoteRecord, read_vote_records
+from services.reporting.projections.organisations import read_cluster_terminology
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.secret_ballots import elections
 from services.reporting.projections.secret_queries import (
     CheckedTrackers,
     TrackedVote,
-    checked_trackers,
-    secret_election,
-    trackers_of,
+    count_voter_confirmed_votes,
+    find_secret_election,
+    list_vote_trackers,
 )
-from services.reporting.projections.ties import Tie, ties_of
+from services.reporting.projections.ties import Tie, read_ties_by_ballot
 from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 def ballot_names(read: ReadSnapshot, cycle: str, *, english: bool = False) -> dict[str, str]:
     """Return the display name of each ballot in a cycle, by ballot code, based on the title or office voted on."""
     titles, language = title_names(read, cycle, english=english), "en" if english else "vi"
-    terms = terms_of(read, cycle)
+    terms = read_cluster_terminology(read, cycle)
     names: dict[str, str] = {}
     opened = {row["ballot"]: row for row in read.rows(ballots, cycle=cycle)}
     # Secret ballots that were prepared but never opened are numbered last, after those that were held.
@@ -114,7 +114,7 @@ class Ballot:
     tie: Tie | None
     recorded: VoteRecord | None = None
 
-    def outcome_of(
+    def nominee_outcome(
         self, nominee: str
     ) -> Literal["passed", "tied", "again", "reached", "not-passed"] | None:
         """Return the ballot's result for *nominee*, or ``None`` if the ballot is not decided yet."""
@@ -153,7 +153,7 @@ _LIST_FIELDS = frozenset({"nominees", "roll", "reached", "passed"})
 _MAPPING_FIELDS = frozenset({"invalid", "marks", "votes"})
 
 
-def ballots_of(read: ReadSnapshot, cycle: str) -> list[Ballot]:
+def list_ballots(read: ReadSnapshot, cycle: str) -> list[Ballot]:
     """Return the ballots of a cycle in the order in which they were opened."""
     results = [_build_ballot(read, row) for row in read.rows(ballots, cycle=cycle)]
     return sorted(results, key=lambda ballot: ballot.position)
@@ -165,8 +165,8 @@ def ballot_details(read: ReadSnapshot, cycle: str, ballot: str) -> BallotDetails
     if row is None:
         return None
     vote_rows = read.rows(votes, cycle=cycle, ballot=ballot)
-    secret = secret_election(read, cycle, ballot)
-    box = trackers_of(read, cycle, ballot) or []
+    secret = find_secret_election(read, cycle, ballot)
+    box = list_vote_trackers(read, cycle, ballot) or []
     visible_votes = [] if row["state"] == "open" else [dict(vote) for vote in vote_rows]
     signed = {vote["unit"] for vote in vote_rows if vote["kind"] in {"cast", "corrected"}}
     hands = (vote for vote in vote_rows if vote["kind"] == "hands" and vote["unit"] not in signed)
@@ -177,12 +177,12 @@ def ballot_details(read: ReadSnapshot, cycle: str, ballot: str) -> BallotDetails
         [dict(count) for count in read.rows(counts, cycle=cycle, ballot=ballot)],
         None if secret is None else secret.fingerprint,
         box,
-        checked_trackers(read, cycle, ballot),
+        count_voter_confirmed_votes(read, cycle, ballot),
         {vote["unit"]: vote["marks"] for vote in hands},
     )
 
 
-def nominations_of(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
+def list_nominations(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
     """Return a cycle's nominations: the nominee, the title or office, and the nominator."""
     return [dict(row) for row in read.rows(nominations, cycle=cycle)]
 
@@ -190,8 +190,8 @@ def nominations_of(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
 def _build_ballot(read: ReadSnapshot, row: Row) -> Ballot:
     cycle, ballot = row["cycle"], row["ballot"]
     fields: dict[str, Any] = {
-        "tie": ties_of(read, cycle).get(ballot),
-        "recorded": vote_records_of(read, cycle).get(ballot),
+        "tie": read_ties_by_ballot(read, cycle).get(ballot),
+        "recorded": read_vote_records(read, cycle).get(ballot),
     }
     for name in Ballot.__slots__:
         if name in fields:

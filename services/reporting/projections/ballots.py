@@ -5,16 +5,16 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
-    code,
-    digest,
-    document,
-    event_hash,
-    flag,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    boolean_column,
+    code_column,
+    define_table,
+    digest_column,
+    event_hash_column,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -22,108 +22,110 @@ from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
 
-ballots = read_model(
+ballots = define_table(
     "ballots",
     "Các cuộc bỏ phiếu",
     "Ballots",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    code("state"),
-    code("about"),
-    code("mode", "cách bỏ phiếu", "mode of voting"),
-    code("conference"),
-    number("for_year"),
-    number("round", "vòng", "round"),
-    code("previous"),
-    flag("tie_round", "bỏ phiếu lại khi bằng phiếu", "re-vote after a tie, without a threshold"),
-    document("nominees"),
-    document("roll"),
-    moment("closes"),
-    moment("opened"),
-    moment("closed"),
-    code("closed_by", "vì sao đóng", "reason for closing"),
-    text("void_reason"),
-    moment("annulled", "lúc cơ quan chủ trì hủy", "when the authority annulled it"),
-    code("box", "tình trạng hòm phiếu", "state of the box"),
-    moment("seal_set", "lúc niêm hòm phiếu giấy", "when the paper box was sealed"),
-    moment("seal_broken", "lúc mở hòm phiếu giấy", "when the paper box was opened"),
-    document("slips", "phiếu giấy đã phát", "paper slips"),
-    number("issued"),
-    number("returned", "số phiếu thu về", "ballots returned"),
-    number("valid"),
-    document("invalid"),
-    number("written", "ý kiến bằng văn bản", "written opinions"),
-    document("marks", "các ý kiến về từng đơn vị", "answers counted for each nominee"),
-    number("rulebook"),
-    number("members", "số thành viên của cụm", "number of members"),
-    number("participants", "số tham gia", "number of participants"),
-    number("quorum", "túc số", "quorum"),
-    code("base_of", "cơ số là gì", "group that the threshold is based on"),
-    number("base", "cơ số của tỷ lệ cần đạt", "base of the threshold"),
-    text("share", "ngưỡng", "threshold"),
-    number("needed", "số phiếu cần", "votes needed"),
-    number("places"),
-    document("votes", "số phiếu cho từng đơn vị", "votes for each nominee"),
-    document("reached", "đơn vị đạt ngưỡng", "nominees that reached the threshold"),
-    document("passed", "đơn vị được chọn", "nominees that passed"),
-    code("tie_by", "phân định khi bằng phiếu", "tie-break method"),
-    code("next", "bước tiếp theo", "next step"),
-    document("revote", "bỏ phiếu lại", "the revote"),
-    moment("decided", "lúc có kết quả", "time of the outcome"),
-    event_hash(),
-    position(),
-    position("decided_at"),
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    code_column("state"),
+    code_column("about"),
+    code_column("mode", "cách bỏ phiếu", "mode of voting"),
+    code_column("conference"),
+    integer_column("for_year"),
+    integer_column("round", "vòng", "round"),
+    code_column("previous"),
+    boolean_column(
+        "tie_round", "bỏ phiếu lại khi bằng phiếu", "re-vote after a tie, without a threshold"
+    ),
+    json_column("nominees"),
+    json_column("roll"),
+    timestamp_column("closes"),
+    timestamp_column("opened"),
+    timestamp_column("closed"),
+    code_column("closed_by", "vì sao đóng", "reason for closing"),
+    text_column("void_reason"),
+    timestamp_column("annulled", "lúc cơ quan chủ trì hủy", "when the authority annulled it"),
+    code_column("box", "tình trạng hòm phiếu", "state of the box"),
+    timestamp_column("seal_set", "lúc niêm hòm phiếu giấy", "when the paper box was sealed"),
+    timestamp_column("seal_broken", "lúc mở hòm phiếu giấy", "when the paper box was opened"),
+    json_column("slips", "phiếu giấy đã phát", "paper slips"),
+    integer_column("issued"),
+    integer_column("returned", "số phiếu thu về", "ballots returned"),
+    integer_column("valid"),
+    json_column("invalid"),
+    integer_column("written", "ý kiến bằng văn bản", "written opinions"),
+    json_column("marks", "các ý kiến về từng đơn vị", "answers counted for each nominee"),
+    integer_column("rulebook"),
+    integer_column("members", "số thành viên của cụm", "number of members"),
+    integer_column("participants", "số tham gia", "number of participants"),
+    integer_column("quorum", "túc số", "quorum"),
+    code_column("base_of", "cơ số là gì", "group that the threshold is based on"),
+    integer_column("base", "cơ số của tỷ lệ cần đạt", "base of the threshold"),
+    text_column("share", "ngưỡng", "threshold"),
+    integer_column("needed", "số phiếu cần", "votes needed"),
+    integer_column("places"),
+    json_column("votes", "số phiếu cho từng đơn vị", "votes for each nominee"),
+    json_column("reached", "đơn vị đạt ngưỡng", "nominees that reached the threshold"),
+    json_column("passed", "đơn vị được chọn", "nominees that passed"),
+    code_column("tie_by", "phân định khi bằng phiếu", "tie-break method"),
+    code_column("next", "bước tiếp theo", "next step"),
+    json_column("revote", "bỏ phiếu lại", "the revote"),
+    timestamp_column("decided", "lúc có kết quả", "time of the outcome"),
+    event_hash_column(),
+    position_column(),
+    position_column("decided_at"),
 )
-votes = read_model(
+votes = define_table(
     "votes",
     "Biểu quyết ghi tên và ý kiến bằng văn bản",
     "Roll-call votes and written opinions",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    code("unit", key=True),
-    code("kind", key=True),
-    document("marks", "ý kiến về từng đơn vị", "answers by nominee"),
-    text("reason"),
-    digest("document"),
-    flag("after_opening", "đến sau khi mở hòm", "came after the box was opened"),
-    number("times"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    code_column("unit", key=True),
+    code_column("kind", key=True),
+    json_column("marks", "ý kiến về từng đơn vị", "answers by nominee"),
+    text_column("reason"),
+    digest_column("document"),
+    boolean_column("after_opening", "đến sau khi mở hòm", "came after the box was opened"),
+    integer_column("times"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-counts = read_model(
+counts = define_table(
     "counts",
     "Các lần kiểm phiếu",
     "Ballot counts",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    number("count", "lần kiểm", "number of the count", key=True),
-    document("counters", "người kiểm, theo vai trò", "counters, by role"),
-    number("issued"),
-    number("returned", "số phiếu thu về", "ballots returned"),
-    number("valid"),
-    document("invalid"),
-    document("marks", "số phiếu theo từng đơn vị", "votes by nominee"),
-    number("replaces", "thay cho lần kiểm", "count that it replaces"),
-    document("signed_by", "ủy viên đã ký", "members who signed"),
-    document("disputed_by", "ủy viên không ký", "members who dispute it"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    integer_column("count", "lần kiểm", "number of the count", key=True),
+    json_column("counters", "người kiểm, theo vai trò", "counters, by role"),
+    integer_column("issued"),
+    integer_column("returned", "số phiếu thu về", "ballots returned"),
+    integer_column("valid"),
+    json_column("invalid"),
+    json_column("marks", "số phiếu theo từng đơn vị", "votes by nominee"),
+    integer_column("replaces", "thay cho lần kiểm", "count that it replaces"),
+    json_column("signed_by", "ủy viên đã ký", "members who signed"),
+    json_column("disputed_by", "ủy viên không ký", "members who dispute it"),
+    timestamp_column("rx"),
+    position_column(),
 )
-nominations = read_model(
+nominations = define_table(
     "nominations",
     "Giới thiệu ứng viên",
     "Nominations",
-    code("cycle", key=True),
-    code("about", key=True),
-    number("for_year", key=True),
-    code("nominee", "đơn vị được giới thiệu", "nominee", key=True),
-    text("by", "bên gửi", "publisher", key=True),
-    text("reason"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("about", key=True),
+    integer_column("for_year", key=True),
+    code_column("nominee", "đơn vị được giới thiệu", "nominee", key=True),
+    text_column("by", "bên gửi", "publisher", key=True),
+    text_column("reason"),
+    timestamp_column("rx"),
+    position_column(),
 )
 
 BALLOTS = Projection("ballots", "Bỏ phiếu", "Ballots", 2, ballots, votes, counts, nominations)
@@ -131,7 +133,7 @@ BALLOTS = Projection("ballots", "Bỏ phiếu", "Ballots", 2, ballots, votes, co
 
 @BALLOTS.on(b.NominationSubmitted)
 def _on_nomination_submitted(
-    entry: ProjectedEntry, data: b.NominationSubmitted, rows: Rows
+    entry: ProjectedEntry, data: b.NominationSubmitted, rows: BufferedRows
 ) -> None:
     if entry.correction is not None:
         for key in _nomination_keys(entry, data, rows):
@@ -145,13 +147,13 @@ def _on_nomination_submitted(
         nominee=data.nominee,
         by=entry.unit or entry.source,
         reason=data.reason,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @BALLOTS.on(b.BallotOpened)
-def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
+def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: BufferedRows) -> None:
     before = rows.get(ballots, entry.subject, data.previous) if data.previous else None
     rows.put(
         ballots,
@@ -167,14 +169,14 @@ def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -
         tie_round=bool(before and before["revote"] and before["revote"]["reason"] == "tie"),
         nominees=list(data.nominees),
         closes=format_log_time(data.closes),
-        opened=entry.effective,
+        opened=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
 
 
 @BALLOTS.on(b.RollFrozen)
-def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
+def _on_voter_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: BufferedRows) -> None:
     rows.upsert(
         ballots,
         entry.subject,
@@ -189,12 +191,12 @@ def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> No
 
 
 @BALLOTS.on(b.BallotExtended)
-def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
+def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: BufferedRows) -> None:
     rows.upsert(ballots, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @BALLOTS.on(b.BallotVoided)
-def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
+def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: BufferedRows) -> None:
     if rows.get(ballots, entry.subject, data.ballot) is None:
         return
     rows.upsert(
@@ -203,22 +205,24 @@ def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -
         data.ballot,
         state="void",
         void_reason=data.reason,
-        closed=entry.effective,
+        closed=entry.effective_time,
     )
 
 
 @BALLOTS.on(b.VoteCast)
-def _on_vote_cast(entry: ProjectedEntry, data: b.VoteCast, rows: Rows) -> None:
+def _on_vote_cast(entry: ProjectedEntry, data: b.VoteCast, rows: BufferedRows) -> None:
     _put_vote(entry, rows, data, "cast", entry.unit or entry.source, data.marks)
 
 
 @BALLOTS.on(b.VoteCorrected)
-def _on_vote_corrected(entry: ProjectedEntry, data: b.VoteCorrected, rows: Rows) -> None:
+def _on_vote_corrected(entry: ProjectedEntry, data: b.VoteCorrected, rows: BufferedRows) -> None:
     _put_vote(entry, rows, data, "corrected", entry.unit or entry.source, data.marks)
 
 
 @BALLOTS.on(b.HandsRecorded)
-def _on_hands_recorded(entry: ProjectedEntry, data: b.HandsRecorded, rows: Rows) -> None:
+def _on_show_of_hands_recorded(
+    entry: ProjectedEntry, data: b.HandsRecorded, rows: BufferedRows
+) -> None:
     ballot = rows.get(ballots, entry.subject, data.ballot) or {}
     for unit in ballot.get("roll") or ():
         if unit not in data.voters:
@@ -230,29 +234,31 @@ def _on_hands_recorded(entry: ProjectedEntry, data: b.HandsRecorded, rows: Rows)
 
 @BALLOTS.on(b.WrittenOpinionReceived)
 def _on_written_opinion_received(
-    entry: ProjectedEntry, data: b.WrittenOpinionReceived, rows: Rows
+    entry: ProjectedEntry, data: b.WrittenOpinionReceived, rows: BufferedRows
 ) -> None:
     _put_vote(entry, rows, data, "written", data.member, data.marks)
 
 
 @BALLOTS.on(b.SlipsIssued)
-def _on_slips_issued(entry: ProjectedEntry, data: b.SlipsIssued, rows: Rows) -> None:
+def _on_ballot_papers_issued(
+    entry: ProjectedEntry, data: b.SlipsIssued, rows: BufferedRows
+) -> None:
     slips = {"prepared": data.prepared, "issued_to": list(data.issued_to), "unused": data.unused}
     rows.upsert(ballots, entry.subject, data.ballot, slips=slips, issued=len(data.issued_to))
 
 
 @BALLOTS.on(b.BoxSealed)
-def _on_box_sealed(entry: ProjectedEntry, data: b.BoxSealed, rows: Rows) -> None:
-    rows.upsert(ballots, entry.subject, data.ballot, box="sealed", seal_set=entry.effective)
+def _on_box_sealed(entry: ProjectedEntry, data: b.BoxSealed, rows: BufferedRows) -> None:
+    rows.upsert(ballots, entry.subject, data.ballot, box="sealed", seal_set=entry.effective_time)
 
 
 @BALLOTS.on(b.BoxOpened)
-def _on_box_opened(entry: ProjectedEntry, data: b.BoxOpened, rows: Rows) -> None:
-    rows.upsert(ballots, entry.subject, data.ballot, box="opened", seal_broken=entry.effective)
+def _on_box_opened(entry: ProjectedEntry, data: b.BoxOpened, rows: BufferedRows) -> None:
+    rows.upsert(ballots, entry.subject, data.ballot, box="opened", seal_broken=entry.effective_time)
 
 
 @BALLOTS.on(b.CountRecorded)
-def _on_count_recorded(entry: ProjectedEntry, data: b.CountRecorded, rows: Rows) -> None:
+def _on_count_recorded(entry: ProjectedEntry, data: b.CountRecorded, rows: BufferedRows) -> None:
     rows.put(
         counts,
         cycle=entry.subject,
@@ -267,20 +273,20 @@ def _on_count_recorded(entry: ProjectedEntry, data: b.CountRecorded, rows: Rows)
         replaces=data.replaces,
         signed_by=[],
         disputed_by=[],
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @BALLOTS.on(b.CountSigned)
-def _on_count_signed(entry: ProjectedEntry, data: b.CountSigned, rows: Rows) -> None:
+def _on_count_signed(entry: ProjectedEntry, data: b.CountSigned, rows: BufferedRows) -> None:
     row = rows.get(counts, entry.subject, data.ballot, data.count)
     signed = [*((row and row["signed_by"]) or []), data.member]
     rows.upsert(counts, entry.subject, data.ballot, data.count, signed_by=signed)
 
 
 @BALLOTS.on(b.CountDisputed)
-def _on_count_disputed(entry: ProjectedEntry, data: b.CountDisputed, rows: Rows) -> None:
+def _on_count_disputed(entry: ProjectedEntry, data: b.CountDisputed, rows: BufferedRows) -> None:
     row = rows.get(counts, entry.subject, data.ballot, data.count)
     dispute = {"member": data.member, "reason": data.reason}
     earlier = (row and row["disputed_by"]) or []
@@ -291,19 +297,19 @@ def _on_count_disputed(entry: ProjectedEntry, data: b.CountDisputed, rows: Rows)
 
 
 @BALLOTS.on(b.BallotClosed)
-def _on_ballot_closed(entry: ProjectedEntry, data: b.BallotClosed, rows: Rows) -> None:
+def _on_ballot_closed(entry: ProjectedEntry, data: b.BallotClosed, rows: BufferedRows) -> None:
     rows.upsert(
         ballots,
         entry.subject,
         data.ballot,
         state="closed",
-        closed=entry.effective,
+        closed=entry.effective_time,
         closed_by=data.reason,
     )
 
 
 @BALLOTS.on(b.TallyPublished)
-def _on_tally_published(entry: ProjectedEntry, data: b.TallyPublished, rows: Rows) -> None:
+def _on_tally_published(entry: ProjectedEntry, data: b.TallyPublished, rows: BufferedRows) -> None:
     rows.upsert(
         ballots,
         entry.subject,
@@ -319,7 +325,7 @@ def _on_tally_published(entry: ProjectedEntry, data: b.TallyPublished, rows: Row
 
 
 @BALLOTS.on(b.OutcomeDecided)
-def _on_outcome_decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: Rows) -> None:
+def _on_outcome_decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: BufferedRows) -> None:
     rows.upsert(
         ballots,
         entry.subject,
@@ -340,13 +346,13 @@ def _on_outcome_decided(entry: ProjectedEntry, data: b.OutcomeDecided, rows: Row
         passed=list(data.passed),
         tie_by=data.tie_by,
         next=data.next,
-        decided=entry.effective,
+        decided=entry.effective_time,
         decided_at=entry.position,
     )
 
 
 @BALLOTS.on(b.RevoteOrdered)
-def _on_revote_ordered(entry: ProjectedEntry, data: b.RevoteOrdered, rows: Rows) -> None:
+def _on_revote_ordered(entry: ProjectedEntry, data: b.RevoteOrdered, rows: BufferedRows) -> None:
     revote = {
         "among": list(data.among),
         "places": data.places,
@@ -358,14 +364,14 @@ def _on_revote_ordered(entry: ProjectedEntry, data: b.RevoteOrdered, rows: Rows)
 
 @BALLOTS.on_withdrawn(b.NominationSubmitted)
 def _on_nomination_withdrawn(
-    entry: ProjectedEntry, item: b.NominationSubmitted, rows: Rows
+    entry: ProjectedEntry, item: b.NominationSubmitted, rows: BufferedRows
 ) -> None:
     for key in _nomination_keys(entry, item, rows):
         rows.delete(nominations, *key)
 
 
 @BALLOTS.on_withdrawn(b.BallotOpened)
-def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: Rows) -> None:
+def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: BufferedRows) -> None:
     """Mark an annulled ballot as void and remove its outcome. Its votes and totals stay visible."""
     rows.upsert(
         ballots,
@@ -373,35 +379,37 @@ def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: Rows)
         item.ballot,
         state="void",
         void_reason=withdrawal_reason(entry),
-        annulled=entry.effective,
+        annulled=entry.effective_time,
         **dict.fromkeys(("reached", "passed", "tie_by", "next", "revote", "decided", "decided_at")),
     )
 
 
 @BALLOTS.on_withdrawn(b.WrittenOpinionReceived)
-def _on_opinion_withdrawn(
-    entry: ProjectedEntry, item: b.WrittenOpinionReceived, rows: Rows
+def _on_written_opinion_withdrawn(
+    entry: ProjectedEntry, item: b.WrittenOpinionReceived, rows: BufferedRows
 ) -> None:
     rows.delete(votes, entry.subject, item.ballot, item.member, "written")
 
 
 @BALLOTS.on_withdrawn(b.SlipsIssued)
-def _on_slips_withdrawn(entry: ProjectedEntry, item: b.SlipsIssued, rows: Rows) -> None:
+def _on_ballot_papers_withdrawn(
+    entry: ProjectedEntry, item: b.SlipsIssued, rows: BufferedRows
+) -> None:
     rows.upsert(ballots, entry.subject, item.ballot, slips=None, issued=None)
 
 
 @BALLOTS.on_withdrawn(b.BoxSealed)
-def _on_sealing_withdrawn(entry: ProjectedEntry, item: b.BoxSealed, rows: Rows) -> None:
+def _on_box_sealing_withdrawn(entry: ProjectedEntry, item: b.BoxSealed, rows: BufferedRows) -> None:
     rows.upsert(ballots, entry.subject, item.ballot, box=None, seal_set=None)
 
 
 @BALLOTS.on_withdrawn(b.BoxOpened)
-def _on_box_opening_withdrawn(entry: ProjectedEntry, item: b.BoxOpened, rows: Rows) -> None:
+def _on_box_opening_withdrawn(entry: ProjectedEntry, item: b.BoxOpened, rows: BufferedRows) -> None:
     rows.upsert(ballots, entry.subject, item.ballot, box="sealed", seal_broken=None)
 
 
 @BALLOTS.on_withdrawn(b.CountRecorded)
-def _on_count_withdrawn(entry: ProjectedEntry, item: b.CountRecorded, rows: Rows) -> None:
+def _on_count_withdrawn(entry: ProjectedEntry, item: b.CountRecorded, rows: BufferedRows) -> None:
     """
     Delete a withdrawn paper ballot count and the earlier counts that it replaced.
 
@@ -414,14 +422,14 @@ def _on_count_withdrawn(entry: ProjectedEntry, item: b.CountRecorded, rows: Rows
 
 
 @BALLOTS.on_withdrawn(b.CountSigned)
-def _on_signature_withdrawn(entry: ProjectedEntry, item: b.CountSigned, rows: Rows) -> None:
+def _on_signature_withdrawn(entry: ProjectedEntry, item: b.CountSigned, rows: BufferedRows) -> None:
     if row := rows.get(counts, entry.subject, item.ballot, item.count):
         signed = [member for member in row["signed_by"] if member != item.member]
         rows.upsert(counts, entry.subject, item.ballot, item.count, signed_by=signed)
 
 
 @BALLOTS.on_withdrawn(b.CountDisputed)
-def _on_dispute_withdrawn(entry: ProjectedEntry, item: b.CountDisputed, rows: Rows) -> None:
+def _on_dispute_withdrawn(entry: ProjectedEntry, item: b.CountDisputed, rows: BufferedRows) -> None:
     if row := rows.get(counts, entry.subject, item.ballot, item.count):
         disputed = [other for other in row["disputed_by"] if other["member"] != item.member]
         rows.upsert(counts, entry.subject, item.ballot, item.count, disputed_by=disputed)
@@ -433,7 +441,7 @@ def withdrawal_reason(entry: ProjectedEntry) -> str | None:
 
 
 def _nomination_keys(
-    entry: ProjectedEntry, item: b.NominationSubmitted, rows: Rows
+    entry: ProjectedEntry, item: b.NominationSubmitted, rows: BufferedRows
 ) -> list[tuple[object, ...]]:
     key = {
         "cycle": entry.subject,
@@ -446,7 +454,7 @@ def _nomination_keys(
 
 def _put_vote(
     entry: ProjectedEntry,
-    rows: Rows,
+    rows: BufferedRows,
     data: b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived,
     kind: str,
     unit: str,
@@ -465,7 +473,7 @@ def _put_vote(
         document=getattr(data, "document", None),
         after_opening=bool(ballot and (ballot["box"] == "opened" or ballot["closed"])),
         times=1 + (before["times"] if before else 0),
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )

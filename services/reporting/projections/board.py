@@ -10,13 +10,13 @@ from services.reporting.projections import inspections
 from services.reporting.projections.awards import proposals
 from services.reporting.projections.cluster_rules import extensions
 from services.reporting.projections.cycles import milestones, steps, suspensions
-from services.reporting.projections.organisations import organisation
+from services.reporting.projections.organisations import find_cluster_organisation
 from services.reporting.projections.period_reports import period_reports
 from services.reporting.projections.rules import cycle_regulation
 from services.reporting.projections.scores import reports, teams
 from services.reporting.projections.signed_papers import signed_papers
 from services.reporting.projections.timeline import last_arrival_time
-from services.reporting.projections.unit_queries import members, names
+from services.reporting.projections.unit_queries import get_name_lookup, list_cluster_members
 from services.reporting.projections.units import memberships, unit_names, units
 from thidua.clock import local_day
 from thidua.contracts.organisation import UNSAID
@@ -35,12 +35,14 @@ def last_valid_day(deadline: Deadline | None) -> date | None:
     return None if deadline is None else deadline.last_day
 
 
-def board(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> Board:
+def read_progress_board(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> Board:
     """Return a cycle's progress board at *now*, which defaults to the time of the last log entry."""
-    return boards(read, [cycle], now)[0]
+    return read_progress_boards(read, [cycle], now)[0]
 
 
-def boards(read: ReadSnapshot, cycles: Sequence[str], now: datetime | None = None) -> list[Board]:
+def read_progress_boards(
+    read: ReadSnapshot, cycles: Sequence[str], now: datetime | None = None
+) -> list[Board]:
     """Return the progress boards of several cycles, with one query per table however many there are."""
     for table in (
         steps, milestones, suspensions, proposals, extensions, teams, period_reports,
@@ -51,7 +53,7 @@ def boards(read: ReadSnapshot, cycles: Sequence[str], now: datetime | None = Non
     codes = [row["unit"] for row in read.preload(memberships, "cluster", clusters)]
     read.preload(units, "unit", codes)
     read.preload(unit_names, "unit", codes)
-    moment, empty = now or last_arrival_time(read), _empty_reports(read, cycles)
+    moment, empty = now or last_arrival_time(read), _empty_report_positions(read, cycles)
     results = []
     for cycle in cycles:
         today = local_day(moment) if moment else date(int(cycle.rpartition("/")[2]), 1, 1)
@@ -64,7 +66,7 @@ def reached_milestones(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     return {row["milestone"]: row["first"] for row in read.rows(milestones, cycle=cycle)}
 
 
-def _empty_reports(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
+def _empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
     """Return the log positions of the reports that have no summary, figures, files or signed copy."""
     empty = read.values(
         reports, "hash", "position", cycle=set(cycles), summary=None, figures={}, evidence=[]
@@ -78,13 +80,13 @@ def _load_cycle_records(
 ) -> CycleRecords:
     authority, cluster, digits = cycle.split("/")
     year, rules = int(digits), cycle_regulation(read, cycle)
-    organised = organisation(read, cluster, year, authority) or UNSAID
+    organised = find_cluster_organisation(read, cluster, year, authority) or UNSAID
     done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
     day = min(max(today, date(year, organised.first_month, 1)), organised.terms.last_day(year))
-    codes = {*members(read, authority, cluster, day), *(unit for unit, _ in done)}
+    codes = {*list_cluster_members(read, authority, cluster, day), *(unit for unit, _ in done)}
     return CycleRecords(
         cycle,
-        members=names(read).in_order(codes),
+        members=get_name_lookup(read).sort_by_name(codes),
         deadlines=rules.deadlines if rules else Deadlines(),
         organisation=organised,
         steps=done,

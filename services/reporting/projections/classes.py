@@ -10,65 +10,78 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Literal
 
-from services.reporting.columns import code, document, moment, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
+)
 from services.reporting.projection import Projection
-from services.reporting.projections.ranking import ranking
+from services.reporting.projections.ranking import find_ranking
 from thidua.contracts import classes as c
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-class_lists = read_model(
+class_lists = define_table(
     "class_lists",
     "Các mức xếp loại của năm",
     "The classes of a year",
-    code("cycle", key=True),
-    document("classes", "các mức, cao nhất đứng trước", "the classes, the highest first"),
-    code("decided_by", "ai quyết định xếp loại", "body that assigns the classes"),
-    text("basis"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    json_column("classes", "các mức, cao nhất đứng trước", "the classes, the highest first"),
+    code_column("decided_by", "ai quyết định xếp loại", "body that assigns the classes"),
+    text_column("basis"),
+    timestamp_column("rx"),
+    position_column(),
 )
-unit_classes = read_model(
+unit_classes = define_table(
     "unit_classes",
     "Xếp loại đơn vị theo quyết định",
     "Classes assigned by decision",
-    code("cycle", key=True),
-    code("unit", key=True),
-    text("unit_class", "mức xếp loại", "class"),
-    text("reason"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    text_column("unit_class", "mức xếp loại", "class"),
+    text_column("reason"),
+    timestamp_column("rx"),
+    position_column(),
 )
 
 CLASSES = Projection("classes", "Xếp loại đơn vị", "Classes of units", 2, class_lists, unit_classes)
 
 
 @CLASSES.on(c.ClassesAdopted)
-def _on_classes_adopted(entry: ProjectedEntry, data: c.ClassesAdopted, rows: Rows) -> None:
+def _on_classes_adopted(entry: ProjectedEntry, data: c.ClassesAdopted, rows: BufferedRows) -> None:
     fields = data.model_dump(mode="json")
     rows.put(
-        class_lists, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields
+        class_lists, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
     )
 
 
 @CLASSES.on(c.UnitClassed)
-def _on_unit_classed(entry: ProjectedEntry, data: c.UnitClassed, rows: Rows) -> None:
+def _on_unit_classified(entry: ProjectedEntry, data: c.UnitClassed, rows: BufferedRows) -> None:
     fields = data.model_dump(mode="json")
     rows.put(
-        unit_classes, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields
+        unit_classes,
+        cycle=entry.subject,
+        rx=entry.effective_time,
+        position=entry.position,
+        **fields,
     )
 
 
 @CLASSES.on_withdrawn(c.ClassesAdopted)
-def _on_classes_withdrawn(entry: ProjectedEntry, _: c.ClassesAdopted, rows: Rows) -> None:
+def _on_classes_withdrawn(entry: ProjectedEntry, _: c.ClassesAdopted, rows: BufferedRows) -> None:
     rows.delete(class_lists, entry.subject)
 
 
 @CLASSES.on_withdrawn(c.UnitClassed)
-def _on_unit_class_withdrawn(entry: ProjectedEntry, item: c.UnitClassed, rows: Rows) -> None:
+def _on_unit_class_withdrawn(
+    entry: ProjectedEntry, item: c.UnitClassed, rows: BufferedRows
+) -> None:
     rows.delete(unit_classes, entry.subject, item.unit)
 
 
@@ -93,12 +106,14 @@ class Classes:
     units: list[UnitInClass]
     position: int
 
-    def of(self, unit: str) -> UnitInClass | None:
+    def class_for_unit(self, unit: str) -> UnitInClass | None:
         """Return the performance class of *unit*, or ``None`` if it has none."""
         return next((classified for classified in self.units if classified.unit == unit), None)
 
 
-def classes_of(read: ReadSnapshot, cycle: str, version: int | None = None) -> Classes | None:
+def read_performance_classes(
+    read: ReadSnapshot, cycle: str, version: int | None = None
+) -> Classes | None:
     """
     Return the rating categories of a year and the units in each, or ``None`` if the cluster uses no categories.
 
@@ -111,7 +126,7 @@ def classes_of(read: ReadSnapshot, cycle: str, version: int | None = None) -> Cl
     levels = tuple(c.UnitClass(**fields) for fields in row["classes"])
     adopted = c.ClassesAdopted(basis=row["basis"], decided_by=row["decided_by"], classes=levels)
     by_unit: dict[str, UnitInClass] = {}
-    ranked = ranking(read, cycle, version)
+    ranked = find_ranking(read, cycle, version)
     for line in ranked.rows if ranked else []:
         reached = adopted.reached(Decimal(line.total))
         if ranked and reached is not None:

@@ -5,14 +5,14 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
-    code,
-    day,
-    event_hash,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -20,30 +20,30 @@ from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
 
-group_regulations = read_model(
+group_regulations = define_table(
     "group_regulations",
     "Quy định riêng cho nhóm cụm theo năm",
     "Regulations for groups of clusters",
-    code("authority", key=True),
-    number("year", key=True),
-    code("cluster_group", "mã nhóm cụm", "code of the group", key=True),
-    text("body"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    code_column("authority", key=True),
+    integer_column("year", key=True),
+    code_column("cluster_group", "mã nhóm cụm", "code of the group", key=True),
+    text_column("body"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-extensions = read_model(
+extensions = define_table(
     "deadline_extensions",
     "Thời hạn được gia hạn cho từng cụm",
     "Deadlines extended for one cluster",
-    code("cycle", key=True),
-    code("deadline", "thời hạn", "deadline", key=True),
-    day("last_day", "gia hạn đến hết ngày", "new last day"),
-    text("reason"),
-    text("basis"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("deadline", "thời hạn", "deadline", key=True),
+    date_column("last_day", "gia hạn đến hết ngày", "new last day"),
+    text_column("reason"),
+    text_column("basis"),
+    position_column(),
 )
 
 CLUSTER_RULES = Projection(
@@ -57,7 +57,9 @@ CLUSTER_RULES = Projection(
 
 
 @CLUSTER_RULES.on(u.RegulationIssuedV3, fills=False)
-def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: Rows) -> None:
+def _on_regulation_issued(
+    entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: BufferedRows
+) -> None:
     if data.group is not None:
         rows.put(
             group_regulations,
@@ -65,20 +67,24 @@ def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV3, row
             year=data.year,
             cluster_group=data.group,
             body=data.model_dump_json(),
-            rx=entry.effective,
+            rx=entry.effective_time,
             hash=entry.hash,
             position=entry.position,
         )
 
 
 @CLUSTER_RULES.on_withdrawn(u.RegulationIssuedV3)
-def _on_regulation_withdrawn(entry: ProjectedEntry, item: u.RegulationIssuedV3, rows: Rows) -> None:
+def _on_regulation_withdrawn(
+    entry: ProjectedEntry, item: u.RegulationIssuedV3, rows: BufferedRows
+) -> None:
     if item.group is not None:
         rows.delete(group_regulations, entry.subject, item.year, item.group)
 
 
 @CLUSTER_RULES.on(u.DeadlineExtended)
-def _on_deadline_extended(entry: ProjectedEntry, data: u.DeadlineExtended, rows: Rows) -> None:
+def _on_deadline_extended(
+    entry: ProjectedEntry, data: u.DeadlineExtended, rows: BufferedRows
+) -> None:
     rows.put(
         extensions,
         cycle=entry.subject,

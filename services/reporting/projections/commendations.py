@@ -7,14 +7,14 @@ from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 
 from services.reporting.columns import (
-    code,
-    day,
-    document,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -23,35 +23,37 @@ from thidua.contracts import commendations as c
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-commendations = read_model(
+commendations = define_table(
     "commendations",
     "Khen thưởng đột xuất, theo chuyên đề",
     "Ad hoc and thematic commendations",
-    code("cycle", key=True),
-    code("commendation", "mã đề nghị", "proposal code", key=True),
-    code("unit"),
-    code("kind"),
-    code("proposed", "hình thức được đề nghị", "award that was proposed"),
-    code("who", "khen thưởng ai", "kind of recipient"),
-    text("name_vi", "tập thể, hoặc chức vụ của cá nhân", "the collective, or the person's role"),
-    text("achieved", "thành tích", "achievement"),
-    document("evidence", "tệp kiểm chứng", "files of evidence"),
-    moment("rx"),
-    position(),
-    code("state"),
-    code("award", "hình thức được tặng", "award that was conferred"),
-    text("decision", "số quyết định", "decision"),
-    day("decided_on"),
-    number("reward", "tiền thưởng, đồng", "reward in đồng"),
-    text("reason", "lý do không khen thưởng", "reason for refusal"),
-    moment("answered", "lúc công bố", "when it was published"),
-    position("answered_at", "mục quyết định", "log position of the decision"),
-    text("ended_by", "số quyết định thu hồi", "decision that revoked it"),
-    day("ended_on", "ngày thu hồi", "when it was revoked"),
-    position("ended_at", "mục thu hồi", "log position of the revocation"),
+    code_column("cycle", key=True),
+    code_column("commendation", "mã đề nghị", "proposal code", key=True),
+    code_column("unit"),
+    code_column("kind"),
+    code_column("proposed", "hình thức được đề nghị", "award that was proposed"),
+    code_column("who", "khen thưởng ai", "kind of recipient"),
+    text_column(
+        "name_vi", "tập thể, hoặc chức vụ của cá nhân", "the collective, or the person's role"
+    ),
+    text_column("achieved", "thành tích", "achievement"),
+    json_column("evidence", "tệp kiểm chứng", "files of evidence"),
+    timestamp_column("rx"),
+    position_column(),
+    code_column("state"),
+    code_column("award", "hình thức được tặng", "award that was conferred"),
+    text_column("decision", "số quyết định", "decision"),
+    date_column("decided_on"),
+    integer_column("reward", "tiền thưởng, đồng", "reward in đồng"),
+    text_column("reason", "lý do không khen thưởng", "reason for refusal"),
+    timestamp_column("answered", "lúc công bố", "when it was published"),
+    position_column("answered_at", "mục quyết định", "log position of the decision"),
+    text_column("ended_by", "số quyết định thu hồi", "decision that revoked it"),
+    date_column("ended_on", "ngày thu hồi", "when it was revoked"),
+    position_column("ended_at", "mục thu hồi", "log position of the revocation"),
 )
 
 COMMENDATIONS = Projection(
@@ -65,7 +67,7 @@ COMMENDATIONS = Projection(
 
 @COMMENDATIONS.on(c.CommendationProposed)
 def _on_commendation_proposed(
-    entry: ProjectedEntry, data: c.CommendationProposed, rows: Rows
+    entry: ProjectedEntry, data: c.CommendationProposed, rows: BufferedRows
 ) -> None:
     fields = data.model_dump(mode="json", exclude={"award", "reason"})
     if entry.correction is not None:
@@ -77,7 +79,7 @@ def _on_commendation_proposed(
         cycle=entry.subject,
         proposed=data.award,
         achieved=data.reason,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
         state="proposed",
         **fields,
@@ -86,21 +88,21 @@ def _on_commendation_proposed(
 
 @COMMENDATIONS.on(c.CommendationDecided)
 def _on_commendation_decided(
-    entry: ProjectedEntry, data: c.CommendationDecided, rows: Rows
+    entry: ProjectedEntry, data: c.CommendationDecided, rows: BufferedRows
 ) -> None:
-    _record_answer(entry, data, rows, state="decided", reason=None)
+    _record_decision(entry, data, rows, state="decided", reason=None)
 
 
 @COMMENDATIONS.on(c.CommendationRefused)
 def _on_commendation_refused(
-    entry: ProjectedEntry, data: c.CommendationRefused, rows: Rows
+    entry: ProjectedEntry, data: c.CommendationRefused, rows: BufferedRows
 ) -> None:
-    _record_answer(entry, data, rows, state="refused")
+    _record_decision(entry, data, rows, state="refused")
 
 
 @COMMENDATIONS.on(c.CommendationRevoked)
 def _on_commendation_revoked(
-    entry: ProjectedEntry, data: c.CommendationRevoked, rows: Rows
+    entry: ProjectedEntry, data: c.CommendationRevoked, rows: BufferedRows
 ) -> None:
     rows.upsert(
         commendations,
@@ -115,12 +117,14 @@ def _on_commendation_revoked(
 
 
 @COMMENDATIONS.on_withdrawn(c.CommendationProposed)
-def _on_proposal_withdrawn(entry: ProjectedEntry, item: c.CommendationProposed, rows: Rows) -> None:
+def _on_proposal_withdrawn(
+    entry: ProjectedEntry, item: c.CommendationProposed, rows: BufferedRows
+) -> None:
     rows.delete(commendations, entry.subject, item.commendation)
 
 
 @COMMENDATIONS.on_withdrawn(c.CommendationDecided, c.CommendationRefused)
-def _on_answer_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+def _on_decision_withdrawn(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
     answer = ("award", "decision", "decided_on", "reward", "reason", "answered", "answered_at")
     rows.upsert(
         commendations, entry.subject, item.commendation, state="proposed", **dict.fromkeys(answer)
@@ -129,20 +133,20 @@ def _on_answer_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
 
 @COMMENDATIONS.on_withdrawn(c.CommendationRevoked)
 def _on_revocation_withdrawn(
-    entry: ProjectedEntry, item: c.CommendationRevoked, rows: Rows
+    entry: ProjectedEntry, item: c.CommendationRevoked, rows: BufferedRows
 ) -> None:
     ending = dict.fromkeys(("reason", "ended_by", "ended_on", "ended_at"))
     rows.upsert(commendations, entry.subject, item.commendation, state="decided", **ending)
 
 
-def _record_answer(
+def _record_decision(
     entry: ProjectedEntry,
     data: c.CommendationDecided | c.CommendationRefused,
-    rows: Rows,
+    rows: BufferedRows,
     **columns: object,
 ) -> None:
     fields = data.model_dump(mode="json", exclude={"unit", "commendation"})
-    answered = {"answered": entry.effective, "answered_at": entry.position}
+    answered = {"answered": entry.effective_time, "answered_at": entry.position}
     if entry.correction is None:
         fields |= answered
     rows.upsert(commendations, entry.subject, data.commendation, **fields, **columns)
@@ -182,7 +186,7 @@ class Commendation:
     late: int | None = None
 
 
-def commendations_of(read: ReadSnapshot, cycle: str) -> list[Commendation]:
+def list_commendations(read: ReadSnapshot, cycle: str) -> list[Commendation]:
     """Return a cycle's ad hoc commendations, newest first."""
     results = []
     for row in read.rows(commendations, cycle=cycle):

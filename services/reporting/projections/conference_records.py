@@ -5,36 +5,44 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, digest, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    digest_column,
+    position_column,
+    text_column,
+)
 from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-recorded_votes = read_model(
+recorded_votes = define_table(
     "recorded_votes",
     "Các cuộc biểu quyết, bỏ phiếu được ghi theo số phiếu đã kiểm",
     "Ballots that were recorded from their finished count",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    code("method", "giơ tay hoặc phiếu giấy", "show of hands or paper"),
-    text("record", "số, ngày của biên bản kiểm phiếu", "number and date of the counting record"),
-    digest("document"),
-    text("by", "bên gửi", "publisher"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    code_column("method", "giơ tay hoặc phiếu giấy", "show of hands or paper"),
+    text_column(
+        "record", "số, ngày của biên bản kiểm phiếu", "number and date of the counting record"
+    ),
+    digest_column("document"),
+    text_column("by", "bên gửi", "publisher"),
+    position_column(),
 )
-proceedings = read_model(
+proceedings = define_table(
     "proceedings",
     "Thảo luận và kết luận của hội nghị",
     "Discussion and conclusions of conferences",
-    code("cycle", key=True),
-    code("conference", key=True),
-    text("discussion", "ý kiến thảo luận", "discussion"),
-    text("conclusions", "kết luận", "conclusions"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("conference", key=True),
+    text_column("discussion", "ý kiến thảo luận", "discussion"),
+    text_column("conclusions", "kết luận", "conclusions"),
+    position_column(),
 )
 
 CONFERENCE_RECORDS = Projection(
@@ -43,7 +51,7 @@ CONFERENCE_RECORDS = Projection(
 
 
 @CONFERENCE_RECORDS.on(b.VoteRecorded)
-def _on_vote_recorded(entry: ProjectedEntry, data: b.VoteRecorded, rows: Rows) -> None:
+def _on_vote_recorded(entry: ProjectedEntry, data: b.VoteRecorded, rows: BufferedRows) -> None:
     rows.put(
         recorded_votes,
         cycle=entry.subject,
@@ -58,7 +66,7 @@ def _on_vote_recorded(entry: ProjectedEntry, data: b.VoteRecorded, rows: Rows) -
 
 @CONFERENCE_RECORDS.on(b.ProceedingsRecorded)
 def _on_proceedings_recorded(
-    entry: ProjectedEntry, data: b.ProceedingsRecorded, rows: Rows
+    entry: ProjectedEntry, data: b.ProceedingsRecorded, rows: BufferedRows
 ) -> None:
     rows.put(
         proceedings,
@@ -71,7 +79,9 @@ def _on_proceedings_recorded(
 
 
 @CONFERENCE_RECORDS.on_withdrawn(b.ConferenceOpened)
-def _on_opening_withdrawn(entry: ProjectedEntry, item: b.ConferenceOpened, rows: Rows) -> None:
+def _on_opening_withdrawn(
+    entry: ProjectedEntry, item: b.ConferenceOpened, rows: BufferedRows
+) -> None:
     rows.delete(proceedings, entry.subject, item.conference)
 
 
@@ -91,7 +101,7 @@ class VoteRecord:
     position: int
 
 
-def vote_records_of(read: ReadSnapshot, cycle: str) -> dict[str, VoteRecord]:
+def read_vote_records(read: ReadSnapshot, cycle: str) -> dict[str, VoteRecord]:
     """Return the origin of each ballot of a cycle that was recorded from its count, by ballot code."""
     return {
         row["ballot"]: VoteRecord(*(row[name] for name in VoteRecord.__slots__))

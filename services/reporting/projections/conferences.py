@@ -6,15 +6,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import (
-    code,
-    day,
-    digest,
-    document,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    digest_column,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -28,64 +28,64 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
-conferences = read_model(
+conferences = define_table(
     "conferences",
     "Hội nghị của cụm",
     "Conferences",
-    code("cycle", key=True),
-    code("conference", key=True),
-    code("state"),
-    text("starts"),
-    text("place"),
-    document("agenda", "chương trình", "agenda"),
-    code("presiding", "đơn vị chủ trì", "presiding unit"),
-    text("chair_absent", "lý do Cụm trưởng vắng", "why the chair is absent"),
-    document("present", "đơn vị có mặt", "units present"),
-    document("remote", "đơn vị dự từ xa", "units taking part remotely"),
-    document("absent", "đơn vị vắng", "units absent"),
-    document("board", "ban kiểm phiếu", "counting board"),
-    number("ranking_accepted", "bản xếp hạng được chấp nhận", "ranking accepted"),
-    number("ranking_approved", "bản xếp hạng được thông qua", "ranking approved"),
-    digest("minutes", "mã băm biên bản", "hash of the minutes"),
-    document("divergences", "đề nghị khác thứ tự xếp hạng", "proposals against the ranking"),
-    text("adjourned_reason", "lý do tạm hoãn", "reason for adjourning"),
-    moment("resumes", "lúc họp lại", "when it resumes"),
-    moment("convened", "lúc triệu tập", "when convened"),
-    moment("opened"),
-    moment("closed"),
-    moment("minutes_issued", "lúc có biên bản", "when minutes were issued"),
-    position(),
-    position("opened_at"),
-    position("closed_at"),
-    position("minutes_at", "mục biên bản", "log position of the minutes"),
+    code_column("cycle", key=True),
+    code_column("conference", key=True),
+    code_column("state"),
+    text_column("starts"),
+    text_column("place"),
+    json_column("agenda", "chương trình", "agenda"),
+    code_column("presiding", "đơn vị chủ trì", "presiding unit"),
+    text_column("chair_absent", "lý do Cụm trưởng vắng", "why the chair is absent"),
+    json_column("present", "đơn vị có mặt", "units present"),
+    json_column("remote", "đơn vị dự từ xa", "units taking part remotely"),
+    json_column("absent", "đơn vị vắng", "units absent"),
+    json_column("board", "ban kiểm phiếu", "counting board"),
+    integer_column("ranking_accepted", "bản xếp hạng được chấp nhận", "ranking accepted"),
+    integer_column("ranking_approved", "bản xếp hạng được thông qua", "ranking approved"),
+    digest_column("minutes", "mã băm biên bản", "hash of the minutes"),
+    json_column("divergences", "đề nghị khác thứ tự xếp hạng", "proposals against the ranking"),
+    text_column("adjourned_reason", "lý do tạm hoãn", "reason for adjourning"),
+    timestamp_column("resumes", "lúc họp lại", "when it resumes"),
+    timestamp_column("convened", "lúc triệu tập", "when convened"),
+    timestamp_column("opened"),
+    timestamp_column("closed"),
+    timestamp_column("minutes_issued", "lúc có biên bản", "when minutes were issued"),
+    position_column(),
+    position_column("opened_at"),
+    position_column("closed_at"),
+    position_column("minutes_at", "mục biên bản", "log position of the minutes"),
 )
-reviews = read_model(
+reviews = define_table(
     "reviews",
     "Hội nghị sơ kết",
     "Half-year reviews",
-    code("cycle", key=True),
-    day("held_on", key=True),
-    text("place"),
-    document("present", "đơn vị có mặt", "units present"),
-    number("reports", "số báo cáo", "number of reports"),
-    digest("document"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    date_column("held_on", key=True),
+    text_column("place"),
+    json_column("present", "đơn vị có mặt", "units present"),
+    integer_column("reports", "số báo cáo", "number of reports"),
+    digest_column("document"),
+    timestamp_column("rx"),
+    position_column(),
 )
-cluster_reports = read_model(
+cluster_reports = define_table(
     "cluster_reports",
     "Báo cáo của cụm",
     "The cluster's reports",
-    code("cycle", key=True),
-    number("ranking"),
-    digest("document"),
-    text("by", "bên gửi", "publisher"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    integer_column("ranking"),
+    digest_column("document"),
+    text_column("by", "bên gửi", "publisher"),
+    timestamp_column("rx"),
+    position_column(),
 )
 
 CONFERENCES = Projection(
@@ -94,8 +94,10 @@ CONFERENCES = Projection(
 
 
 @CONFERENCES.on(b.ConferenceConvened)
-def _on_conference_convened(entry: ProjectedEntry, data: b.ConferenceConvened, rows: Rows) -> None:
-    first = {"state": "convened", "convened": entry.effective, "position": entry.position}
+def _on_conference_convened(
+    entry: ProjectedEntry, data: b.ConferenceConvened, rows: BufferedRows
+) -> None:
+    first = {"state": "convened", "convened": entry.effective_time, "position": entry.position}
     rows.upsert(
         conferences,
         entry.subject,
@@ -108,7 +110,9 @@ def _on_conference_convened(entry: ProjectedEntry, data: b.ConferenceConvened, r
 
 
 @CONFERENCES.on(b.ConferenceOpened)
-def _on_conference_opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows: Rows) -> None:
+def _on_conference_opened(
+    entry: ProjectedEntry, data: b.ConferenceOpened, rows: BufferedRows
+) -> None:
     rows.upsert(
         conferences,
         entry.subject,
@@ -116,14 +120,14 @@ def _on_conference_opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows:
         state="opened",
         presiding=entry.unit,
         chair_absent=data.chair_absent,
-        opened=entry.effective,
+        opened=entry.effective_time,
         opened_at=entry.position,
     )
 
 
 @CONFERENCES.on(b.ConferenceAdjourned)
 def _on_conference_adjourned(
-    entry: ProjectedEntry, data: b.ConferenceAdjourned, rows: Rows
+    entry: ProjectedEntry, data: b.ConferenceAdjourned, rows: BufferedRows
 ) -> None:
     rows.upsert(
         conferences,
@@ -136,7 +140,9 @@ def _on_conference_adjourned(
 
 
 @CONFERENCES.on(b.AttendanceRecorded)
-def _on_attendance_recorded(entry: ProjectedEntry, data: b.AttendanceRecorded, rows: Rows) -> None:
+def _on_attendance_recorded(
+    entry: ProjectedEntry, data: b.AttendanceRecorded, rows: BufferedRows
+) -> None:
     rows.upsert(
         conferences,
         entry.subject,
@@ -149,50 +155,56 @@ def _on_attendance_recorded(entry: ProjectedEntry, data: b.AttendanceRecorded, r
 
 @CONFERENCES.on(b.CountingBoardElected)
 def _on_counting_board_elected(
-    entry: ProjectedEntry, data: b.CountingBoardElected, rows: Rows
+    entry: ProjectedEntry, data: b.CountingBoardElected, rows: BufferedRows
 ) -> None:
     board = [{"member": m.member, "unit": m.unit, "head": m.head} for m in data.members]
     rows.upsert(conferences, entry.subject, data.conference, board=board)
 
 
 @CONFERENCES.on(b.ScoresAccepted)
-def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
+def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: BufferedRows) -> None:
     rows.upsert(conferences, entry.subject, data.conference, ranking_accepted=data.ranking)
 
 
 @CONFERENCES.on(b.RankingApproved)
-def _on_ranking_approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
+def _on_ranking_approved(
+    entry: ProjectedEntry, data: b.RankingApproved, rows: BufferedRows
+) -> None:
     if data.conference is not None:
         rows.upsert(conferences, entry.subject, data.conference, ranking_approved=data.ranking)
 
 
 @CONFERENCES.on(b.MinutesIssued)
-def _on_minutes_issued(entry: ProjectedEntry, data: b.MinutesIssued, rows: Rows) -> None:
+def _on_minutes_issued(entry: ProjectedEntry, data: b.MinutesIssued, rows: BufferedRows) -> None:
     rows.upsert(
         conferences,
         entry.subject,
         data.conference,
         minutes=data.document,
         divergences=[divergence.model_dump() for divergence in data.divergences],
-        minutes_issued=entry.effective,
+        minutes_issued=entry.effective_time,
         minutes_at=entry.position,
     )
 
 
 @CONFERENCES.on(b.ConferenceClosed)
-def _on_conference_closed(entry: ProjectedEntry, data: b.ConferenceClosed, rows: Rows) -> None:
+def _on_conference_closed(
+    entry: ProjectedEntry, data: b.ConferenceClosed, rows: BufferedRows
+) -> None:
     rows.upsert(
         conferences,
         entry.subject,
         data.conference,
         state="closed",
-        closed=entry.effective,
+        closed=entry.effective_time,
         closed_at=entry.position,
     )
 
 
 @CONFERENCES.on(u.MidYearReviewHeld)
-def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, rows: Rows) -> None:
+def _on_mid_year_review_held(
+    entry: ProjectedEntry, data: u.MidYearReviewHeld, rows: BufferedRows
+) -> None:
     if entry.correction:
         _delete_review(entry, rows)
     rows.put(
@@ -203,26 +215,26 @@ def _on_mid_year_review_held(entry: ProjectedEntry, data: u.MidYearReviewHeld, r
         present=list(data.present),
         reports=data.reports,
         document=data.document,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @CONFERENCES.on_withdrawn(u.MidYearReviewHeld)
 def _on_mid_year_review_withdrawn(
-    entry: ProjectedEntry, _: u.MidYearReviewHeld, rows: Rows
+    entry: ProjectedEntry, _: u.MidYearReviewHeld, rows: BufferedRows
 ) -> None:
     _delete_review(entry, rows)
 
 
-def _delete_review(entry: ProjectedEntry, rows: Rows) -> None:
+def _delete_review(entry: ProjectedEntry, rows: BufferedRows) -> None:
     for review in rows.where(reviews, cycle=entry.subject):
         rows.delete(reviews, entry.subject, review["held_on"])
 
 
 @CONFERENCES.on(b.ClusterReportSubmitted)
 def _on_cluster_report_submitted(
-    entry: ProjectedEntry, data: b.ClusterReportSubmitted, rows: Rows
+    entry: ProjectedEntry, data: b.ClusterReportSubmitted, rows: BufferedRows
 ) -> None:
     original = rows.get(cluster_reports, entry.subject) if entry.correction is not None else None
     rows.put(
@@ -231,7 +243,7 @@ def _on_cluster_report_submitted(
         ranking=data.ranking,
         document=data.document,
         by=entry.unit,
-        rx=entry.effective if original is None else original["rx"],
+        rx=entry.effective_time if original is None else original["rx"],
         position=entry.position,
     )
 
@@ -252,24 +264,28 @@ _BEFORE_STEP: Final[Mapping[type[EventData], Mapping[str, str | None]]] = {
 
 
 @CONFERENCES.on_withdrawn(*_BEFORE_STEP)
-def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
     rows.upsert(conferences, entry.subject, item.conference, **_BEFORE_STEP[type(item)])
 
 
 @CONFERENCES.on_withdrawn(b.ConferenceConvened)
-def _on_conference_withdrawn(entry: ProjectedEntry, item: b.ConferenceConvened, rows: Rows) -> None:
+def _on_conference_withdrawn(
+    entry: ProjectedEntry, item: b.ConferenceConvened, rows: BufferedRows
+) -> None:
     rows.delete(conferences, entry.subject, item.conference)
 
 
 @CONFERENCES.on_withdrawn(b.RankingApproved)
-def _on_approval_withdrawn(entry: ProjectedEntry, item: b.RankingApproved, rows: Rows) -> None:
+def _on_approval_withdrawn(
+    entry: ProjectedEntry, item: b.RankingApproved, rows: BufferedRows
+) -> None:
     for row in rows.where(conferences, cycle=entry.subject, ranking_approved=item.ranking):
         rows.upsert(conferences, entry.subject, row["conference"], ranking_approved=None)
 
 
 @CONFERENCES.on_withdrawn(b.ClusterReportSubmitted)
 def _on_cluster_report_withdrawn(
-    entry: ProjectedEntry, _: b.ClusterReportSubmitted, rows: Rows
+    entry: ProjectedEntry, _: b.ClusterReportSubmitted, rows: BufferedRows
 ) -> None:
     rows.delete(cluster_reports, entry.subject)
 
@@ -312,7 +328,7 @@ class Conference:
 _LIST_FIELDS = frozenset({"agenda", "present", "remote", "absent", "board", "divergences"})
 
 
-def conferences_of(read: ReadSnapshot, cycle: str) -> list[Conference]:
+def list_conferences(read: ReadSnapshot, cycle: str) -> list[Conference]:
     """Return the conferences of a cycle."""
     results = []
     presides = presiding_units(read, cycle)

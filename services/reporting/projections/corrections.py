@@ -14,9 +14,16 @@ from typing import TYPE_CHECKING, Final, Literal
 
 from sqlalchemy import Index, select, tuple_
 
-from services.reporting.columns import code, flag, moment, position, read_model, text
+from services.reporting.columns import (
+    boolean_column,
+    code_column,
+    define_table,
+    position_column,
+    text_column,
+    timestamp_column,
+)
 from services.reporting.projection import Projection
-from thidua.contracts.remedies import REMEDIES, Remedy, item_of, withdrawn
+from thidua.contracts.remedies import REMEDIES, Remedy, identifying_fields, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 
 if TYPE_CHECKING:
@@ -25,33 +32,33 @@ if TYPE_CHECKING:
     from sqlalchemy import ColumnElement
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 Action = Literal["published", "corrected", "withdrawn"]
 Change = Literal["corrected", "withdrawn", "superseded"]
 
-item_events = read_model(
+item_events = define_table(
     "item_events",
     "Các lần nộp, đính chính và rút lại của từng nội dung",
     "Publications, corrections and withdrawals of each item",
-    position(key=True),
-    code("subject"),
-    code(
+    position_column(key=True),
+    code_column("subject"),
+    code_column(
         "item",
         "nội dung: loại sự kiện và các trường xác định",
         "item: its event type and key fields",
     ),
-    code("action", "nộp, đính chính hoặc rút lại", "published, corrected or withdrawn"),
-    flag(
+    code_column("action", "nộp, đính chính hoặc rút lại", "published, corrected or withdrawn"),
+    boolean_column(
         "supersedes",
         "bản sau có thay bản trước không",
         "whether a later publication replaces an earlier one",
     ),
-    text("source"),
-    text("reason"),
-    moment("rx"),
+    text_column("source"),
+    text_column("reason"),
+    timestamp_column("rx"),
     appended=True,
 )
 Index("ix_item_events_item", item_events.c.subject, item_events.c.item)
@@ -61,7 +68,7 @@ CORRECTIONS = Projection(
 )
 
 
-def is_self_superseding(kind: type[EventData]) -> bool:
+def replaces_earlier_event_of_same_type(kind: type[EventData]) -> bool:
     """Return whether an event of the given type replaces any earlier event of that type about the same fact."""
     remedy = REMEDIES.get(kind)
     return isinstance(remedy, Remedy) and kind in remedy.superseded_by
@@ -71,29 +78,31 @@ TRACKED: Final = frozenset(
     kind
     for kind, remedy in REMEDIES.items()
     if isinstance(remedy, Remedy)
-    and (remedy.correctable or remedy.withdrawn_by or is_self_superseding(kind))
+    and (remedy.correctable or remedy.withdrawn_by or replaces_earlier_event_of_same_type(kind))
 )
 """The event types whose items can be replaced. Votes are not among them, so they add no rows."""
 
 
-def item_name(data: EventData) -> str:
+def recorded_item_key(data: EventData) -> str:
     """Return the key that identifies a recorded fact within its cycle or registry, such as ``unit-suspended unit=LCA``."""
-    return " ".join((data.word(), *(f"{name}={value}" for name, value in item_of(data).items())))
+    return " ".join(
+        (data.word(), *(f"{name}={value}" for name, value in identifying_fields(data).items()))
+    )
 
 
 @CORRECTIONS.on(*TRACKED, *Withdrawal.__subclasses__(), fills=False)
-def _on_item_event(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
+def _on_item_event(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
     item, reason = data, entry.correction
     action: Action = "published" if reason is None else "corrected"
     if isinstance(data, Withdrawal):
-        item, action, reason = withdrawn(data) or data, "withdrawn", data.reason
+        item, action, reason = withdrawn_event_data(data) or data, "withdrawn", data.reason
     rows.put(
         item_events,
         position=entry.position,
         subject=entry.subject,
-        item=item_name(item),
+        item=recorded_item_key(item),
         action=action,
-        supersedes=is_self_superseding(type(item)),
+        supersedes=replaces_earlier_event_of_same_type(type(item)),
         source=entry.source,
         reason=reason,
         rx=entry.rx,
@@ -117,7 +126,7 @@ class Replacement:
     reason: str | None
 
 
-def replacements_at(read: ReadSnapshot, positions: Collection[int]) -> list[Replacement]:
+def replacements_at_positions(read: ReadSnapshot, positions: Collection[int]) -> list[Replacement]:
     """
     Return the changes made to the facts that the log entries at the given positions record.
 
@@ -130,7 +139,7 @@ def replacements_at(read: ReadSnapshot, positions: Collection[int]) -> list[Repl
     return [replacement for history in rows for replacement in _find_replacements(history)]
 
 
-def corrections_of(read: ReadSnapshot, subject: str) -> list[Replacement]:
+def list_corrections(read: ReadSnapshot, subject: str) -> list[Replacement]:
     """Return the corrections and withdrawals in a cycle or registry, in log order."""
     rows = _read_item_histories(read, read.table(item_events).c.subject == subject)
     found = (replacement for history in rows for replacement in _find_replacements(history))
@@ -139,7 +148,7 @@ def corrections_of(read: ReadSnapshot, subject: str) -> list[Replacement]:
     )
 
 
-def latest_items(read: ReadSnapshot, subject: str) -> list[Row]:
+def latest_event_per_item(read: ReadSnapshot, subject: str) -> list[Row]:
     """
     Return the latest event about each recorded fact of a cycle or registry, newest first.
 
@@ -163,7 +172,7 @@ def _read_item_histories(
         return
     result = read.connection.execute(select(read.table(item_events)).where(condition))
     rows = sorted(
-        (read.mask.row(item_events, dict(row)) for row in result.mappings()),
+        (read.mask.mask_row(item_events, dict(row)) for row in result.mappings()),
         key=lambda row: (row["subject"], row["item"], row["position"]),
     )
     for _, history in groupby(rows, key=lambda row: (row["subject"], row["item"])):

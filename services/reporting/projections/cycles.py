@@ -6,15 +6,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, cast
 
 from services.reporting.columns import (
-    code,
-    day,
-    document,
-    event_hash,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -24,64 +24,64 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
-cycles = read_model(
+cycles = define_table(
     "cycles",
     "Năm thi đua của từng cụm",
     "A cluster's years",
-    code("cycle", key=True),
-    code("authority"),
-    code("cluster"),
-    number("year"),
-    moment("opened"),
-    position("opened_at"),
-    moment("closed"),
-    position("closed_at"),
-    text("closed_reason", "lý do kết thúc", "reason for closing"),
+    code_column("cycle", key=True),
+    code_column("authority"),
+    code_column("cluster"),
+    integer_column("year"),
+    timestamp_column("opened"),
+    position_column("opened_at"),
+    timestamp_column("closed"),
+    position_column("closed_at"),
+    text_column("closed_reason", "lý do kết thúc", "reason for closing"),
 )
-steps = read_model(
+steps = define_table(
     "steps",
     "Việc đã làm của từng đơn vị",
     "Steps completed by each unit",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code("step", "việc phải làm", "step", key=True),
-    moment("rx"),
-    day("sent_on", "ngày gửi", "day sent"),
-    document("said", "nội dung kèm theo", "details of the step"),
-    event_hash(),
-    position(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("step", "việc phải làm", "step", key=True),
+    timestamp_column("rx"),
+    date_column("sent_on", "ngày gửi", "day sent"),
+    json_column("said", "nội dung kèm theo", "details of the step"),
+    event_hash_column(),
+    position_column(),
 )
-suspensions = read_model(
+suspensions = define_table(
     "suspensions",
     "Đơn vị tạm dừng xét",
     "Suspended units",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code("state"),
-    text("reason"),
-    text("basis"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("state"),
+    text_column("reason"),
+    text_column("basis"),
+    timestamp_column("rx"),
+    position_column(),
 )
-milestones = read_model(
+milestones = define_table(
     "milestones",
     "Mốc cụm đã qua",
     "Milestones the cluster has passed",
-    code("cycle", key=True),
-    code("milestone", "mốc", "milestone", key=True),
-    moment("first", "lần đầu", "first time"),
-    moment("last", "lần cuối", "last time"),
-    number("times"),
-    position("first_at", "mục lần đầu", "log position of the first occurrence"),
-    position("last_at"),
+    code_column("cycle", key=True),
+    code_column("milestone", "mốc", "milestone", key=True),
+    timestamp_column("first", "lần đầu", "first time"),
+    timestamp_column("last", "lần cuối", "last time"),
+    integer_column("times"),
+    position_column("first_at", "mục lần đầu", "log position of the first occurrence"),
+    position_column("last_at"),
 )
 
 CYCLES = Projection(
@@ -115,7 +115,7 @@ MILESTONES: Final[dict[type[EventData], str]] = {
 
 
 @CYCLES.on(u.CycleOpened)
-def _on_cycle_opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
+def _on_cycle_opened(entry: ProjectedEntry, _: u.CycleOpened, rows: BufferedRows) -> None:
     if entry.correction:
         return
     rows.upsert(
@@ -124,24 +124,24 @@ def _on_cycle_opened(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> Non
         authority=entry.authority,
         cluster=entry.cluster,
         year=entry.year,
-        opened=entry.effective,
+        opened=entry.effective_time,
         opened_at=entry.position,
     )
 
 
 @CYCLES.on(u.CycleClosed)
-def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: Rows) -> None:
+def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: BufferedRows) -> None:
     rows.upsert(
         cycles,
         entry.subject,
-        closed=entry.effective,
+        closed=entry.effective_time,
         closed_at=entry.position,
         closed_reason=data.reason,
     )
 
 
 @CYCLES.on_withdrawn(u.CycleOpened)
-def _on_opening_withdrawn(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -> None:
+def _on_opening_withdrawn(entry: ProjectedEntry, _: u.CycleOpened, rows: BufferedRows) -> None:
     if rows.where(officer_steps, cycle=entry.subject):
         rows.upsert(cycles, entry.subject, opened=None, opened_at=None)
     else:
@@ -149,56 +149,67 @@ def _on_opening_withdrawn(entry: ProjectedEntry, _: u.CycleOpened, rows: Rows) -
 
 
 @CYCLES.on_withdrawn(u.CycleClosed)
-def _on_cycle_reopened(entry: ProjectedEntry, _: u.CycleClosed, rows: Rows) -> None:
+def _on_cycle_reopened(entry: ProjectedEntry, _: u.CycleClosed, rows: BufferedRows) -> None:
     rows.upsert(cycles, entry.subject, closed=None, closed_at=None, closed_reason=None)
 
 
 @CYCLES.on_withdrawn(u.MidYearReviewHeld, u.CrossCheckPlanned, u.ScoringClosed)
-def _on_scoring_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
+def _on_scoring_milestone_withdrawn(
+    entry: ProjectedEntry, item: EventData, rows: BufferedRows
+) -> None:
     rows.delete(milestones, entry.subject, MILESTONES[type(item)])
 
 
 @CYCLES.on_withdrawn(u.ParticipationRegistered)
 def _on_registration_withdrawn(
-    entry: ProjectedEntry, item: u.ParticipationRegistered, rows: Rows
+    entry: ProjectedEntry, item: u.ParticipationRegistered, rows: BufferedRows
 ) -> None:
     rows.delete(steps, entry.subject, item.unit, "registration")
 
 
 @CYCLES.on_withdrawn(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV3, rows: Rows
+    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV3, rows: BufferedRows
 ) -> None:
     rows.delete(steps, entry.subject, item.unit, "self-score")
 
 
 @CYCLES.on_withdrawn(u.CrossCheckRecordedV3)
 def _on_cross_check_withdrawn(
-    entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: Rows
+    entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: BufferedRows
 ) -> None:
     rows.delete(steps, entry.subject, item.unit, "cross-check")
 
 
 @CYCLES.on_withdrawn(u.UnitSuspended)
-def _on_suspension_withdrawn(entry: ProjectedEntry, item: u.UnitSuspended, rows: Rows) -> None:
+def _on_suspension_withdrawn(
+    entry: ProjectedEntry, item: u.UnitSuspended, rows: BufferedRows
+) -> None:
     rows.delete(suspensions, entry.subject, item.unit)
 
 
 @CYCLES.on_withdrawn(u.SuspensionLifted)
-def _on_lifting_withdrawn(entry: ProjectedEntry, item: u.SuspensionLifted, rows: Rows) -> None:
+def _on_suspension_lift_withdrawn(
+    entry: ProjectedEntry, item: u.SuspensionLifted, rows: BufferedRows
+) -> None:
     reason = cast("u.CycleEventWithdrawn", entry.data).reason
-    columns = {"reason": reason, "basis": None, "rx": entry.effective, "position": entry.position}
+    columns = {
+        "reason": reason,
+        "basis": None,
+        "rx": entry.effective_time,
+        "position": entry.position,
+    }
     rows.upsert(suspensions, entry.subject, item.unit, state="suspended", **columns)
 
 
 @CYCLES.on(*(kind for kind in MILESTONES if kind is not p.PledgeContinued))
-def _on_milestone_event(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
+def _on_milestone_event(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
     if entry.correction is None:
         _record_milestone(entry, MILESTONES[type(data)], rows)
 
 
 @CYCLES.on_withdrawn(*MILESTONES)
-def _on_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
+def _on_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: BufferedRows) -> None:
     key = (entry.subject, MILESTONES[type(item)])
     row = rows.get(milestones, *key)
     if row is not None and row["times"] > 1:
@@ -208,22 +219,24 @@ def _on_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) 
 
 
 @CYCLES.on(p.PledgeContinued)
-def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
+def _on_pledge_continued(
+    entry: ProjectedEntry, data: p.PledgeContinued, rows: BufferedRows
+) -> None:
     """Mark units as having signed this year's pledge if they signed it in its first year as a multi-year pledge."""
     _record_milestone(entry, MILESTONES[p.PledgeContinued], rows)
     for unit in data.signed:
         _record_step(entry, rows, unit, "pledge", {"version": data.version, "signed": True})
 
 
-def _record_milestone(entry: ProjectedEntry, milestone: str, rows: Rows) -> None:
+def _record_milestone(entry: ProjectedEntry, milestone: str, rows: BufferedRows) -> None:
     before = rows.get(milestones, entry.subject, milestone)
     rows.put(
         milestones,
         cycle=entry.subject,
         milestone=milestone,
-        first=before["first"] if before else entry.effective,
+        first=before["first"] if before else entry.effective_time,
         first_at=before["first_at"] if before else entry.position,
-        last=entry.effective,
+        last=entry.effective_time,
         last_at=entry.position,
         times=1 + (before["times"] if before else 0),
     )
@@ -231,7 +244,7 @@ def _record_milestone(entry: ProjectedEntry, milestone: str, rows: Rows) -> None
 
 @CYCLES.on(u.ParticipationRegistered)
 def _on_participation_registered(
-    entry: ProjectedEntry, data: u.ParticipationRegistered, rows: Rows
+    entry: ProjectedEntry, data: u.ParticipationRegistered, rows: BufferedRows
 ) -> None:
     aims = [{"title": aim.title, "who": aim.who, "number": aim.number} for aim in data.aims]
     women = None if data.women_percent is None else str(data.women_percent)
@@ -240,17 +253,17 @@ def _on_participation_registered(
 
 
 @CYCLES.on(p.PledgeSigned)
-def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -> None:
+def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: BufferedRows) -> None:
     _record_step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": True})
 
 
 @CYCLES.on(p.PledgeDeclined)
-def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Rows) -> None:
+def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: BufferedRows) -> None:
     _record_step(entry, rows, data.unit, "pledge", {"version": data.version, "signed": False})
 
 
 @CYCLES.on(p.PledgeDraftedV2, fills=False)
-def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: Rows) -> None:
+def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: BufferedRows) -> None:
     """Handle a new draft of a pledge. If the previous draft was open for signing, clear its signatures and milestones."""
     for row in rows.where(steps, cycle=entry.subject, step="pledge"):
         rows.delete(steps, entry.subject, row["unit"], "pledge")
@@ -259,22 +272,28 @@ def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: Rows) 
 
 
 @CYCLES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
-def _on_pledge_answer_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
-    rows.delete(steps, entry.subject, item_of(item)["unit"], "pledge")
+def _on_pledge_answer_withdrawn(entry: ProjectedEntry, item: EventData, rows: BufferedRows) -> None:
+    rows.delete(steps, entry.subject, identifying_fields(item)["unit"], "pledge")
 
 
 @CYCLES.on_withdrawn(p.PledgeSent, p.MovementLaunched)
-def _on_pledge_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
+def _on_pledge_milestone_withdrawn(
+    entry: ProjectedEntry, item: EventData, rows: BufferedRows
+) -> None:
     rows.delete(milestones, entry.subject, MILESTONES[type(item)])
 
 
 @CYCLES.on(u.ReportSubmittedV3)
-def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: Rows) -> None:
+def _on_report_submitted(
+    entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: BufferedRows
+) -> None:
     _record_step(entry, rows, data.unit, _report_step_name(data.kind))
 
 
 @CYCLES.on(u.ReportWithdrawn)
-def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
+def _on_report_withdrawn(
+    entry: ProjectedEntry, data: u.ReportWithdrawn, rows: BufferedRows
+) -> None:
     current_report = latest_active_report(rows, entry.subject, data.unit, data.kind)
     if current_report is None:
         rows.delete(steps, entry.subject, data.unit, _report_step_name(data.kind))
@@ -284,7 +303,7 @@ def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: R
 
 
 @CYCLES.on_withdrawn(u.ReportWithdrawn)
-def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Rows) -> None:
+def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: BufferedRows) -> None:
     if report := latest_active_report(rows, entry.subject, item.unit, item.kind):
         columns = {name: report[name] for name in ("rx", "hash", "position")}
         rows.upsert(steps, entry.subject, item.unit, _report_step_name(item.kind), **columns)
@@ -292,36 +311,44 @@ def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Ro
 
 @CYCLES.on(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_submitted(
-    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV3, rows: Rows
+    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV3, rows: BufferedRows
 ) -> None:
     _record_step(entry, rows, data.unit, "self-score")
 
 
 @CYCLES.on(u.CrossCheckRecordedV3)
 def _on_cross_check_recorded(
-    entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: Rows
+    entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: BufferedRows
 ) -> None:
     _record_step(entry, rows, data.unit, "cross-check", {"team": data.team})
 
 
 @CYCLES.on(b.DossierSubmitted)
-def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
+def _on_dossier_submitted(
+    entry: ProjectedEntry, data: b.DossierSubmitted, rows: BufferedRows
+) -> None:
     if entry.correction is None:
         _record_step(entry, rows, data.unit, "dossier")
 
 
 @CYCLES.on_withdrawn(b.DossierSubmitted)
-def _on_dossier_withdrawn(entry: ProjectedEntry, item: b.DossierSubmitted, rows: Rows) -> None:
+def _on_dossier_withdrawn(
+    entry: ProjectedEntry, item: b.DossierSubmitted, rows: BufferedRows
+) -> None:
     rows.delete(steps, entry.subject, item.unit, "dossier")
 
 
 @CYCLES.on_withdrawn(b.DossierReceived)
-def _on_receipt_withdrawn(entry: ProjectedEntry, item: b.DossierReceived, rows: Rows) -> None:
+def _on_receipt_withdrawn(
+    entry: ProjectedEntry, item: b.DossierReceived, rows: BufferedRows
+) -> None:
     rows.upsert(steps, entry.subject, item.unit, "dossier", sent_on=None)
 
 
 @CYCLES.on(b.DossierReceived)
-def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: Rows) -> None:
+def _on_dossier_received(
+    entry: ProjectedEntry, data: b.DossierReceived, rows: BufferedRows
+) -> None:
     row = rows.get(steps, entry.subject, data.unit, "dossier")
     if row is None:
         _record_step(entry, rows, data.unit, "dossier")
@@ -329,17 +356,19 @@ def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: R
 
 
 @CYCLES.on(u.UnitSuspended)
-def _on_unit_suspended(entry: ProjectedEntry, data: u.UnitSuspended, rows: Rows) -> None:
+def _on_unit_suspended(entry: ProjectedEntry, data: u.UnitSuspended, rows: BufferedRows) -> None:
     _put_suspension(entry, rows, data, "suspended")
 
 
 @CYCLES.on(u.SuspensionLifted)
-def _on_suspension_lifted(entry: ProjectedEntry, data: u.SuspensionLifted, rows: Rows) -> None:
+def _on_suspension_lifted(
+    entry: ProjectedEntry, data: u.SuspensionLifted, rows: BufferedRows
+) -> None:
     _put_suspension(entry, rows, data, "lifted")
 
 
 @CYCLES.on(b.ChairElected, b.DeputyElected)
-def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: Rows) -> None:
+def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: BufferedRows) -> None:
     cycle = next_year(entry.subject, data.for_year)
     if rows.get(cycles, cycle) is None:
         authority, cluster, year = cycle.split("/")
@@ -351,7 +380,11 @@ def _report_step_name(kind: str) -> str:
 
 
 def _record_step(
-    entry: ProjectedEntry, rows: Rows, unit: str, step: str, details: dict[str, Any] | None = None
+    entry: ProjectedEntry,
+    rows: BufferedRows,
+    unit: str,
+    step: str,
+    details: dict[str, Any] | None = None,
 ) -> None:
     # A correction is not late if the original was on time.
     original = rows.get(steps, entry.subject, unit, step) if entry.correction else None
@@ -360,7 +393,7 @@ def _record_step(
         cycle=entry.subject,
         unit=unit,
         step=step,
-        rx=original["rx"] if original else entry.effective,
+        rx=original["rx"] if original else entry.effective_time,
         sent_on=None,
         said=details,
         hash=entry.hash,
@@ -369,7 +402,10 @@ def _record_step(
 
 
 def _put_suspension(
-    entry: ProjectedEntry, rows: Rows, data: u.UnitSuspended | u.SuspensionLifted, state: str
+    entry: ProjectedEntry,
+    rows: BufferedRows,
+    data: u.UnitSuspended | u.SuspensionLifted,
+    state: str,
 ) -> None:
     rows.put(
         suspensions,
@@ -378,7 +414,7 @@ def _put_suspension(
         state=state,
         reason=data.reason,
         basis=data.basis,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
@@ -414,7 +450,7 @@ def all_cycles(read: ReadSnapshot, **equals: str) -> list[Cycle]:
     return sorted(results, key=lambda cycle: (-cycle.year, cycle.cycle))
 
 
-def cycle_of(read: ReadSnapshot, cycle: str) -> Cycle | None:
+def find_cycle(read: ReadSnapshot, cycle: str) -> Cycle | None:
     """
     Return a cycle (a cluster's year), or ``None`` if it is unknown.
 
@@ -424,7 +460,7 @@ def cycle_of(read: ReadSnapshot, cycle: str) -> Cycle | None:
     return None if row is None else _build_cycle(row)
 
 
-def milestones_of(read: ReadSnapshot, cycle: str) -> list[Milestone]:
+def list_milestones(read: ReadSnapshot, cycle: str) -> list[Milestone]:
     """Return the milestones that a cycle has reached, in the usual order of a year."""
     by_name = {row["milestone"]: row for row in read.rows(milestones, cycle=cycle)}
     columns = ("milestone", "first", "last", "times", "first_at", "last_at")

@@ -7,18 +7,18 @@ from datetime import date
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.columns import (
-    code,
-    day,
-    document,
-    event_hash,
-    moment,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.awards import awards_of
+from services.reporting.projections.awards import read_awards
 from services.reporting.projections.board import last_valid_day
 from services.reporting.projections.rules import (
     calendar_years,
@@ -36,35 +36,35 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.contracts.rulebook import WorkingDays
 
-dossiers = read_model(
+dossiers = define_table(
     "dossiers",
     "Hồ sơ đề nghị",
     "Dossiers",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code("state"),
-    document("titles", "các danh hiệu, hình thức", "titles"),
-    document("documents", "tài liệu trong hồ sơ", "documents of the dossier"),
-    moment("submitted", "lúc gửi", "when submitted"),
-    day("postmark", "dấu bưu điện", "postmark"),
-    day("received_on", "ngày nhận", "day received"),
-    moment("received", "lúc ghi nhận đã nhận", "when receipt was recorded"),
-    moment("returned", "lúc trả hồ sơ", "when it was returned"),
-    document("missing", "tài liệu thiếu", "missing documents"),
-    text("return_reason", "lý do trả lại", "why it was returned"),
-    moment("completed", "lúc bổ sung xong", "when completed"),
-    document("added", "tài liệu bổ sung", "documents added"),
-    moment("appraised", "lúc thẩm định", "when appraised"),
-    code("appraisal", "kết quả thẩm định", "result of the appraisal"),
-    text("appraisal_reason", "lý do thẩm định", "reason of the appraisal"),
-    event_hash(),
-    position(),
-    position("last_at"),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("state"),
+    json_column("titles", "các danh hiệu, hình thức", "titles"),
+    json_column("documents", "tài liệu trong hồ sơ", "documents of the dossier"),
+    timestamp_column("submitted", "lúc gửi", "when submitted"),
+    date_column("postmark", "dấu bưu điện", "postmark"),
+    date_column("received_on", "ngày nhận", "day received"),
+    timestamp_column("received", "lúc ghi nhận đã nhận", "when receipt was recorded"),
+    timestamp_column("returned", "lúc trả hồ sơ", "when it was returned"),
+    json_column("missing", "tài liệu thiếu", "missing documents"),
+    text_column("return_reason", "lý do trả lại", "why it was returned"),
+    timestamp_column("completed", "lúc bổ sung xong", "when completed"),
+    json_column("added", "tài liệu bổ sung", "documents added"),
+    timestamp_column("appraised", "lúc thẩm định", "when appraised"),
+    code_column("appraisal", "kết quả thẩm định", "result of the appraisal"),
+    text_column("appraisal_reason", "lý do thẩm định", "reason of the appraisal"),
+    event_hash_column(),
+    position_column(),
+    position_column("last_at"),
 )
 
 DOSSIERS = Projection("dossiers", "Hồ sơ", "Dossiers", 2, dossiers)
@@ -83,12 +83,14 @@ def _step_columns(entry: ProjectedEntry, step: str) -> dict[str, object]:
 
     If the event only corrects an earlier one, the dossier's state and the step's time stay unchanged.
     """
-    reached = {"state": step, step: entry.effective} if entry.correction is None else {}
+    reached = {"state": step, step: entry.effective_time} if entry.correction is None else {}
     return {**reached, "last_at": entry.position}
 
 
 @DOSSIERS.on(b.DossierSubmitted)
-def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows: Rows) -> None:
+def _on_dossier_submitted(
+    entry: ProjectedEntry, data: b.DossierSubmitted, rows: BufferedRows
+) -> None:
     rows.upsert(
         dossiers,
         entry.subject,
@@ -102,7 +104,9 @@ def _on_dossier_submitted(entry: ProjectedEntry, data: b.DossierSubmitted, rows:
 
 
 @DOSSIERS.on(b.DossierReceived)
-def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: Rows) -> None:
+def _on_dossier_received(
+    entry: ProjectedEntry, data: b.DossierReceived, rows: BufferedRows
+) -> None:
     rows.upsert(
         dossiers,
         entry.subject,
@@ -114,7 +118,9 @@ def _on_dossier_received(entry: ProjectedEntry, data: b.DossierReceived, rows: R
 
 
 @DOSSIERS.on(b.DossierReturned)
-def _on_dossier_returned(entry: ProjectedEntry, data: b.DossierReturned, rows: Rows) -> None:
+def _on_dossier_returned(
+    entry: ProjectedEntry, data: b.DossierReturned, rows: BufferedRows
+) -> None:
     rows.upsert(
         dossiers,
         entry.subject,
@@ -126,7 +132,9 @@ def _on_dossier_returned(entry: ProjectedEntry, data: b.DossierReturned, rows: R
 
 
 @DOSSIERS.on(b.DossierCompleted)
-def _on_dossier_completed(entry: ProjectedEntry, data: b.DossierCompleted, rows: Rows) -> None:
+def _on_dossier_completed(
+    entry: ProjectedEntry, data: b.DossierCompleted, rows: BufferedRows
+) -> None:
     rows.upsert(
         dossiers,
         entry.subject,
@@ -137,7 +145,9 @@ def _on_dossier_completed(entry: ProjectedEntry, data: b.DossierCompleted, rows:
 
 
 @DOSSIERS.on(b.DossierAppraised)
-def _on_dossier_appraised(entry: ProjectedEntry, data: b.DossierAppraised, rows: Rows) -> None:
+def _on_dossier_appraised(
+    entry: ProjectedEntry, data: b.DossierAppraised, rows: BufferedRows
+) -> None:
     rows.upsert(
         dossiers,
         entry.subject,
@@ -158,12 +168,14 @@ _STEP_COLUMNS: Final[Mapping[type[EventData], tuple[str, ...]]] = {
 
 
 @DOSSIERS.on_withdrawn(b.DossierSubmitted)
-def _on_dossier_withdrawn(entry: ProjectedEntry, item: b.DossierSubmitted, rows: Rows) -> None:
+def _on_dossier_withdrawn(
+    entry: ProjectedEntry, item: b.DossierSubmitted, rows: BufferedRows
+) -> None:
     rows.delete(dossiers, entry.subject, item.unit)
 
 
 @DOSSIERS.on_withdrawn(*_STEP_COLUMNS)
-def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
     cleared = dict.fromkeys(_STEP_COLUMNS[type(item)])
     row = {**(rows.get(dossiers, entry.subject, item.unit) or {}), **cleared}
     steps = [columns[0] for columns in _STEP_COLUMNS.values() if row.get(columns[0])]
@@ -215,7 +227,7 @@ class Dossier:
     last_at: int
 
 
-def dossiers_of(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> list[Dossier]:
+def list_dossiers(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> list[Dossier]:
     """Return a cycle's dossiers at *now*, which defaults to the time of the last log entry."""
     authority, _, year = cycle.split("/")
     rules = cycle_regulation(read, cycle)
@@ -225,7 +237,7 @@ def dossiers_of(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> 
     today = local_day(moment) if moment else date(int(year), 1, 1)
     decisions: dict[str, str] = {}
     notice_dates: dict[str, str] = {}
-    awards = awards_of(read, cycle)
+    awards = read_awards(read, cycle)
     for award in awards.rows:
         if award.decided_on:
             decisions[award.unit] = min(decisions.get(award.unit, "9999"), award.decided_on)

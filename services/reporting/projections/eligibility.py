@@ -6,48 +6,48 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
-    code,
-    event_hash,
-    flag,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    boolean_column,
+    code_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-eligibilities = read_model(
+eligibilities = define_table(
     "eligibilities",
     "Điều kiện xét của đơn vị theo danh hiệu",
     "Eligibility of units by title",
-    code("cycle", key=True),
-    code("title", key=True),
-    code("unit", key=True),
-    number("version"),
-    number("ranking"),
-    flag("eligible", "đủ điều kiện", "eligible"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    code_column("cycle", key=True),
+    code_column("title", key=True),
+    code_column("unit", key=True),
+    integer_column("version"),
+    integer_column("ranking"),
+    boolean_column("eligible", "đủ điều kiện", "eligible"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-eligibility_findings = read_model(
+eligibility_findings = define_table(
     "eligibility_findings",
     "Từng điều kiện và căn cứ",
     "Eligibility rules checked, with the supporting facts",
-    code("cycle", key=True),
-    code("title", key=True),
-    code("unit", key=True),
-    code("rule", key=True),
-    flag("holds", "đạt điều kiện", "whether the rule is satisfied"),
-    text("fact", "sự việc", "fact"),
-    event_hash("event", "mã băm sự kiện căn cứ", "hash of the supporting event"),
+    code_column("cycle", key=True),
+    code_column("title", key=True),
+    code_column("unit", key=True),
+    code_column("rule", key=True),
+    boolean_column("holds", "đạt điều kiện", "whether the rule is satisfied"),
+    text_column("fact", "sự việc", "fact"),
+    event_hash_column("event", "mã băm sự kiện căn cứ", "hash of the supporting event"),
 )
 
 ELIGIBILITY = Projection(
@@ -57,7 +57,7 @@ ELIGIBILITY = Projection(
 
 @ELIGIBILITY.on(b.EligibilityDeterminedV2)
 def _on_eligibility_determined(
-    entry: ProjectedEntry, data: b.EligibilityDeterminedV2, rows: Rows
+    entry: ProjectedEntry, data: b.EligibilityDeterminedV2, rows: BufferedRows
 ) -> None:
     existing = rows.where(eligibilities, cycle=entry.subject)
     # One determination is published as one event per title, so old rows are deleted only when the version
@@ -108,7 +108,7 @@ class EligibilityResult:
     position: int
 
 
-def eligibility(read: ReadSnapshot, cycle: str) -> list[EligibilityResult]:
+def list_eligibility_results(read: ReadSnapshot, cycle: str) -> list[EligibilityResult]:
     """Return a cycle's latest eligibility results, sorted by title and unit."""
     findings: dict[tuple[str, str], list[dict[str, Any]]] = {}
     for row in read.rows(eligibility_findings, cycle=cycle):

@@ -5,7 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.columns import code, document, moment, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
+)
 from services.reporting.projection import Projection
 from thidua.contracts import pledges as p
 
@@ -13,52 +20,52 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-examples = read_model(
+examples = define_table(
     "examples",
     "Điển hình tiên tiến",
     "Good examples",
-    code("cycle", key=True),
-    code("example", key=True),
-    code("unit"),
-    text("name_vi", "tên điển hình", "name of the example"),
-    text("field", "lĩnh vực", "field"),
-    text("place"),
-    text("who", "tập thể, hoặc chức vụ của cá nhân", "the collective, or the person's role"),
-    text("done"),
-    text("result", "kết quả", "result"),
-    document("figures", "số liệu", "figures"),
-    document("evidence"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("example", key=True),
+    code_column("unit"),
+    text_column("name_vi", "tên điển hình", "name of the example"),
+    text_column("field", "lĩnh vực", "field"),
+    text_column("place"),
+    text_column("who", "tập thể, hoặc chức vụ của cá nhân", "the collective, or the person's role"),
+    text_column("done"),
+    text_column("result", "kết quả", "result"),
+    json_column("figures", "số liệu", "figures"),
+    json_column("evidence"),
+    timestamp_column("rx"),
+    position_column(),
 )
-followings = read_model(
+followings = define_table(
     "example_followings",
     "Theo dõi điển hình tiên tiến",
     "The cluster's follow-up on good examples",
-    code("cycle", key=True),
-    code("example", key=True),
-    position(key=True),
-    code("stage", "việc của cụm", "stage of the follow-up"),
-    text("note", "ghi chú", "note"),
-    text("by", "bên gửi", "publisher"),
-    moment("rx"),
+    code_column("cycle", key=True),
+    code_column("example", key=True),
+    position_column(key=True),
+    code_column("stage", "việc của cụm", "stage of the follow-up"),
+    text_column("note", "ghi chú", "note"),
+    text_column("by", "bên gửi", "publisher"),
+    timestamp_column("rx"),
 )
-adoptions = read_model(
+adoptions = define_table(
     "example_adoptions",
     "Học tập điển hình tiên tiến",
     "Adoptions of good examples",
-    code("cycle", key=True),
-    code("example", key=True),
-    code("unit", key=True),
-    text("done"),
-    text("result", "kết quả", "result"),
-    document("figures", "số liệu", "figures"),
-    document("evidence"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("example", key=True),
+    code_column("unit", key=True),
+    text_column("done"),
+    text_column("result", "kết quả", "result"),
+    json_column("figures", "số liệu", "figures"),
+    json_column("evidence"),
+    timestamp_column("rx"),
+    position_column(),
 )
 
 EXAMPLES = Projection(
@@ -67,13 +74,19 @@ EXAMPLES = Projection(
 
 
 @EXAMPLES.on(p.ExampleReported)
-def _on_example_reported(entry: ProjectedEntry, data: p.ExampleReported, rows: Rows) -> None:
+def _on_example_reported(
+    entry: ProjectedEntry, data: p.ExampleReported, rows: BufferedRows
+) -> None:
     fields = data.model_dump(mode="json", exclude={"person"})
-    rows.put(examples, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields)
+    rows.put(
+        examples, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
+    )
 
 
 @EXAMPLES.on(p.ExampleFollowed)
-def _on_example_followed(entry: ProjectedEntry, data: p.ExampleFollowed, rows: Rows) -> None:
+def _on_example_follow_up(
+    entry: ProjectedEntry, data: p.ExampleFollowed, rows: BufferedRows
+) -> None:
     if entry.correction is not None:
         _delete_notes(rows, entry.subject, example=data.example, stage=data.stage)
     rows.put(
@@ -84,33 +97,41 @@ def _on_example_followed(entry: ProjectedEntry, data: p.ExampleFollowed, rows: R
         stage=data.stage,
         note=data.note,
         by=entry.unit,
-        rx=entry.effective,
+        rx=entry.effective_time,
     )
 
 
 @EXAMPLES.on(p.ExampleAdopted)
-def _on_example_adopted(entry: ProjectedEntry, data: p.ExampleAdopted, rows: Rows) -> None:
+def _on_example_adopted(entry: ProjectedEntry, data: p.ExampleAdopted, rows: BufferedRows) -> None:
     fields = data.model_dump(mode="json")
-    rows.put(adoptions, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields)
+    rows.put(
+        adoptions, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
+    )
 
 
 @EXAMPLES.on_withdrawn(p.ExampleReported)
-def _on_example_withdrawn(entry: ProjectedEntry, item: p.ExampleReported, rows: Rows) -> None:
+def _on_example_withdrawn(
+    entry: ProjectedEntry, item: p.ExampleReported, rows: BufferedRows
+) -> None:
     rows.delete(examples, entry.subject, item.example)
     _delete_notes(rows, entry.subject, example=item.example)
 
 
 @EXAMPLES.on_withdrawn(p.ExampleFollowed)
-def _on_follow_up_withdrawn(entry: ProjectedEntry, item: p.ExampleFollowed, rows: Rows) -> None:
+def _on_follow_up_withdrawn(
+    entry: ProjectedEntry, item: p.ExampleFollowed, rows: BufferedRows
+) -> None:
     _delete_notes(rows, entry.subject, example=item.example, stage=item.stage)
 
 
 @EXAMPLES.on_withdrawn(p.ExampleAdopted)
-def _on_adoption_withdrawn(entry: ProjectedEntry, item: p.ExampleAdopted, rows: Rows) -> None:
+def _on_adoption_withdrawn(
+    entry: ProjectedEntry, item: p.ExampleAdopted, rows: BufferedRows
+) -> None:
     rows.delete(adoptions, entry.subject, item.example, item.unit)
 
 
-def _delete_notes(rows: Rows, cycle: str, **equals: str) -> None:
+def _delete_notes(rows: BufferedRows, cycle: str, **equals: str) -> None:
     for row in rows.where(followings, cycle=cycle, **equals):
         rows.delete(followings, cycle, row["example"], row["position"])
 
@@ -135,7 +156,7 @@ class GoodExample:
     position: int
 
 
-def examples_of(read: ReadSnapshot, cycle: str) -> list[GoodExample]:
+def list_good_practice_examples(read: ReadSnapshot, cycle: str) -> list[GoodExample]:
     """Return a cycle's good-practice examples, the most widely adopted first."""
     followed, adopted = read.rows(followings, cycle=cycle), read.rows(adoptions, cycle=cycle)
     results = [

@@ -9,42 +9,48 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, digest, document, position, read_model
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    digest_column,
+    json_column,
+    position_column,
+)
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-file_signatures = read_model(
+file_signatures = define_table(
     "file_signatures",
     "Chữ ký số trong tệp đã lưu",
     "Digital signatures in stored files",
-    code("cycle", key=True),
-    code("unit", key=True),
-    digest("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
-    document("signatures", "giá trị của từng chữ ký", "verification status of each signature"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    digest_column("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
+    json_column("signatures", "giá trị của từng chữ ký", "verification status of each signature"),
+    position_column(),
 )
 
 FILE_SIGNATURES = Projection(
     "file-signatures", "Chữ ký số", "Digital signatures", 1, file_signatures
 )
 
-signature_checks = read_model(
+signature_checks = define_table(
     "signature_checks",
     "Kết quả kiểm tra chữ ký số mới nhất",
     "Latest validation of digital signatures",
-    code("cycle", key=True),
-    digest("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
-    document(
+    code_column("cycle", key=True),
+    digest_column("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
+    json_column(
         "signatures",
         "kết quả của từng chữ ký",
         "validity, trust and later changes of each signature",
     ),
-    position(),
+    position_column(),
 )
 
 SIGNATURE_CHECKS = Projection(
@@ -53,7 +59,9 @@ SIGNATURE_CHECKS = Projection(
 
 
 @SIGNATURE_CHECKS.on(u.EvidenceChecked)
-def _on_evidence_checked(entry: ProjectedEntry, data: u.EvidenceChecked, rows: Rows) -> None:
+def _on_evidence_checked(
+    entry: ProjectedEntry, data: u.EvidenceChecked, rows: BufferedRows
+) -> None:
     rows.put(
         signature_checks,
         cycle=entry.subject,
@@ -64,7 +72,9 @@ def _on_evidence_checked(entry: ProjectedEntry, data: u.EvidenceChecked, rows: R
 
 
 @FILE_SIGNATURES.on(u.EvidenceStoredV2)
-def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None:
+def _on_evidence_stored(
+    entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: BufferedRows
+) -> None:
     rows.put(
         file_signatures,
         cycle=entry.subject,
@@ -75,26 +85,26 @@ def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: R
     )
 
 
-def signatures_of(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
+def read_signature_states(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
     """
     Return the verification status of each signature in a cycle's stored files, by file hash.
 
     The value is ``None`` for a file whose signatures were not checked.
     """
-    return _stored_states(read, cycle) | {
+    return _signature_states_at_upload(read, cycle) | {
         sha256: [check.state for check in checks] for sha256, checks in _latest_checks(read, cycle)
     }
 
 
-def signature_findings_of(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
-    """Return what :func:`signatures_of` does, but with separate label codes for trust and for later changes."""
-    return _stored_states(read, cycle) | {
-        sha256: [finding for check in checks for finding in check.findings]
+def read_signature_findings(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
+    """Return what :func:`read_signature_states` does, but with separate label codes for trust and for later changes."""
+    return _signature_states_at_upload(read, cycle) | {
+        sha256: [finding for check in checks for finding in check.finding_codes]
         for sha256, checks in _latest_checks(read, cycle)
     }
 
 
-def _stored_states(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
+def _signature_states_at_upload(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
     return {row["sha256"]: row["signatures"] for row in read.rows(file_signatures, cycle=cycle)}
 
 

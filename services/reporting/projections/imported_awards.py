@@ -4,28 +4,37 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.reporting.columns import code, day, number, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    date_column,
+    define_table,
+    integer_column,
+    position_column,
+    text_column,
+)
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-imported_awards = read_model(
+imported_awards = define_table(
     "imported_awards",
     "Khen thưởng các năm trước, nhập từ hồ sơ",
     "Awards of earlier years, imported from records",
-    code("unit", key=True),
-    number("year", key=True),
-    code("reference", "ký hiệu trong năm của đơn vị", "reference within the unit's year", key=True),
-    text("title_vi", "danh hiệu, hình thức khen thưởng", "the title or commendation"),
-    text("decision", "số quyết định", "number of the decision"),
-    day("decided_on"),
-    text("authority_vi", "cấp khen thưởng", "who conferred it"),
-    text("basis"),
-    position(),
+    code_column("unit", key=True),
+    integer_column("year", key=True),
+    code_column(
+        "reference", "ký hiệu trong năm của đơn vị", "reference within the unit's year", key=True
+    ),
+    text_column("title_vi", "danh hiệu, hình thức khen thưởng", "the title or commendation"),
+    text_column("decision", "số quyết định", "number of the decision"),
+    date_column("decided_on"),
+    text_column("authority_vi", "cấp khen thưởng", "who conferred it"),
+    text_column("basis"),
+    position_column(),
 )
 
 IMPORTED_AWARDS = Projection(
@@ -34,12 +43,12 @@ IMPORTED_AWARDS = Projection(
 
 
 @IMPORTED_AWARDS.on(u.AwardImported)
-def _on_award_imported(entry: ProjectedEntry, data: u.AwardImported, rows: Rows) -> None:
+def _on_award_imported(entry: ProjectedEntry, data: u.AwardImported, rows: BufferedRows) -> None:
     rows.put(imported_awards, **data.model_dump(mode="json"), position=entry.position)
 
 
 @IMPORTED_AWARDS.on_withdrawn(u.AwardImported)
-def _on_award_withdrawn(_entry: ProjectedEntry, item: u.AwardImported, rows: Rows) -> None:
+def _on_award_withdrawn(_entry: ProjectedEntry, item: u.AwardImported, rows: BufferedRows) -> None:
     rows.delete(imported_awards, item.unit, item.year, item.reference)
 
 
@@ -54,7 +63,7 @@ class ImportedAward(NamedTuple):
     position: int
 
 
-def imported_awards_of(read: ReadSnapshot, unit: str) -> list[ImportedAward]:
+def list_imported_awards(read: ReadSnapshot, unit: str) -> list[ImportedAward]:
     """Return a unit's imported awards, latest year first."""
     rows = read.rows(imported_awards, unit=unit)
     awards = (ImportedAward(*(row[name] for name in ImportedAward._fields)) for row in rows)

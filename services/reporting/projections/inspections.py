@@ -6,54 +6,54 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
-    code,
-    day,
-    digest,
-    document,
-    moment,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    digest_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projection import Projection
 from thidua.contracts import pledges as p
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-inspections = read_model(
+inspections = define_table(
     "inspections",
     "Kiểm tra phong trào thi đua",
     "Inspections of the movement",
-    code("cycle", key=True),
-    code("inspection", key=True),
-    document("inspected", "các đơn vị được kiểm tra", "units that are visited"),
-    code("lead", "trưởng đoàn", "head of the team"),
-    document("members", "các đơn vị trong đoàn", "units of the team"),
-    day("starts", "từ ngày", "from"),
-    text("place"),
-    document("contents"),
-    position("planned_at", "mục lập kế hoạch", "log position of the plan"),
-    day("held_on", "ngày kiểm tra", "day of the visit"),
-    text("result", "kết quả kiểm tra", "findings"),
-    document("shortcomings", "hạn chế và kiến nghị", "shortcomings and recommendations"),
-    digest("document"),
-    position("recorded_at", "mục ghi kết quả", "log position of the result"),
+    code_column("cycle", key=True),
+    code_column("inspection", key=True),
+    json_column("inspected", "các đơn vị được kiểm tra", "units that are visited"),
+    code_column("lead", "trưởng đoàn", "head of the team"),
+    json_column("members", "các đơn vị trong đoàn", "units of the team"),
+    date_column("starts", "từ ngày", "from"),
+    text_column("place"),
+    json_column("contents"),
+    position_column("planned_at", "mục lập kế hoạch", "log position of the plan"),
+    date_column("held_on", "ngày kiểm tra", "day of the visit"),
+    text_column("result", "kết quả kiểm tra", "findings"),
+    json_column("shortcomings", "hạn chế và kiến nghị", "shortcomings and recommendations"),
+    digest_column("document"),
+    position_column("recorded_at", "mục ghi kết quả", "log position of the result"),
 )
-remedies = read_model(
+remedies = define_table(
     "inspection_remedies",
     "Khắc phục sau kiểm tra",
     "Corrective actions after inspections",
-    code("cycle", key=True),
-    code("inspection", key=True),
-    code("shortcoming", "mã hạn chế", "shortcoming code", key=True),
-    code("unit"),
-    text("done"),
-    document("evidence"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("inspection", key=True),
+    code_column("shortcoming", "mã hạn chế", "shortcoming code", key=True),
+    code_column("unit"),
+    text_column("done"),
+    json_column("evidence"),
+    timestamp_column("rx"),
+    position_column(),
 )
 
 INSPECTIONS = Projection(
@@ -62,36 +62,48 @@ INSPECTIONS = Projection(
 
 
 @INSPECTIONS.on(p.InspectionPlanned)
-def _on_inspection_planned(entry: ProjectedEntry, data: p.InspectionPlanned, rows: Rows) -> None:
+def _on_inspection_planned(
+    entry: ProjectedEntry, data: p.InspectionPlanned, rows: BufferedRows
+) -> None:
     fields = data.model_dump(mode="json")
     rows.put(inspections, cycle=entry.subject, planned_at=entry.position, **fields)
 
 
 @INSPECTIONS.on(p.InspectionRecorded)
-def _on_inspection_recorded(entry: ProjectedEntry, data: p.InspectionRecorded, rows: Rows) -> None:
+def _on_inspection_recorded(
+    entry: ProjectedEntry, data: p.InspectionRecorded, rows: BufferedRows
+) -> None:
     fields = data.model_dump(mode="json", exclude={"unit", "inspection"})
     rows.upsert(inspections, entry.subject, data.inspection, recorded_at=entry.position, **fields)
 
 
 @INSPECTIONS.on(p.ShortcomingMended)
-def _on_shortcoming_mended(entry: ProjectedEntry, data: p.ShortcomingMended, rows: Rows) -> None:
+def _on_shortcoming_fixed(
+    entry: ProjectedEntry, data: p.ShortcomingMended, rows: BufferedRows
+) -> None:
     fields = data.model_dump(mode="json")
-    rows.put(remedies, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields)
+    rows.put(
+        remedies, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
+    )
 
 
 @INSPECTIONS.on_withdrawn(p.InspectionPlanned)
-def _on_plan_withdrawn(entry: ProjectedEntry, item: p.InspectionPlanned, rows: Rows) -> None:
+def _on_plan_withdrawn(
+    entry: ProjectedEntry, item: p.InspectionPlanned, rows: BufferedRows
+) -> None:
     rows.delete(inspections, entry.subject, item.inspection)
 
 
 @INSPECTIONS.on_withdrawn(p.InspectionRecorded)
-def _on_result_withdrawn(entry: ProjectedEntry, item: p.InspectionRecorded, rows: Rows) -> None:
+def _on_result_withdrawn(
+    entry: ProjectedEntry, item: p.InspectionRecorded, rows: BufferedRows
+) -> None:
     cleared = dict.fromkeys(("held_on", "result", "shortcomings", "document", "recorded_at"))
     rows.upsert(inspections, entry.subject, item.inspection, **cleared)
 
 
 @INSPECTIONS.on_withdrawn(p.ShortcomingMended)
-def _on_fix_withdrawn(entry: ProjectedEntry, item: p.ShortcomingMended, rows: Rows) -> None:
+def _on_fix_withdrawn(entry: ProjectedEntry, item: p.ShortcomingMended, rows: BufferedRows) -> None:
     rows.delete(remedies, entry.subject, item.inspection, item.shortcoming)
 
 
@@ -126,7 +138,7 @@ class Inspection:
     shortcomings: list[Shortcoming]
 
 
-def inspections_of(read: ReadSnapshot, cycle: str) -> list[Inspection]:
+def list_inspections(read: ReadSnapshot, cycle: str) -> list[Inspection]:
     """Return a cycle's inspections, sorted by start date."""
     corrections = {
         (row["inspection"], row["shortcoming"]): dict(row)

@@ -6,7 +6,14 @@ from dataclasses import dataclass, fields
 from datetime import timedelta
 from typing import TYPE_CHECKING, Literal
 
-from services.reporting.columns import code, document, moment, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
+)
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.clock import parse_instant
@@ -16,32 +23,34 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-invitations = read_model(
+invitations = define_table(
     "invitations",
     "Giấy mời",
     "Invitations",
-    code("kid", key=True),
-    code("authority"),
-    code(
+    code_column("kid", key=True),
+    code_column("authority"),
+    code_column(
         "reference",
         "số giấy mời, tính được từ đường dẫn",
         "the part of the id that the link determines",
     ),
-    text("owner", "bên được mời", "invited unit or authority"),
-    code("alg", "thuật toán chữ ký", "signature algorithm"),
-    text("spki", "khóa công khai dùng một lần", "one-time public key"),
-    code("use", "khóa mới dùng để ký hay để soạn", "usage of the key to be registered"),
-    code("issued_with", "khóa của người mời", "the inviter's key"),
-    code("status"),
-    moment("issued", "lúc mời", "time of issue"),
-    moment("expires", "lúc hết hạn", "time of expiry"),
-    moment("used", "lúc dùng", "time of use"),
-    code("new_kid", "khóa của người được mời", "the invitee's key"),
-    document("request", "khóa công khai của người được mời", "the invitee's public key and proof"),
-    position(),
+    text_column("owner", "bên được mời", "invited unit or authority"),
+    code_column("alg", "thuật toán chữ ký", "signature algorithm"),
+    text_column("spki", "khóa công khai dùng một lần", "one-time public key"),
+    code_column("use", "khóa mới dùng để ký hay để soạn", "usage of the key to be registered"),
+    code_column("issued_with", "khóa của người mời", "the inviter's key"),
+    code_column("status"),
+    timestamp_column("issued", "lúc mời", "time of issue"),
+    timestamp_column("expires", "lúc hết hạn", "time of expiry"),
+    timestamp_column("used", "lúc dùng", "time of use"),
+    code_column("new_kid", "khóa của người được mời", "the invitee's key"),
+    json_column(
+        "request", "khóa công khai của người được mời", "the invitee's public key and proof"
+    ),
+    position_column(),
 )
 
 INVITATIONS = Projection("invitations", "Giấy mời", "Invitations", 1, invitations)
@@ -50,7 +59,7 @@ Status = Literal["open", "pending", "used", "revoked", "expired"]
 
 
 @INVITATIONS.on(u.InvitationIssued)
-def _on_issued(entry: ProjectedEntry, data: u.InvitationIssued, rows: Rows) -> None:
+def _on_issued(entry: ProjectedEntry, data: u.InvitationIssued, rows: BufferedRows) -> None:
     rows.put(
         invitations,
         kid=data.kid,
@@ -69,7 +78,7 @@ def _on_issued(entry: ProjectedEntry, data: u.InvitationIssued, rows: Rows) -> N
 
 
 @INVITATIONS.on(u.InvitationAccepted)
-def _on_accepted(entry: ProjectedEntry, data: u.InvitationAccepted, rows: Rows) -> None:
+def _on_accepted(entry: ProjectedEntry, data: u.InvitationAccepted, rows: BufferedRows) -> None:
     rows.upsert(
         invitations,
         data.invitation,
@@ -81,12 +90,12 @@ def _on_accepted(entry: ProjectedEntry, data: u.InvitationAccepted, rows: Rows) 
 
 
 @INVITATIONS.on(u.InvitationRevoked)
-def _on_revoked(_entry: ProjectedEntry, data: u.InvitationRevoked, rows: Rows) -> None:
+def _on_revoked(_entry: ProjectedEntry, data: u.InvitationRevoked, rows: BufferedRows) -> None:
     rows.upsert(invitations, data.invitation, status="revoked")
 
 
 @INVITATIONS.on(u.KeyRegisteredV2, fills=False)
-def _on_key_registered(_entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Rows) -> None:
+def _on_key_registered(_entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: BufferedRows) -> None:
     for row in rows.where(invitations, new_kid=data.kid, status="pending"):
         # If another key took the requested id, the request can never be confirmed.
         status = "used" if row["request"]["spki"] == data.spki else "revoked"
@@ -94,7 +103,7 @@ def _on_key_registered(_entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Ro
 
 
 @INVITATIONS.on(u.KeyRevoked, fills=False)
-def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> None:
+def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: BufferedRows) -> None:
     issued = rows.where(invitations, authority=entry.subject, issued_with=data.kid, status="open")
     for row in issued:
         rows.upsert(invitations, row["kid"], status="revoked")

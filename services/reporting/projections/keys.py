@@ -6,15 +6,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
-    code,
-    day,
-    event_hash,
-    log_dependent,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    mark_log_order_dependent,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -22,45 +22,45 @@ from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
-keys = read_model(
+keys = define_table(
     "keys",
     "Khóa ký",
     "Keys",
-    code("kid", key=True),
-    text("owner", "bên giữ khóa", "owner of the key"),
-    code("alg", "thuật toán chữ ký", "signature algorithm"),
-    text("spki", "khóa công khai", "public key"),
-    code("status"),
-    moment("since", "từ lúc", "since"),
-    moment("ended", "lúc hết hiệu lực", "end of validity"),
-    text("reason"),
-    day("suspect_from", "nghi lộ từ ngày", "date from which compromise is suspected"),
-    text("replaces", "thay cho khóa", "key that it replaces"),
-    text("replaced_by"),
-    code("use", "dùng để ký hay để soạn", "key usage: signing or preparing drafts"),
-    position(),
+    code_column("kid", key=True),
+    text_column("owner", "bên giữ khóa", "owner of the key"),
+    code_column("alg", "thuật toán chữ ký", "signature algorithm"),
+    text_column("spki", "khóa công khai", "public key"),
+    code_column("status"),
+    timestamp_column("since", "từ lúc", "since"),
+    timestamp_column("ended", "lúc hết hiệu lực", "end of validity"),
+    text_column("reason"),
+    date_column("suspect_from", "nghi lộ từ ngày", "date from which compromise is suspected"),
+    text_column("replaces", "thay cho khóa", "key that it replaces"),
+    text_column("replaced_by"),
+    code_column("use", "dùng để ký hay để soạn", "key usage: signing or preparing drafts"),
+    position_column(),
 )
-chains = read_model(
+chains = define_table(
     "chains",
     "Chuỗi sự kiện của từng khóa",
     "Event chains of each key",
-    code("kid", key=True),
-    code("service", "dịch vụ", "service", key=True),
-    number("seq"),
-    event_hash(),
-    log_dependent(moment("rx")),
-    position(),
+    code_column("kid", key=True),
+    code_column("service", "dịch vụ", "service", key=True),
+    integer_column("seq"),
+    event_hash_column(),
+    mark_log_order_dependent(timestamp_column("rx")),
+    position_column(),
 )
 
 KEYS = Projection("keys", "Khóa ký", "Keys", 2, keys, chains)
 
 
 @KEYS.on_all
-def _update_chain_head(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
+def _update_chain_head(entry: ProjectedEntry, _: EventData | None, rows: BufferedRows) -> None:
     rows.put(
         chains,
         kid=entry.kid,
@@ -73,23 +73,25 @@ def _update_chain_head(entry: ProjectedEntry, _: EventData | None, rows: Rows) -
 
 
 @KEYS.on(u.LogOpened)
-def _on_log_opened(entry: ProjectedEntry, data: u.LogOpened, rows: Rows) -> None:
+def _on_log_opened(entry: ProjectedEntry, data: u.LogOpened, rows: BufferedRows) -> None:
     _put_key(entry, rows, data.root_kid, entry.source, data.root_alg, data.root_spki)
 
 
 @KEYS.on(u.KeyRegisteredV2)
-def _on_key_registered(entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: Rows) -> None:
+def _on_key_registered(entry: ProjectedEntry, data: u.KeyRegisteredV2, rows: BufferedRows) -> None:
     _put_key(entry, rows, data.kid, data.owner, data.alg, data.spki, use=data.use)
 
 
 @KEYS.on(u.InvitationAccepted)
-def _on_invitation_accepted(entry: ProjectedEntry, data: u.InvitationAccepted, rows: Rows) -> None:
+def _on_invitation_accepted(
+    entry: ProjectedEntry, data: u.InvitationAccepted, rows: BufferedRows
+) -> None:
     if not data.pending:
         _put_key(entry, rows, data.kid, entry.source, data.alg, data.spki, use=data.use)
 
 
 @KEYS.on(u.KeyRotated)
-def _on_key_rotated(entry: ProjectedEntry, data: u.KeyRotated, rows: Rows) -> None:
+def _on_key_rotated(entry: ProjectedEntry, data: u.KeyRotated, rows: BufferedRows) -> None:
     before = rows.get(keys, data.kid) or {"use": "sign"}
     new = (data.new_kid, entry.source, data.alg, data.spki)
     _put_key(entry, rows, *new, replaces=data.kid, use=before["use"])
@@ -97,7 +99,7 @@ def _on_key_rotated(entry: ProjectedEntry, data: u.KeyRotated, rows: Rows) -> No
 
 
 @KEYS.on(u.KeyRevoked)
-def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> None:
+def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: BufferedRows) -> None:
     rows.upsert(
         keys,
         data.kid,
@@ -110,7 +112,7 @@ def _on_key_revoked(entry: ProjectedEntry, data: u.KeyRevoked, rows: Rows) -> No
 
 def _put_key(
     entry: ProjectedEntry,
-    rows: Rows,
+    rows: BufferedRows,
     kid: str,
     owner: str,
     alg: str,

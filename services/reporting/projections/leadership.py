@@ -10,10 +10,16 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, number, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    integer_column,
+    position_column,
+    text_column,
+)
 from services.reporting.projection import Projection
-from services.reporting.projections.officers import officer_frame
-from services.reporting.projections.organisations import organisation
+from services.reporting.projections.officers import read_officers_as_cycle_state
+from services.reporting.projections.organisations import find_cluster_organisation
 from services.reporting.projections.rules import cycle_regulation
 from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.units import memberships, units
@@ -30,26 +36,26 @@ from thidua.deciding.registry import (
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-presiding = read_model(
+presiding = define_table(
     "presiding",
     "Đơn vị chủ trì hội nghị",
     "Who presides over a conference",
-    code("cycle", key=True),
-    code("conference", key=True),
-    code("unit"),
-    text("chair_absent", "lý do Cụm trưởng vắng", "why the chair is absent"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("conference", key=True),
+    code_column("unit"),
+    text_column("chair_absent", "lý do Cụm trưởng vắng", "why the chair is absent"),
+    position_column(),
 )
-judge_versions = read_model(
+judge_versions = define_table(
     "judge_versions",
     "Phiên bản xét đang áp dụng",
     "Judge versions in force",
-    code("service", "dịch vụ xét", "deciding service", key=True),
-    number("version", "phiên bản", "version"),
-    position(),
+    code_column("service", "dịch vụ xét", "deciding service", key=True),
+    integer_column("version", "phiên bản", "version"),
+    position_column(),
 )
 
 LEADING = Projection(
@@ -63,24 +69,28 @@ LEADING = Projection(
 
 
 @LEADING.on(b.ConferenceOpened)
-def _on_conference_opened(entry: ProjectedEntry, data: b.ConferenceOpened, rows: Rows) -> None:
+def _on_conference_opened(
+    entry: ProjectedEntry, data: b.ConferenceOpened, rows: BufferedRows
+) -> None:
     _put_presiding_unit(entry, rows, data.conference, data.chair_absent)
 
 
 @LEADING.on(b.ConferenceTakenOver)
 def _on_conference_taken_over(
-    entry: ProjectedEntry, data: b.ConferenceTakenOver, rows: Rows
+    entry: ProjectedEntry, data: b.ConferenceTakenOver, rows: BufferedRows
 ) -> None:
     _put_presiding_unit(entry, rows, data.conference, data.chair_absent)
 
 
 @LEADING.on_withdrawn(b.ConferenceOpened)
-def _on_opening_withdrawn(entry: ProjectedEntry, item: b.ConferenceOpened, rows: Rows) -> None:
+def _on_opening_withdrawn(
+    entry: ProjectedEntry, item: b.ConferenceOpened, rows: BufferedRows
+) -> None:
     rows.delete(presiding, entry.subject, item.conference)
 
 
 def _put_presiding_unit(
-    entry: ProjectedEntry, rows: Rows, conference: str, absent: str | None
+    entry: ProjectedEntry, rows: BufferedRows, conference: str, absent: str | None
 ) -> None:
     rows.put(
         presiding,
@@ -93,7 +103,9 @@ def _put_presiding_unit(
 
 
 @LEADING.on(u.JudgeActivatedV2)
-def _on_judge_activated(entry: ProjectedEntry, data: u.JudgeActivatedV2, rows: Rows) -> None:
+def _on_judge_activated(
+    entry: ProjectedEntry, data: u.JudgeActivatedV2, rows: BufferedRows
+) -> None:
     rows.put(judge_versions, service=data.service, version=data.version, position=entry.position)
 
 
@@ -117,7 +129,7 @@ def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> 
     authority, cluster, year = cycle.split("/")
     moment = last_arrival_time(read)
     today = day or (local_day(moment) if moment else date(int(year), 1, 1))
-    organised = organisation(read, cluster, int(year), authority)
+    organised = find_cluster_organisation(read, cluster, int(year), authority)
     # Only the members and the units that they merged into can hold an office.
     codes = {row["unit"] for row in read.rows(memberships, cluster=cluster)}
     while (
@@ -151,8 +163,10 @@ def acting_officers(read: ReadSnapshot, cycle: str, day: date | None = None) -> 
         regulations={int(year): rules} if (rules := cycle_regulation(read, cycle)) else {},
         organisations={(cluster, int(year)): organised} if organised else {},
     )
-    frame = officer_frame(read, cycle, day)
-    previous_frame = officer_frame(read, f"{authority}/{cluster}/{int(year) - 1}", day)
+    frame = read_officers_as_cycle_state(read, cycle, day)
+    previous_frame = read_officers_as_cycle_state(
+        read, f"{authority}/{cluster}/{int(year) - 1}", day
+    )
     row = read.first(judge_versions, service="ballots")
     version = row["version"] if row else 1
     chair = acting_chair(registry, frame, previous_frame, today, version)

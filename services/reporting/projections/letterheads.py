@@ -4,33 +4,35 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.reporting.columns import code, position, read_model, text
+from services.reporting.columns import code_column, define_table, position_column, text_column
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
-letterheads = read_model(
+letterheads = define_table(
     "letterheads",
     "Tiêu đề văn bản của đơn vị",
     "Letterheads of the units",
-    code("unit", key=True),
-    text("parent", "cơ quan chủ quản", "parent body"),
-    text("place", "nơi ban hành văn bản", "place where documents are issued"),
-    text("symbol", "ký hiệu đơn vị trong số văn bản", "the unit's symbol in document numbers"),
-    position(),
+    code_column("unit", key=True),
+    text_column("parent", "cơ quan chủ quản", "parent body"),
+    text_column("place", "nơi ban hành văn bản", "place where documents are issued"),
+    text_column(
+        "symbol", "ký hiệu đơn vị trong số văn bản", "the unit's symbol in document numbers"
+    ),
+    position_column(),
 )
 
 LETTERHEADS = Projection("letterheads", "Tiêu đề văn bản", "Letterheads", 2, letterheads)
 
 
 @LETTERHEADS.on(u.LetterheadSet)
-def _on_letterhead_set(entry: ProjectedEntry, data: u.LetterheadSet, rows: Rows) -> None:
+def _on_letterhead_set(entry: ProjectedEntry, data: u.LetterheadSet, rows: BufferedRows) -> None:
     rows.put(
         letterheads,
         unit=data.unit,
@@ -42,8 +44,8 @@ def _on_letterhead_set(entry: ProjectedEntry, data: u.LetterheadSet, rows: Rows)
 
 
 @LETTERHEADS.on_withdrawn(u.LetterheadSet, u.UnitRegisteredV2)
-def _on_letterhead_withdrawn(_entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
-    rows.delete(letterheads, item_of(item)["unit"])
+def _on_letterhead_withdrawn(_entry: ProjectedEntry, item: EventData, rows: BufferedRows) -> None:
+    rows.delete(letterheads, identifying_fields(item)["unit"])
 
 
 class Letterhead(NamedTuple):

@@ -6,18 +6,18 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
-    code,
-    day,
-    event_hash,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.organisations import organisation
+from services.reporting.projections.organisations import find_cluster_organisation
 from thidua.contracts import ballots as b
 from thidua.contracts.base import next_year
 from thidua.contracts.organisation import UNSAID
@@ -28,32 +28,34 @@ if TYPE_CHECKING:
     from datetime import date
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-officer_steps = read_model(
+officer_steps = define_table(
     "officer_steps",
     "Cụm trưởng, Cụm phó qua các bước",
     "Status changes of chairs and deputies",
-    code("cycle", key=True),
-    code("office", key=True),
-    position(key=True),
-    code("unit"),
-    code("status"),
-    day("on"),
-    text("basis"),
-    code("ballot"),
-    number("votes", "số phiếu", "votes"),
-    code("elected_in", "năm thi đua bầu ra", "cycle of the election"),
-    moment("rx"),
-    event_hash(),
+    code_column("cycle", key=True),
+    code_column("office", key=True),
+    position_column(key=True),
+    code_column("unit"),
+    code_column("status"),
+    date_column("on"),
+    text_column("basis"),
+    code_column("ballot"),
+    integer_column("votes", "số phiếu", "votes"),
+    code_column("elected_in", "năm thi đua bầu ra", "cycle of the election"),
+    timestamp_column("rx"),
+    event_hash_column(),
 )
 
 OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 2, officer_steps)
 
 
 @OFFICERS.on(b.OfficerCarriedOver)
-def _on_officer_carried_over(entry: ProjectedEntry, data: b.OfficerCarriedOver, rows: Rows) -> None:
+def _on_incumbent_officer_registered(
+    entry: ProjectedEntry, data: b.OfficerCarriedOver, rows: BufferedRows
+) -> None:
     on, basis = format_log_time(data.elected_on), data.basis
     _put_officer_step(
         entry, rows, entry.subject, data.office, data.unit, "carried-over", on=on, basis=basis
@@ -61,17 +63,26 @@ def _on_officer_carried_over(entry: ProjectedEntry, data: b.OfficerCarriedOver, 
 
 
 @OFFICERS.on(b.ChairElected, b.DeputyElected)
-def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: Rows) -> None:
+def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: BufferedRows) -> None:
     office = "chair" if isinstance(data, b.ChairElected) else "deputy"
     cycle = next_year(entry.subject, data.for_year)
     columns = {"ballot": data.ballot, "votes": data.votes, "elected_in": entry.subject}
     _put_officer_step(
-        entry, rows, cycle, office, data.unit, "elected", on=entry.day.isoformat(), **columns
+        entry,
+        rows,
+        cycle,
+        office,
+        data.unit,
+        "elected",
+        on=entry.effective_date.isoformat(),
+        **columns,
     )
 
 
 @OFFICERS.on(b.OfficerRecognised)
-def _on_officer_recognised(entry: ProjectedEntry, data: b.OfficerRecognised, rows: Rows) -> None:
+def _on_officer_recognised(
+    entry: ProjectedEntry, data: b.OfficerRecognised, rows: BufferedRows
+) -> None:
     on, basis = format_log_time(data.decided_on), data.decision
     _put_officer_step(
         entry, rows, entry.subject, data.office, data.unit, "recognised", on=on, basis=basis
@@ -79,7 +90,9 @@ def _on_officer_recognised(entry: ProjectedEntry, data: b.OfficerRecognised, row
 
 
 @OFFICERS.on(b.RecognitionRefused)
-def _on_recognition_refused(entry: ProjectedEntry, data: b.RecognitionRefused, rows: Rows) -> None:
+def _on_recognition_refused(
+    entry: ProjectedEntry, data: b.RecognitionRefused, rows: BufferedRows
+) -> None:
     on, basis = format_log_time(data.decided_on), data.reason
     _put_officer_step(
         entry, rows, entry.subject, data.office, data.unit, "refused", on=on, basis=basis
@@ -88,30 +101,34 @@ def _on_recognition_refused(entry: ProjectedEntry, data: b.RecognitionRefused, r
 
 @OFFICERS.on(b.OfficerElectionAnnulled, fills=False)
 def _on_election_annulled(
-    entry: ProjectedEntry, data: b.OfficerElectionAnnulled, rows: Rows
+    entry: ProjectedEntry, data: b.OfficerElectionAnnulled, rows: BufferedRows
 ) -> None:
     _delete_steps(rows, next_year(entry.subject, data.for_year), data.office, data.unit, "elected")
 
 
 @OFFICERS.on_withdrawn(b.OfficerCarriedOver)
 def _on_appointment_withdrawn(
-    entry: ProjectedEntry, item: b.OfficerCarriedOver, rows: Rows
+    entry: ProjectedEntry, item: b.OfficerCarriedOver, rows: BufferedRows
 ) -> None:
     _delete_steps(rows, entry.subject, item.office, item.unit, "carried-over")
 
 
 @OFFICERS.on_withdrawn(b.OfficerRecognised)
-def _on_recognition_withdrawn(entry: ProjectedEntry, item: b.OfficerRecognised, rows: Rows) -> None:
+def _on_recognition_withdrawn(
+    entry: ProjectedEntry, item: b.OfficerRecognised, rows: BufferedRows
+) -> None:
     _delete_steps(rows, entry.subject, item.office, item.unit, "recognised")
 
 
 @OFFICERS.on_withdrawn(b.RecognitionRefused)
-def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.RecognitionRefused, rows: Rows) -> None:
+def _on_refusal_withdrawn(
+    entry: ProjectedEntry, item: b.RecognitionRefused, rows: BufferedRows
+) -> None:
     _delete_steps(rows, entry.subject, item.office, item.unit, "refused")
 
 
 def _status_change_positions_since(
-    rows: Rows, cycle: str, office: str, unit: str, status: str
+    rows: BufferedRows, cycle: str, office: str, unit: str, status: str
 ) -> list[int]:
     """
     Return the log positions of an officer's status changes since the officer last entered the given status.
@@ -127,14 +144,14 @@ def _status_change_positions_since(
     )
 
 
-def _delete_steps(rows: Rows, cycle: str, office: str, unit: str, status: str) -> None:
+def _delete_steps(rows: BufferedRows, cycle: str, office: str, unit: str, status: str) -> None:
     for step in _status_change_positions_since(rows, cycle, office, unit, status):
         rows.delete(officer_steps, cycle, office, step)
 
 
 def _put_officer_step(
     entry: ProjectedEntry,
-    rows: Rows,
+    rows: BufferedRows,
     cycle: str,
     office: str,
     unit: str,
@@ -152,7 +169,7 @@ def _put_officer_step(
         position=entry.position,
         unit=unit,
         status=status,
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         **columns,
     )
@@ -193,10 +210,10 @@ class Officers:
     deputies: list[OfficerStep]
 
 
-def officers_of(read: ReadSnapshot, cycle: str) -> Officers:
+def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
     """Return the chair and deputies of a cycle."""
     authority, cluster, year = cycle.split("/")
-    organised = organisation(read, cluster, int(year), authority) or UNSAID
+    organised = find_cluster_organisation(read, cluster, int(year), authority) or UNSAID
     history = [
         _with_display_status(step, organised.leadership)
         for step in _read_officer_steps(read, cycle)
@@ -205,14 +222,16 @@ def officers_of(read: ReadSnapshot, cycle: str) -> Officers:
         next((s for s in reversed(history) if s.office == office), None)
         for office in ("chair", "deputy")
     )
-    frame = officer_frame(read, cycle)
+    frame = read_officers_as_cycle_state(read, cycle)
     further = [officer.unit for officer in frame.further if officer.status != "refused"]
     units = [*further[len(further) - organised.deputies + 1 :], deputy.unit] if deputy else []
     newest = {step.unit: step for step in history if step.office == "deputy"}
     return Officers(cycle, int(year), chair, deputy, history, [newest[unit] for unit in units])
 
 
-def officer_frame(read: ReadSnapshot, cycle: str, until: date | None = None) -> Frame:
+def read_officers_as_cycle_state(
+    read: ReadSnapshot, cycle: str, until: date | None = None
+) -> Frame:
     """Return a year's chair and deputies, optionally on an earlier day, in the form that the judges use."""
     frame = Frame(cycle)
     for step in _read_officer_steps(read, cycle):
@@ -246,5 +265,5 @@ def officers_by_year(read: ReadSnapshot, authority: str, cluster: str) -> list[O
     """Return a cluster's officers for every year, newest first."""
     prefix = f"{authority}/{cluster}/"
     cycles = {row["cycle"] for row in read.rows(officer_steps)}
-    by_year = [officers_of(read, cycle) for cycle in cycles if cycle.startswith(prefix)]
+    by_year = [read_officers(read, cycle) for cycle in cycles if cycle.startswith(prefix)]
     return sorted(by_year, key=lambda officers: -officers.year)

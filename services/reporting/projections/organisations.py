@@ -5,7 +5,13 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, number, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    integer_column,
+    position_column,
+    text_column,
+)
 from services.reporting.projection import Projection
 from services.reporting.projections.units import clusters
 from thidua.contracts import units as u
@@ -14,27 +20,29 @@ from thidua.words.terms import CLUSTER, by_name
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
     from thidua.words.terms import Terms
 
-organisations = read_model(
+organisations = define_table(
     "organisations",
     "Cách tổ chức của cụm, khối",
     "How clusters are organised",
-    code("authority", key=True),
-    code("cluster", key=True),
-    number("year", "từ năm", "from the year", key=True),
-    text("body"),
-    text("basis"),
-    position(),
+    code_column("authority", key=True),
+    code_column("cluster", key=True),
+    integer_column("year", "từ năm", "from the year", key=True),
+    text_column("body"),
+    text_column("basis"),
+    position_column(),
 )
 
 ORGANISATIONS = Projection("organisations", "Cách tổ chức", "Organisation", 2, organisations)
 
 
 @ORGANISATIONS.on(u.ClusterOrganised)
-def _on_cluster_organised(entry: ProjectedEntry, data: u.ClusterOrganised, rows: Rows) -> None:
+def _on_cluster_organised(
+    entry: ProjectedEntry, data: u.ClusterOrganised, rows: BufferedRows
+) -> None:
     rows.put(
         organisations,
         authority=entry.subject,
@@ -47,15 +55,17 @@ def _on_cluster_organised(entry: ProjectedEntry, data: u.ClusterOrganised, rows:
 
 
 @ORGANISATIONS.on_withdrawn(u.ClusterOrganised)
-def _on_organisation_withdrawn(entry: ProjectedEntry, item: u.ClusterOrganised, rows: Rows) -> None:
+def _on_organisation_withdrawn(
+    entry: ProjectedEntry, item: u.ClusterOrganised, rows: BufferedRows
+) -> None:
     rows.delete(organisations, entry.subject, item.cluster, item.year)
 
 
-def organisation(
+def find_cluster_organisation(
     read: ReadSnapshot, cluster: str, year: int | None, authority: str
 ) -> Organisation | None:
     """Return the organisation of *cluster* in *year* (the latest if ``None``), or ``None`` if its authority has set none."""
-    history = read.shared(_organisation_histories).get((authority, cluster), ())
+    history = read.memoise(_organisation_histories).get((authority, cluster), ())
     in_effect = [body for since, body in history if year is None or since <= year]
     return _parse_organisation(in_effect[-1]) if in_effect else None
 
@@ -79,21 +89,21 @@ def _parse_organisation(body: str) -> Organisation:
     return Organisation.model_validate_json(body)
 
 
-def shared_terms(read: ReadSnapshot) -> Terms:
+def read_shared_terminology(read: ReadSnapshot) -> Terms:
     """Return the terminology that all clusters in the log share, or the default (*cụm*) terminology if they differ."""
-    return read.shared(_common_terms)
+    return read.memoise(_compute_shared_terminology)
 
 
-def _common_terms(read: ReadSnapshot) -> Terms:
-    histories = read.shared(_organisation_histories)
+def _compute_shared_terminology(read: ReadSnapshot) -> Terms:
+    histories = read.memoise(_organisation_histories)
     latest = {history[-1][1] for history in histories.values()}
     distinct_terms = {_parse_organisation(body).terms for body in latest} | {
-        by_name(name) for key, name in read.shared(_cluster_names).items() if key not in histories
+        by_name(name) for key, name in read.memoise(_cluster_names).items() if key not in histories
     }
     return distinct_terms.pop() if len(distinct_terms) == 1 else CLUSTER
 
 
-def terms_of(read: ReadSnapshot, subject: str) -> Terms:
+def read_cluster_terminology(read: ReadSnapshot, subject: str) -> Terms:
     """
     Return the words that a cluster uses for itself and its offices.
 
@@ -101,8 +111,8 @@ def terms_of(read: ReadSnapshot, subject: str) -> Terms:
     """
     authority, _, rest = subject.partition("/")
     cluster, _, year = rest.partition("/")
-    organised = organisation(read, cluster, int(year) if year else None, authority)
+    organised = find_cluster_organisation(read, cluster, int(year) if year else None, authority)
     if organised is not None:
         return organised.terms
-    name = read.shared(_cluster_names).get((authority, cluster))
+    name = read.memoise(_cluster_names).get((authority, cluster))
     return CLUSTER if name is None else by_name(name)

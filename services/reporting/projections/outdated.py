@@ -5,7 +5,15 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal, get_args
 
-from services.reporting.columns import code, document, moment, number, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
+)
 from services.reporting.projection import Projection
 from services.reporting.projections.awards import awards, proposals, proposals_of_annulled_result
 from services.reporting.projections.ballots import ballots, withdrawal_reason
@@ -18,23 +26,23 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
 
-annulments = read_model(
+annulments = define_table(
     "annulments",
     "Kết quả bình xét, bầu cử bị cơ quan chủ trì hủy",
     "Results that the authority annulled",
-    code("cycle", key=True),
-    position(key=True),
-    code("ballot"),
-    code("kind", "loại sự kiện được rút lại", "type of the withdrawn event"),
-    code("about"),
-    number("for_year"),
-    document("units", "đơn vị mà đề nghị hết hiệu lực", "units whose proposals lapsed"),
-    text("reason"),
-    moment("rx"),
-    position("decided_at"),
+    code_column("cycle", key=True),
+    position_column(key=True),
+    code_column("ballot"),
+    code_column("kind", "loại sự kiện được rút lại", "type of the withdrawn event"),
+    code_column("about"),
+    integer_column("for_year"),
+    json_column("units", "đơn vị mà đề nghị hết hiệu lực", "units whose proposals lapsed"),
+    text_column("reason"),
+    timestamp_column("rx"),
+    position_column("decided_at"),
 )
 
 ANNULMENTS = Projection("annulments", "Kết quả bị hủy", "Annulled results", 1, annulments)
@@ -42,7 +50,7 @@ ANNULMENTS = Projection("annulments", "Kết quả bị hủy", "Annulled result
 
 
 @ANNULMENTS.on_withdrawn(b.BallotOpened, b.TieDecided, b.TitleAgreed)
-def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: Rows) -> None:
+def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
     lapsed = proposals_of_annulled_result(entry, item, rows)
     ballot = rows.get(ballots, entry.subject, item.ballot)
     if isinstance(item, b.TitleAgreed) and lapsed:
@@ -123,7 +131,7 @@ class _CycleResults:
     minutes: list[Row]
     report: Row | None
 
-    def basis_position(self, proposal: Row) -> int:
+    def proposal_basis_position(self, proposal: Row) -> int:
         """
         Return the log position of the vote or consensus on which an award proposal is based.
 
@@ -172,7 +180,7 @@ def _outdated_by_new_ranking(
     results: _CycleResults, versions: list[Row]
 ) -> Iterator[OutdatedResult]:
     since = versions[-1]["position"]
-    stale = [row for row in results.proposals if results.basis_position(row) < since]
+    stale = [row for row in results.proposals if results.proposal_basis_position(row) < since]
     unsettled = [row for row in stale if not results.is_settled(row, since)]
     held = [
         row

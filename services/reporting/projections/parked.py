@@ -5,28 +5,28 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import position, read_model, text
+from services.reporting.columns import define_table, position_column, text_column
 from services.reporting.projection import Projection
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-parked = read_model(
+parked = define_table(
     "parked",
     "Mục không đọc được vào số liệu",
     "Entries that could not be projected",
-    position(key=True),
-    text("reason"),
+    position_column(key=True),
+    text_column("reason"),
 )
 
 PARKED = Projection("parked", "Mục để riêng", "Parked entries", 1, parked)
 """The projection of parked entries. It has no event handlers: the projector writes its rows with :func:`park_entries`."""
 
 
-def park_entries(rows: Rows, left_out: Mapping[int, str]) -> None:
+def park_entries(rows: BufferedRows, left_out: Mapping[int, str]) -> None:
     """Record the log positions that were skipped in a batch, with the reason for each."""
     for log_position, reason in left_out.items():
         rows.put(parked, position=log_position, reason=reason)

@@ -5,13 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
-    code,
-    document,
-    event_hash,
-    moment,
-    position,
-    read_model,
-    text,
+    code_column,
+    define_table,
+    event_hash_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
@@ -19,21 +19,21 @@ from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
 
-period_reports = read_model(
+period_reports = define_table(
     "period_reports",
     "Báo cáo theo kỳ riêng của cụm, khối",
     "Reports of a cluster's own periods",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code("period", "kỳ báo cáo", "period", key=True),
-    text("summary"),
-    document("figures"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("period", "kỳ báo cáo", "period", key=True),
+    text_column("summary"),
+    json_column("figures"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
 
 PERIOD_REPORTS = Projection(
@@ -42,7 +42,9 @@ PERIOD_REPORTS = Projection(
 
 
 @PERIOD_REPORTS.on(u.PeriodReportedV2)
-def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReportedV2, rows: Rows) -> None:
+def _on_period_reported(
+    entry: ProjectedEntry, data: u.PeriodReportedV2, rows: BufferedRows
+) -> None:
     original = rows.get(period_reports, entry.subject, data.unit, data.period)
     rows.put(
         period_reports,
@@ -51,7 +53,7 @@ def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReportedV2, rows: R
         period=data.period,
         summary=data.summary,
         figures={name: format_points(value) for name, value in data.figures.items()},
-        rx=original["rx"] if original and entry.correction else entry.effective,
+        rx=original["rx"] if original and entry.correction else entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
@@ -59,12 +61,12 @@ def _on_period_reported(entry: ProjectedEntry, data: u.PeriodReportedV2, rows: R
 
 @PERIOD_REPORTS.on_withdrawn(u.PeriodReportedV2)
 def _on_period_report_withdrawn(
-    entry: ProjectedEntry, item: u.PeriodReportedV2, rows: Rows
+    entry: ProjectedEntry, item: u.PeriodReportedV2, rows: BufferedRows
 ) -> None:
     rows.delete(period_reports, entry.subject, item.unit, item.period)
 
 
-def period_reports_of(read: ReadSnapshot, cycle: str, unit: str) -> list[Row]:
+def list_period_reports(read: ReadSnapshot, cycle: str, unit: str) -> list[Row]:
     """Return a unit's reports for cluster-defined periods, in order of submission."""
     reports = read.rows(period_reports, cycle=cycle, unit=unit)
     return sorted(reports, key=lambda row: int(row["position"]))

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.projections.pledge_terms import Term, term_of
+from services.reporting.projections.pledge_terms import Term, find_pledge_year_range
 from services.reporting.projections.pledges import (
     drafts,
     launches,
@@ -106,12 +106,12 @@ class Pledge:
     days_late: int = 0
 
     @property
-    def signed(self) -> list[str]:
+    def signed_units(self) -> list[str]:
         """The units that have signed."""
         return [signature.unit for signature in self.signatures if signature.answer == "signed"]
 
 
-def pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
+def find_pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
     """Return the pledge of a cycle, or ``None`` if it has not been drafted."""
     row = read.first(pledges, cycle=cycle)
     if row is None:
@@ -121,7 +121,7 @@ def pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
     version = versions[-1]["version"] if row["opened"] is None and versions else row["version"]
     draft = next((candidate for candidate in versions if candidate["version"] == version), None)
     members = row["members"] or []
-    term = term_of(read, cycle, version)
+    term = find_pledge_year_range(read, cycle, version)
     return Pledge(
         cycle=cycle,
         state=row["state"],
@@ -143,7 +143,7 @@ def pledge(read: ReadSnapshot, cycle: str) -> Pledge | None:
     )
 
 
-def movement_launch(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:
+def find_campaign_launch(read: ReadSnapshot, cycle: str) -> dict[str, Any] | None:
     """
     Return the details of the emulation campaign that a cluster launched for a year, or ``None`` if it launched none.
 

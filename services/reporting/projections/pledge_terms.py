@@ -10,24 +10,24 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, number, position, read_model
+from services.reporting.columns import code_column, define_table, integer_column, position_column
 from services.reporting.projection import Projection
 from thidua.contracts import pledges as p
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-terms = read_model(
+terms = define_table(
     "pledge_terms",
     "Giao ước nhiều năm",
     "Multi-year pledges",
-    code("cycle", key=True),
-    number("version", key=True),
-    number("first", "năm ký", "year in which it was signed"),
-    number("until", "đến hết năm", "last year"),
-    position(),
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    integer_column("first", "năm ký", "year in which it was signed"),
+    integer_column("until", "đến hết năm", "last year"),
+    position_column(),
 )
 
 PLEDGE_TERMS = Projection("pledge-terms", "Giao ước nhiều năm", "Multi-year pledges", 2, terms)
@@ -42,19 +42,23 @@ class Term:
 
 
 @PLEDGE_TERMS.on(p.PledgeDraftedV2, fills=False)
-def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None:
+def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: BufferedRows) -> None:
     if data.until is None:
         rows.delete(terms, entry.subject, data.version)
     else:
-        _put_term(entry, data.version, entry.year, data.until, rows)
+        _put_year_range(entry, data.version, entry.year, data.until, rows)
 
 
 @PLEDGE_TERMS.on(p.PledgeContinued)
-def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
-    _put_term(entry, data.version, data.first, data.until, rows)
+def _on_pledge_continued(
+    entry: ProjectedEntry, data: p.PledgeContinued, rows: BufferedRows
+) -> None:
+    _put_year_range(entry, data.version, data.first, data.until, rows)
 
 
-def _put_term(entry: ProjectedEntry, version: int, first: int, until: int, rows: Rows) -> None:
+def _put_year_range(
+    entry: ProjectedEntry, version: int, first: int, until: int, rows: BufferedRows
+) -> None:
     rows.put(
         terms,
         cycle=entry.subject,
@@ -65,7 +69,7 @@ def _put_term(entry: ProjectedEntry, version: int, first: int, until: int, rows:
     )
 
 
-def term_of(read: ReadSnapshot, cycle: str, version: int) -> Term | None:
+def find_pledge_year_range(read: ReadSnapshot, cycle: str, version: int) -> Term | None:
     """Return the years that a cycle's pledge covers, or ``None`` for a single-year pledge."""
     row = read.first(terms, cycle=cycle, version=version)
     return None if row is None else Term(row["first"], row["until"])

@@ -5,111 +5,111 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
-    code,
-    day,
-    digest,
-    document,
-    event_hash,
-    moment,
-    number,
-    points,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    decimal_column,
+    define_table,
+    digest_column,
+    event_hash_column,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import pledges as p
 from thidua.contracts.base import format_points, next_year
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from thidua.contracts import EventData
 
-pledges = read_model(
+pledges = define_table(
     "pledges",
     "Giao ước thi đua",
     "Pledges",
-    code("cycle", key=True),
-    code("state"),
-    number("version"),
-    code("chair", "Cụm trưởng", "chair"),
-    document("members", "các thành viên", "members"),
-    moment("opened"),
-    moment("concluded", "lúc ký kết", "when concluded"),
-    moment("sent", "lúc gửi", "when sent"),
-    digest("document"),
-    position("opened_at"),
-    position("concluded_at", "mục ký kết", "log position of the conclusion"),
-    position("sent_at", "mục gửi", "log position of the sending"),
+    code_column("cycle", key=True),
+    code_column("state"),
+    integer_column("version"),
+    code_column("chair", "Cụm trưởng", "chair"),
+    json_column("members", "các thành viên", "members"),
+    timestamp_column("opened"),
+    timestamp_column("concluded", "lúc ký kết", "when concluded"),
+    timestamp_column("sent", "lúc gửi", "when sent"),
+    digest_column("document"),
+    position_column("opened_at"),
+    position_column("concluded_at", "mục ký kết", "log position of the conclusion"),
+    position_column("sent_at", "mục gửi", "log position of the sending"),
 )
-drafts = read_model(
+drafts = define_table(
     "drafts",
     "Dự thảo giao ước và chỉ tiêu",
     "Drafts of pledges and their targets",
-    code("cycle", key=True),
-    number("version", key=True),
-    text("theme"),
-    text("text", "nội dung", "text"),
-    document("targets", "các chỉ tiêu", "targets"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    text_column("theme"),
+    text_column("text", "nội dung", "text"),
+    json_column("targets", "các chỉ tiêu", "targets"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-signatures = read_model(
+signatures = define_table(
     "signatures",
     "Chữ ký giao ước",
     "Answers to the pledge",
-    code("cycle", key=True),
-    number("version", key=True),
-    code("unit", key=True),
-    text("answer"),
-    text("signer_role", "vai trò người ký", "role of the signer"),
-    text("reason"),
-    moment("rx"),
-    code("kid"),
-    event_hash(),
-    position(),
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    code_column("unit", key=True),
+    text_column("answer"),
+    text_column("signer_role", "vai trò người ký", "role of the signer"),
+    text_column("reason"),
+    timestamp_column("rx"),
+    code_column("kid"),
+    event_hash_column(),
+    position_column(),
 )
-revisions = read_model(
+revisions = define_table(
     "revisions",
     "Chỉ tiêu được điều chỉnh",
     "Revised targets",
-    code("cycle", key=True),
-    code("target", key=True),
-    position(key=True),
-    points("value"),
-    text("reason"),
-    document("noticed", "đơn vị đã được báo", "units that were notified"),
-    moment("rx"),
+    code_column("cycle", key=True),
+    code_column("target", key=True),
+    position_column(key=True),
+    decimal_column("value"),
+    text_column("reason"),
+    json_column("noticed", "đơn vị đã được báo", "units that were notified"),
+    timestamp_column("rx"),
 )
-results = read_model(
+results = define_table(
     "results",
     "Kết quả thực hiện chỉ tiêu",
     "Results against targets",
-    code("cycle", key=True),
-    code("target", key=True),
-    code("unit", key=True),
-    points("value"),
-    day("as_of", "số liệu đến ngày", "figures as of this day"),
-    text("note", "ghi chú", "note"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("target", key=True),
+    code_column("unit", key=True),
+    decimal_column("value"),
+    date_column("as_of", "số liệu đến ngày", "figures as of this day"),
+    text_column("note", "ghi chú", "note"),
+    timestamp_column("rx"),
+    position_column(),
 )
-launches = read_model(
+launches = define_table(
     "launches",
     "Phát động phong trào",
     "Movements launched",
-    code("cycle", key=True),
-    text("theme"),
-    document("contents"),
-    document("waves", "các đợt thi đua", "waves of the movement"),
-    text("place"),
-    text("by", "bên gửi", "publisher"),
-    moment("rx"),
-    position(),
+    code_column("cycle", key=True),
+    text_column("theme"),
+    json_column("contents"),
+    json_column("waves", "các đợt thi đua", "waves of the movement"),
+    text_column("place"),
+    text_column("by", "bên gửi", "publisher"),
+    timestamp_column("rx"),
+    position_column(),
 )
 
 PLEDGES = Projection(
@@ -118,7 +118,9 @@ PLEDGES = Projection(
 
 
 @PLEDGES.on(p.MovementLaunched)
-def _on_movement_launched(entry: ProjectedEntry, data: p.MovementLaunched, rows: Rows) -> None:
+def _on_movement_launched(
+    entry: ProjectedEntry, data: p.MovementLaunched, rows: BufferedRows
+) -> None:
     rows.put(
         launches,
         cycle=entry.subject,
@@ -127,13 +129,13 @@ def _on_movement_launched(entry: ProjectedEntry, data: p.MovementLaunched, rows:
         waves=list(data.waves),
         place=data.place,
         by=entry.unit,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @PLEDGES.on(p.PledgeDraftedV2)
-def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None:
+def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: BufferedRows) -> None:
     rows.put(
         drafts,
         cycle=entry.subject,
@@ -141,7 +143,7 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Row
         theme=data.theme,
         text=data.text,
         targets=[_serialise_target(target) for target in data.targets],
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
@@ -154,7 +156,7 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Row
 
 
 @PLEDGES.on(p.PledgeOpened)
-def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -> None:
+def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: BufferedRows) -> None:
     rows.upsert(
         pledges,
         entry.subject,
@@ -162,7 +164,7 @@ def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: Rows) -
         version=data.version,
         chair=data.chair,
         members=list(data.members),
-        opened=entry.effective,
+        opened=entry.effective_time,
         opened_at=entry.position,
     )
 
@@ -178,7 +180,9 @@ def _serialise_target(target: p.TargetV2) -> dict[str, Any]:
 
 
 @PLEDGES.on(p.PledgeContinued)
-def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: Rows) -> None:
+def _on_pledge_continued(
+    entry: ProjectedEntry, data: p.PledgeContinued, rows: BufferedRows
+) -> None:
     """Copy the previous year's pledge text and still-valid signatures into this year's cycle."""
     previous_cycle = next_year(entry.subject, entry.year - 1)
     if draft := rows.get(drafts, previous_cycle, data.version):
@@ -192,13 +196,13 @@ def _on_pledge_continued(entry: ProjectedEntry, data: p.PledgeContinued, rows: R
         state="opened",
         version=data.version,
         members=list(data.members),
-        opened=entry.effective,
+        opened=entry.effective_time,
         opened_at=entry.position,
     )
 
 
 @PLEDGES.on(p.PledgeSigned)
-def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -> None:
+def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: BufferedRows) -> None:
     rows.put(
         signatures,
         cycle=entry.subject,
@@ -206,7 +210,7 @@ def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -
         unit=data.unit,
         answer="signed",
         signer_role=data.signer_role,
-        rx=entry.effective,
+        rx=entry.effective_time,
         kid=entry.kid,
         hash=entry.hash,
         position=entry.position,
@@ -214,7 +218,7 @@ def _on_pledge_signed(entry: ProjectedEntry, data: p.PledgeSigned, rows: Rows) -
 
 
 @PLEDGES.on(p.PledgeDeclined)
-def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Rows) -> None:
+def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: BufferedRows) -> None:
     rows.put(
         signatures,
         cycle=entry.subject,
@@ -222,7 +226,7 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Row
         unit=data.unit,
         answer="declined",
         reason=data.reason,
-        rx=entry.effective,
+        rx=entry.effective_time,
         kid=entry.kid,
         hash=entry.hash,
         position=entry.position,
@@ -230,19 +234,21 @@ def _on_pledge_declined(entry: ProjectedEntry, data: p.PledgeDeclined, rows: Row
 
 
 @PLEDGES.on(p.PledgeConcluded)
-def _on_pledge_concluded(entry: ProjectedEntry, data: p.PledgeConcluded, rows: Rows) -> None:
+def _on_pledge_concluded(
+    entry: ProjectedEntry, data: p.PledgeConcluded, rows: BufferedRows
+) -> None:
     rows.upsert(
         pledges,
         entry.subject,
         state="concluded",
         version=data.version,
-        concluded=entry.effective,
+        concluded=entry.effective_time,
         concluded_at=entry.position,
     )
 
 
 @PLEDGES.on(p.PledgeSent)
-def _on_pledge_sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> None:
+def _on_pledge_sent(entry: ProjectedEntry, data: p.PledgeSent, rows: BufferedRows) -> None:
     if entry.correction is not None:
         rows.upsert(pledges, entry.subject, document=data.document)
         return
@@ -250,14 +256,14 @@ def _on_pledge_sent(entry: ProjectedEntry, data: p.PledgeSent, rows: Rows) -> No
         pledges,
         entry.subject,
         state="sent",
-        sent=entry.effective,
+        sent=entry.effective_time,
         document=data.document,
         sent_at=entry.position,
     )
 
 
 @PLEDGES.on(p.TargetRevisedV2)
-def _on_target_revised(entry: ProjectedEntry, data: p.TargetRevisedV2, rows: Rows) -> None:
+def _on_target_revised(entry: ProjectedEntry, data: p.TargetRevisedV2, rows: BufferedRows) -> None:
     if entry.correction is not None:
         _delete_latest_revision(entry, data, rows)
     rows.put(
@@ -268,13 +274,13 @@ def _on_target_revised(entry: ProjectedEntry, data: p.TargetRevisedV2, rows: Row
         value=format_points(data.value),
         reason=data.reason,
         noticed=list(data.noticed),
-        rx=entry.effective,
+        rx=entry.effective_time,
     )
 
 
 @PLEDGES.on(p.TargetResultReportedV2)
 def _on_target_result_reported(
-    entry: ProjectedEntry, data: p.TargetResultReportedV2, rows: Rows
+    entry: ProjectedEntry, data: p.TargetResultReportedV2, rows: BufferedRows
 ) -> None:
     rows.put(
         results,
@@ -284,39 +290,49 @@ def _on_target_result_reported(
         value=format_points(data.value),
         as_of=format_log_time(data.as_of),
         note=data.note,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @PLEDGES.on_withdrawn(p.MovementLaunched)
-def _on_launch_withdrawn(entry: ProjectedEntry, _item: p.MovementLaunched, rows: Rows) -> None:
+def _on_launch_withdrawn(
+    entry: ProjectedEntry, _item: p.MovementLaunched, rows: BufferedRows
+) -> None:
     rows.delete(launches, entry.subject)
 
 
 @PLEDGES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
-def _on_answer_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
+def _on_response_withdrawn(entry: ProjectedEntry, item: EventData, rows: BufferedRows) -> None:
     for row in rows.where(pledges, cycle=entry.subject):
-        rows.delete(signatures, entry.subject, row["version"], item_of(item)["unit"])
+        rows.delete(signatures, entry.subject, row["version"], identifying_fields(item)["unit"])
 
 
 @PLEDGES.on_withdrawn(p.PledgeSent)
-def _on_sending_withdrawn(entry: ProjectedEntry, _item: p.PledgeSent, rows: Rows) -> None:
+def _on_submission_withdrawn(
+    entry: ProjectedEntry, _item: p.PledgeSent, rows: BufferedRows
+) -> None:
     for row in rows.where(pledges, cycle=entry.subject):
         state = "opened" if row["concluded"] is None else "concluded"
         rows.upsert(pledges, entry.subject, state=state, sent=None, document=None, sent_at=None)
 
 
 @PLEDGES.on_withdrawn(p.TargetResultReportedV2)
-def _on_result_withdrawn(entry: ProjectedEntry, item: p.TargetResultReportedV2, rows: Rows) -> None:
+def _on_result_withdrawn(
+    entry: ProjectedEntry, item: p.TargetResultReportedV2, rows: BufferedRows
+) -> None:
     rows.delete(results, entry.subject, item.target, item.unit)
 
 
 @PLEDGES.on_withdrawn(p.TargetRevisedV2)
-def _on_revision_withdrawn(entry: ProjectedEntry, item: p.TargetRevisedV2, rows: Rows) -> None:
+def _on_revision_withdrawn(
+    entry: ProjectedEntry, item: p.TargetRevisedV2, rows: BufferedRows
+) -> None:
     _delete_latest_revision(entry, item, rows)
 
 
-def _delete_latest_revision(entry: ProjectedEntry, item: p.TargetRevisedV2, rows: Rows) -> None:
+def _delete_latest_revision(
+    entry: ProjectedEntry, item: p.TargetRevisedV2, rows: BufferedRows
+) -> None:
     revised = rows.where(revisions, cycle=entry.subject, target=item.target)
     rows.delete(revisions, entry.subject, item.target, max(row["position"] for row in revised))

@@ -6,15 +6,15 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
 from services.reporting.columns import (
-    code,
-    document,
-    event_hash,
-    moment,
-    number,
-    points,
-    position,
-    read_model,
-    text,
+    code_column,
+    decimal_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projection import Projection
 from services.reporting.projections.records import open_disputes
@@ -26,44 +26,46 @@ from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
-rankings = read_model(
+rankings = define_table(
     "rankings",
     "Các bản xếp hạng",
     "Versions of the ranking",
-    code("cycle", key=True),
-    number("version", key=True),
-    number("rulebook"),
-    document("left_out", "đơn vị không xếp hạng", "units not ranked"),
-    moment("rx"),
-    moment("accepted", "lúc hội nghị chấp nhận", "when accepted"),
-    moment("approved", "lúc thông qua", "when approved"),
-    moment("reopened", "lúc mở lại việc chấm điểm", "when scoring was reopened"),
-    text("change_reason", "lý do mở lại hoặc thay thế", "reason for reopening or replacing it"),
-    position("changed_at", "mục mở lại hoặc thay thế", "log position of that reason"),
-    event_hash(),
-    position(),
-    position("accepted_at", "mục ghi việc chấp nhận", "log position of the acceptance"),
-    position("approved_at", "mục thông qua", "log position of the approval"),
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    integer_column("rulebook"),
+    json_column("left_out", "đơn vị không xếp hạng", "units not ranked"),
+    timestamp_column("rx"),
+    timestamp_column("accepted", "lúc hội nghị chấp nhận", "when accepted"),
+    timestamp_column("approved", "lúc thông qua", "when approved"),
+    timestamp_column("reopened", "lúc mở lại việc chấm điểm", "when scoring was reopened"),
+    text_column(
+        "change_reason", "lý do mở lại hoặc thay thế", "reason for reopening or replacing it"
+    ),
+    position_column("changed_at", "mục mở lại hoặc thay thế", "log position of that reason"),
+    event_hash_column(),
+    position_column(),
+    position_column("accepted_at", "mục ghi việc chấp nhận", "log position of the acceptance"),
+    position_column("approved_at", "mục thông qua", "log position of the approval"),
 )
-standings = read_model(
+standings = define_table(
     "standings",
     "Thứ hạng từng đơn vị",
     "Lines of the ranking",
-    code("cycle", key=True),
-    number("version", key=True),
-    code("unit", key=True),
-    number("rank", "hạng", "rank"),
-    points("self_score", "điểm tự chấm", "self-score"),
-    points("base", "điểm chấm chéo", "verified points"),
-    points("bonus", "điểm thưởng", "bonus points"),
-    points("minus", "điểm trừ", "minus points"),
-    points("total"),
-    code("tie", "phân định khi bằng điểm", "tie-break method"),
-    document("groups", "điểm theo nhóm tiêu chí", "points by group"),
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    code_column("unit", key=True),
+    integer_column("rank", "hạng", "rank"),
+    decimal_column("self_score", "điểm tự chấm", "self-score"),
+    decimal_column("base", "điểm chấm chéo", "verified points"),
+    decimal_column("bonus", "điểm thưởng", "bonus points"),
+    decimal_column("minus", "điểm trừ", "minus points"),
+    decimal_column("total"),
+    code_column("tie", "phân định khi bằng điểm", "tie-break method"),
+    json_column("groups", "điểm theo nhóm tiêu chí", "points by group"),
 )
 
 RANKING = Projection("ranking", "Xếp hạng", "Ranking", 2, rankings, standings)
@@ -73,7 +75,7 @@ _DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV3, s.ScoreReviewed, 
 
 @RANKING.on(u.RankingConsolidatedV2)
 def _on_ranking_consolidated(
-    entry: ProjectedEntry, data: u.RankingConsolidatedV2, rows: Rows
+    entry: ProjectedEntry, data: u.RankingConsolidatedV2, rows: BufferedRows
 ) -> None:
     rows.put(
         rankings,
@@ -81,7 +83,7 @@ def _on_ranking_consolidated(
         version=data.version,
         rulebook=data.rulebook,
         left_out=list(data.left_out),
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
@@ -103,24 +105,24 @@ def _on_ranking_consolidated(
 
 
 @RANKING.on_withdrawn(u.ScoringClosed)
-def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: Rows) -> None:
+def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: BufferedRows) -> None:
     _store_change_reason(
-        entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.effective
+        entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.effective_time
     )
 
 
 @RANKING.on(*_DECISIONS, fills=False)
-def _on_points_changed(entry: ProjectedEntry, data: _Decision, rows: Rows) -> None:
+def _on_points_changed(entry: ProjectedEntry, data: _Decision, rows: BufferedRows) -> None:
     _store_change_reason(entry, rows, entry.correction or data.reason)
 
 
 @RANKING.on_withdrawn(s.ScoreReviewed, s.PointsDeducted)
-def _on_review_withdrawn(entry: ProjectedEntry, _: EventData, rows: Rows) -> None:
+def _on_review_withdrawn(entry: ProjectedEntry, _: EventData, rows: BufferedRows) -> None:
     _store_change_reason(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason)
 
 
 def _store_change_reason(
-    entry: ProjectedEntry, rows: Rows, reason: str, reopened: str | None = None
+    entry: ProjectedEntry, rows: BufferedRows, reason: str, reopened: str | None = None
 ) -> None:
     """Store the reason that the latest ranking is being replaced, unless an earlier log entry already gave one."""
     published = (row for row in rows.where(rankings, cycle=entry.subject) if row["rx"] is not None)
@@ -131,26 +133,40 @@ def _store_change_reason(
 
 
 @RANKING.on(b.ScoresAccepted)
-def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Rows) -> None:
+def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: BufferedRows) -> None:
     rows.upsert(
-        rankings, entry.subject, data.ranking, accepted=entry.effective, accepted_at=entry.position
+        rankings,
+        entry.subject,
+        data.ranking,
+        accepted=entry.effective_time,
+        accepted_at=entry.position,
     )
 
 
 @RANKING.on_withdrawn(b.ScoresAccepted)
-def _on_acceptance_withdrawn(entry: ProjectedEntry, item: b.ScoresAccepted, rows: Rows) -> None:
+def _on_acceptance_withdrawn(
+    entry: ProjectedEntry, item: b.ScoresAccepted, rows: BufferedRows
+) -> None:
     rows.upsert(rankings, entry.subject, item.ranking, accepted=None, accepted_at=None)
 
 
 @RANKING.on_withdrawn(b.RankingApproved)
-def _on_approval_withdrawn(entry: ProjectedEntry, item: b.RankingApproved, rows: Rows) -> None:
+def _on_approval_withdrawn(
+    entry: ProjectedEntry, item: b.RankingApproved, rows: BufferedRows
+) -> None:
     rows.upsert(rankings, entry.subject, item.ranking, approved=None, approved_at=None)
 
 
 @RANKING.on(b.RankingApproved)
-def _on_ranking_approved(entry: ProjectedEntry, data: b.RankingApproved, rows: Rows) -> None:
+def _on_ranking_approved(
+    entry: ProjectedEntry, data: b.RankingApproved, rows: BufferedRows
+) -> None:
     rows.upsert(
-        rankings, entry.subject, data.ranking, approved=entry.effective, approved_at=entry.position
+        rankings,
+        entry.subject,
+        data.ranking,
+        approved=entry.effective_time,
+        approved_at=entry.position,
     )
 
 
@@ -197,7 +213,7 @@ class Ranking:
     """Whether a unit disputes something that was recorded on its behalf, and has no answer yet."""
 
 
-def ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranking | None:
+def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranking | None:
     """Return *version* of a cycle's ranking (default: the latest), or ``None`` if it does not exist."""
     all_versions = [row for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
     matching = [row for row in all_versions if version is None or row["version"] == version]

@@ -6,69 +6,71 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, Literal
 
 from services.reporting.columns import (
-    code,
-    day,
-    document,
-    event_hash,
-    flag,
-    moment,
-    position,
-    read_model,
-    text,
+    boolean_column,
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projection import Projection
-from services.reporting.projections.corrections import item_name
+from services.reporting.projections.corrections import recorded_item_key
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
-from thidua.deciding._recording import concerns, is_file
+from thidua.deciding._recording import is_about_unit, is_file
 from thidua.deciding._recording_state import REPLACES_RECORD, SUBMITTED_ONCE, signer_code
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
 State = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]
 
-paper_records = read_model(
+paper_records = define_table(
     "paper_records",
     "Các nội dung nhập từ văn bản giấy",
     "Events recorded from paper",
-    position(key=True),
-    code("subject", index=True),
-    code("recorder", "bên nhập", "recorder"),
-    code("unit", "đơn vị được nhập thay", "represented unit"),
-    text("document", "văn bản gốc: mã băm của tệp, hoặc số và ngày", "source document: its file's hash, or its number and date"),
-    day("stated", "ngày nhận do bên nhập khai", "date that the recorder states"),
-    flag("own_unit", "có liên quan đến chính bên nhập không", "whether it concerns the recorder's own unit"),
-    moment("rx"),
-    event_hash(),
+    position_column(key=True),
+    code_column("subject", index=True),
+    code_column("recorder", "bên nhập", "recorder"),
+    code_column("unit", "đơn vị được nhập thay", "represented unit"),
+    text_column("document", "văn bản gốc: mã băm của tệp, hoặc số và ngày", "source document: its file's hash, or its number and date"),
+    date_column("stated", "ngày nhận do bên nhập khai", "date that the recorder states"),
+    boolean_column("own_unit", "có liên quan đến chính bên nhập không", "whether it concerns the recorder's own unit"),
+    timestamp_column("rx"),
+    event_hash_column(),
     appended=True,
 )  # fmt: skip
-record_responses = read_model(
+record_responses = define_table(
     "record_responses",
     "Xác nhận, kiến nghị và trả lời về nội dung nhập thay",
     "Confirmations and disputes of records, and their answers",
-    position(key=True),
-    code("subject", index=True),
-    event_hash("record", "mã băm của nội dung nhập thay", "hash of the record"),
-    code("state"),
-    text("source"),
-    text("reason"),
-    document("evidence"),
-    moment("rx"),
+    position_column(key=True),
+    code_column("subject", index=True),
+    event_hash_column("record", "mã băm của nội dung nhập thay", "hash of the record"),
+    code_column("state"),
+    text_column("source"),
+    text_column("reason"),
+    json_column("evidence"),
+    timestamp_column("rx"),
     appended=True,
 )
-recorded_items = read_model(
+recorded_items = define_table(
     "recorded_items",
     "Các nội dung chỉ nộp một lần đang do bên khác nhập thay",
     "Once-only items whose current version is a record",
-    code("subject", key=True),
-    code("item", "loại sự kiện và các trường xác định", "event type and key fields", key=True),
-    code("unit"),
+    code_column("subject", key=True),
+    code_column(
+        "item", "loại sự kiện và các trường xác định", "event type and key fields", key=True
+    ),
+    code_column("unit"),
 )
 
 RECORDS = Projection(
@@ -78,18 +80,20 @@ RECORDS = Projection(
 _PLEDGE_ANSWERS: Final = (p.PledgeSigned.word(), p.PledgeDeclined.word())
 
 
-@RECORDS.adjusts(*SUBMITTED_ONCE)
-def _as_correction_of_record(entry: ProjectedEntry, data: EventData, rows: Rows) -> ProjectedEntry:
+@RECORDS.register_entry_adjuster(*SUBMITTED_ONCE)
+def _as_correction_of_record(
+    entry: ProjectedEntry, data: EventData, rows: BufferedRows
+) -> ProjectedEntry:
     """Mark a unit's own submission as the correction of what was recorded for it, as the judges do."""
     if entry.onbehalfof or entry.correction is not None:
         return entry
-    recorded = rows.get(recorded_items, entry.subject, item_name(data))
+    recorded = rows.get(recorded_items, entry.subject, recorded_item_key(data))
     replaces = recorded is not None and recorded["unit"] == entry.unit
     return entry._replace(correction=REPLACES_RECORD) if replaces else entry
 
 
 @RECORDS.on_all
-def _on_entry(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None:
+def _on_entry(entry: ProjectedEntry, data: EventData | None, rows: BufferedRows) -> None:
     if entry.document is None or data is None or entry.outcome != "recorded":
         return
     recorder = signer_code(entry.source)
@@ -100,35 +104,40 @@ def _on_entry(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None
         recorder=recorder,
         unit=entry.onbehalfof,
         document=entry.document,
-        stated=entry.day.isoformat(),
-        own_unit=entry.source.startswith("/units/") and concerns(data, recorder),
+        stated=entry.effective_date.isoformat(),
+        own_unit=entry.source.startswith("/units/") and is_about_unit(data, recorder),
         rx=entry.rx,
         hash=entry.hash,
     )
 
 
 @RECORDS.on(*SUBMITTED_ONCE, fills=False)
-def _on_submission(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
+def _on_submission(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
     if entry.onbehalfof:
-        rows.put(recorded_items, subject=entry.subject, item=item_name(data), unit=entry.onbehalfof)
+        rows.put(
+            recorded_items,
+            subject=entry.subject,
+            item=recorded_item_key(data),
+            unit=entry.onbehalfof,
+        )
     else:
-        rows.delete(recorded_items, entry.subject, item_name(data))
+        rows.delete(recorded_items, entry.subject, recorded_item_key(data))
 
 
 @RECORDS.on_withdrawn(*SUBMITTED_ONCE)
-def _on_submission_withdrawn(entry: ProjectedEntry, item: EventData, rows: Rows) -> None:
-    rows.delete(recorded_items, entry.subject, item_name(item))
+def _on_submission_withdrawn(entry: ProjectedEntry, item: EventData, rows: BufferedRows) -> None:
+    rows.delete(recorded_items, entry.subject, recorded_item_key(item))
 
 
 @RECORDS.on(p.PledgeDraftedV2, fills=False)
-def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Rows) -> None:
+def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: BufferedRows) -> None:
     for row in rows.where(recorded_items, subject=entry.subject) if data.version > 1 else ():
         if row["item"].startswith(_PLEDGE_ANSWERS):
             rows.delete(recorded_items, entry.subject, row["item"])
 
 
 @RECORDS.on(r.RecordConfirmed, r.RecordDisputed, r.DisputeAnswered)
-def _on_response(entry: ProjectedEntry, data: EventData, rows: Rows) -> None:
+def _on_response(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
     fields = dict(data)
     own_state = "disputed" if isinstance(data, r.RecordDisputed) else "confirmed"
     rows.put(
@@ -180,12 +189,12 @@ class Record:
     responses: tuple[RecordResponse, ...]
 
 
-def records_of(read: ReadSnapshot, subject: str) -> dict[int, Record]:
+def read_paper_records(read: ReadSnapshot, subject: str) -> dict[int, Record]:
     """Return the records of a cycle or registry by position, in log order."""
     return _with_responses(read, read.rows(paper_records, subject=subject))
 
 
-def records_at(read: ReadSnapshot, positions: Collection[int]) -> dict[int, Record]:
+def paper_records_at_positions(read: ReadSnapshot, positions: Collection[int]) -> dict[int, Record]:
     """Return the records among the log entries at *positions*, by position."""
     names = [column.name for column in paper_records.columns]
     found = read.values(paper_records, *names, position=set(positions)) if positions else []
@@ -196,10 +205,12 @@ def open_disputes(read: ReadSnapshot, cycle: str) -> list[Record]:
     """Return the cycle's records whose dispute is unanswered."""
     if not read.rows(record_responses, subject=cycle):
         return []
-    return [record for record in records_of(read, cycle).values() if record.state == "disputed"]
+    return [
+        record for record in read_paper_records(read, cycle).values() if record.state == "disputed"
+    ]
 
 
-def recorders_for(read: ReadSnapshot, cycle: str, unit: str) -> set[str]:
+def find_recorders_for_unit(read: ReadSnapshot, cycle: str, unit: str) -> set[str]:
     """Return the codes of those who recorded something for *unit* in the cycle."""
     rows = read.rows(paper_records, subject=cycle)
     return {row["recorder"] for row in rows if row["unit"] == unit}

@@ -6,43 +6,43 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.reporting.columns import (
-    code,
-    document,
-    event_hash,
-    moment,
-    position,
-    read_model,
-    text,
+    code_column,
+    define_table,
+    event_hash_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projection import Projection
 from services.reporting.projections.keys import keys
-from services.reporting.projections.organisations import terms_of
+from services.reporting.projections.organisations import read_cluster_terminology
 from thidua.refusals import Code, problem
 from thidua.words.terms import CLUSTER
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.words.terms import Terms
 
-refusals = read_model(
+refusals = define_table(
     "refusals",
     "Sự kiện bị từ chối",
     "Refused events",
-    position(key=True),
-    code("outcome"),
-    code("code"),
-    document("facts"),
-    text("source"),
-    code("kid"),
-    code("type"),
-    code("subject"),
-    text("id"),
-    text("by", "dịch vụ xét", "judging service"),
-    moment("rx"),
-    event_hash(),
+    position_column(key=True),
+    code_column("outcome"),
+    code_column("code"),
+    json_column("facts"),
+    text_column("source"),
+    code_column("kid"),
+    code_column("type"),
+    code_column("subject"),
+    text_column("id"),
+    text_column("by", "dịch vụ xét", "judging service"),
+    timestamp_column("rx"),
+    event_hash_column(),
     appended=True,
 )
 
@@ -50,7 +50,7 @@ REFUSED = Projection("refused", "Sự kiện bị từ chối", "Refused events"
 
 
 @REFUSED.on_refused
-def _on_refused_entry(entry: ProjectedEntry, _: EventData | None, rows: Rows) -> None:
+def _on_refused_entry(entry: ProjectedEntry, _: EventData | None, rows: BufferedRows) -> None:
     key = rows.get(keys, entry.kid)
     rows.put(
         refusals,
@@ -98,7 +98,7 @@ def refused_events(
 ) -> list[RefusedEvent]:
     """Return the most recent refused events, newest first, optionally only those of *subject*."""
     filters = {} if subject is None else {"subject": subject}
-    rows = read.newest(refusals, "position", most=most, before=before, **filters)
+    rows = read.newest_rows(refusals, "position", most=most, before=before, **filters)
     terms = {
         row_subject: _terminology_for_subject(read, row_subject)
         for row_subject in {row["subject"] for row in rows}
@@ -106,7 +106,7 @@ def refused_events(
     return [_build_refused_event(row, terms[row["subject"]]) for row in rows]
 
 
-def refused_at(read: ReadSnapshot, position: int) -> RefusedEvent | None:
+def find_refused_event(read: ReadSnapshot, position: int) -> RefusedEvent | None:
     """Return the refused event at a log position, or ``None`` if there is none."""
     row = read.first(refusals, position=position)
     return (
@@ -118,7 +118,7 @@ def refused_at(read: ReadSnapshot, position: int) -> RefusedEvent | None:
 
 def _terminology_for_subject(read: ReadSnapshot, subject: str) -> Terms:
     """Return the terminology of the cluster that an event concerns."""
-    return terms_of(read, subject) if "/" in subject else CLUSTER
+    return read_cluster_terminology(read, subject) if "/" in subject else CLUSTER
 
 
 def _build_refused_event(row: Row, terms: Terms) -> RefusedEvent:

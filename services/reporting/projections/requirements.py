@@ -4,7 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, document, number, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+)
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
@@ -12,18 +19,18 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-requirements = read_model(
+requirements = define_table(
     "requirements",
     "Thành phần hồ sơ do cơ quan chủ trì quy định theo năm",
     "Documents that the authority requires in a year's dossiers",
-    code("authority", key=True),
-    number("year", key=True),
-    document("papers", "văn bản cần có", "required documents"),
-    text("basis"),
-    position(),
+    code_column("authority", key=True),
+    integer_column("year", key=True),
+    json_column("papers", "văn bản cần có", "required documents"),
+    text_column("basis"),
+    position_column(),
 )
 
 REQUIREMENTS = Projection(
@@ -33,7 +40,7 @@ REQUIREMENTS = Projection(
 
 @REQUIREMENTS.on(u.DossierRequirementsSet)
 def _on_dossier_requirements_set(
-    entry: ProjectedEntry, data: u.DossierRequirementsSet, rows: Rows
+    entry: ProjectedEntry, data: u.DossierRequirementsSet, rows: BufferedRows
 ) -> None:
     rows.put(
         requirements,
@@ -47,7 +54,7 @@ def _on_dossier_requirements_set(
 
 @REQUIREMENTS.on_withdrawn(u.DossierRequirementsSet)
 def _on_requirements_withdrawn(
-    entry: ProjectedEntry, item: u.DossierRequirementsSet, rows: Rows
+    entry: ProjectedEntry, item: u.DossierRequirementsSet, rows: BufferedRows
 ) -> None:
     rows.delete(requirements, entry.subject, item.year)
 

@@ -8,15 +8,15 @@ from functools import lru_cache
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
-    code,
-    day,
-    document,
-    event_hash,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -25,98 +25,98 @@ from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding.registry import Frame, Registry, regulation_of
+from thidua.deciding.registry import Frame, Registry, regulation_in_force
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts.base import Deadline
     from thidua.contracts.rulebook import DeadlineName
 
-calendars = read_model(
+calendars = define_table(
     "calendars",
     "Ngày nghỉ trong năm",
     "Holidays of a year",
-    code("authority", key=True),
-    number("year", key=True),
-    document("holidays", "ngày nghỉ", "holidays"),
-    text("basis"),
-    position(),
+    code_column("authority", key=True),
+    integer_column("year", key=True),
+    json_column("holidays", "ngày nghỉ", "holidays"),
+    text_column("basis"),
+    position_column(),
 )
-worked_days = read_model(
+worked_days = define_table(
     "worked_days",
     "Ngày thứ Bảy, Chủ nhật làm bù trong năm",
     "Make-up working days (Saturdays and Sundays) of a year",
-    code("authority", key=True),
-    number("year", key=True),
-    document("worked", "ngày làm bù", "make-up working days"),
-    position(),
+    code_column("authority", key=True),
+    integer_column("year", key=True),
+    json_column("worked", "ngày làm bù", "make-up working days"),
+    position_column(),
 )
-salaries = read_model(
+salaries = define_table(
     "salaries",
     "Mức lương cơ sở",
     "Base salaries",
-    code("authority", key=True),
-    day("valid_from", key=True),
-    number("amount", "số tiền, đồng", "amount in đồng"),
-    text("basis"),
-    position(),
+    code_column("authority", key=True),
+    date_column("valid_from", key=True),
+    integer_column("amount", "số tiền, đồng", "amount in đồng"),
+    text_column("basis"),
+    position_column(),
 )
-regulations = read_model(
+regulations = define_table(
     "regulations",
     "Quy định của cơ quan chủ trì theo năm",
     "The authority's regulation of a year",
-    code("authority", key=True),
-    number("year", key=True),
-    text("body"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    code_column("authority", key=True),
+    integer_column("year", key=True),
+    text_column("body"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-rulebooks = read_model(
+rulebooks = define_table(
     "rulebooks",
     "Quy chế, bảng điểm của cụm",
     "The cluster's rulebooks and scoring tables",
-    code("cycle", key=True),
-    number("version", key=True),
-    text("body"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    text_column("body"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-exceptions = read_model(
+exceptions = define_table(
     "exceptions",
     "Ngoại lệ có lý do",
     "Reasoned exceptions",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code("rule", key=True),
-    text("reason"),
-    text("basis"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("rule", key=True),
+    text_column("reason"),
+    text_column("basis"),
+    position_column(),
 )
-quotas = read_model(
+quotas = define_table(
     "quotas",
     "Hạn mức danh hiệu",
     "Quotas of titles",
-    code("cycle", key=True),
-    code("title", key=True),
-    number("quota", "hạn mức", "quota"),
-    text("basis"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("title", key=True),
+    integer_column("quota", "hạn mức", "quota"),
+    text_column("basis"),
+    position_column(),
 )
-movements = read_model(
+movements = define_table(
     "movements",
     "Phong trào được phê duyệt",
     "Approved movements",
-    code("authority", key=True),
-    number("year", key=True),
-    text("theme"),
-    document("contents"),
-    text("basis"),
-    day("decided_on"),
-    position(),
+    code_column("authority", key=True),
+    integer_column("year", key=True),
+    text_column("theme"),
+    json_column("contents"),
+    text_column("basis"),
+    date_column("decided_on"),
+    position_column(),
 )
 
 RULES = Projection(
@@ -137,7 +137,9 @@ WORKED_DAYS = Projection("worked-days", "Ngày làm bù", "Make-up working days"
 
 
 @RULES.on(u.CalendarPublishedV2)
-def _on_calendar_published(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: Rows) -> None:
+def _on_calendar_published(
+    entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: BufferedRows
+) -> None:
     rows.put(
         calendars,
         authority=entry.subject,
@@ -149,7 +151,9 @@ def _on_calendar_published(entry: ProjectedEntry, data: u.CalendarPublishedV2, r
 
 
 @WORKED_DAYS.on(u.CalendarPublishedV2, fills=False)
-def _update_worked_days(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: Rows) -> None:
+def _update_worked_days(
+    entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: BufferedRows
+) -> None:
     # A calendar without make-up working days gets a row only if it must clear those of an earlier calendar.
     if data.worked or rows.get(worked_days, entry.subject, data.year):
         rows.put(
@@ -162,7 +166,7 @@ def _update_worked_days(entry: ProjectedEntry, data: u.CalendarPublishedV2, rows
 
 
 @RULES.on(u.BaseSalarySet)
-def _on_base_salary_set(entry: ProjectedEntry, data: u.BaseSalarySet, rows: Rows) -> None:
+def _on_base_salary_set(entry: ProjectedEntry, data: u.BaseSalarySet, rows: BufferedRows) -> None:
     rows.put(
         salaries,
         authority=entry.subject,
@@ -174,7 +178,9 @@ def _on_base_salary_set(entry: ProjectedEntry, data: u.BaseSalarySet, rows: Rows
 
 
 @RULES.on(u.RegulationIssuedV3, fills=False)
-def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: Rows) -> None:
+def _on_regulation_issued(
+    entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: BufferedRows
+) -> None:
     if data.group is not None:
         return
     rows.put(
@@ -189,30 +195,38 @@ def _on_regulation_issued(entry: ProjectedEntry, data: u.RegulationIssuedV3, row
 
 
 @RULES.on_withdrawn(u.CalendarPublishedV2)
-def _on_calendar_withdrawn(entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: Rows) -> None:
+def _on_calendar_withdrawn(
+    entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: BufferedRows
+) -> None:
     rows.delete(calendars, entry.subject, item.year)
 
 
 @WORKED_DAYS.on_withdrawn(u.CalendarPublishedV2)
 def _on_worked_days_withdrawn(
-    entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: Rows
+    entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: BufferedRows
 ) -> None:
     rows.delete(worked_days, entry.subject, item.year)
 
 
 @RULES.on_withdrawn(u.BaseSalarySet)
-def _on_base_salary_withdrawn(entry: ProjectedEntry, item: u.BaseSalarySet, rows: Rows) -> None:
+def _on_base_salary_withdrawn(
+    entry: ProjectedEntry, item: u.BaseSalarySet, rows: BufferedRows
+) -> None:
     rows.delete(salaries, entry.subject, format_log_time(item.valid_from))
 
 
 @RULES.on_withdrawn(u.RegulationIssuedV3)
-def _on_regulation_withdrawn(entry: ProjectedEntry, item: u.RegulationIssuedV3, rows: Rows) -> None:
+def _on_regulation_withdrawn(
+    entry: ProjectedEntry, item: u.RegulationIssuedV3, rows: BufferedRows
+) -> None:
     if item.group is None:
         rows.delete(regulations, entry.subject, item.year)
 
 
 @RULES.on(u.RulebookAdoptedV3)
-def _on_rulebook_adopted(entry: ProjectedEntry, data: u.RulebookAdoptedV3, rows: Rows) -> None:
+def _on_rulebook_adopted(
+    entry: ProjectedEntry, data: u.RulebookAdoptedV3, rows: BufferedRows
+) -> None:
     rows.put(
         rulebooks,
         cycle=entry.subject,
@@ -225,7 +239,9 @@ def _on_rulebook_adopted(entry: ProjectedEntry, data: u.RulebookAdoptedV3, rows:
 
 
 @RULES.on(u.ExceptionGranted)
-def _on_exception_granted(entry: ProjectedEntry, data: u.ExceptionGranted, rows: Rows) -> None:
+def _on_exception_granted(
+    entry: ProjectedEntry, data: u.ExceptionGranted, rows: BufferedRows
+) -> None:
     rows.put(
         exceptions,
         cycle=entry.subject,
@@ -238,17 +254,19 @@ def _on_exception_granted(entry: ProjectedEntry, data: u.ExceptionGranted, rows:
 
 
 @RULES.on_withdrawn(b.QuotaSet)
-def _on_quota_withdrawn(entry: ProjectedEntry, item: b.QuotaSet, rows: Rows) -> None:
+def _on_quota_withdrawn(entry: ProjectedEntry, item: b.QuotaSet, rows: BufferedRows) -> None:
     rows.delete(quotas, entry.subject, item.title)
 
 
 @RULES.on_withdrawn(u.ExceptionGranted)
-def _on_exception_withdrawn(entry: ProjectedEntry, item: u.ExceptionGranted, rows: Rows) -> None:
+def _on_exception_withdrawn(
+    entry: ProjectedEntry, item: u.ExceptionGranted, rows: BufferedRows
+) -> None:
     rows.delete(exceptions, entry.subject, item.unit, item.rule)
 
 
 @RULES.on(b.QuotaSet)
-def _on_quota_set(entry: ProjectedEntry, data: b.QuotaSet, rows: Rows) -> None:
+def _on_quota_set(entry: ProjectedEntry, data: b.QuotaSet, rows: BufferedRows) -> None:
     rows.put(
         quotas,
         cycle=entry.subject,
@@ -260,7 +278,9 @@ def _on_quota_set(entry: ProjectedEntry, data: b.QuotaSet, rows: Rows) -> None:
 
 
 @RULES.on(p.MovementApproved)
-def _on_movement_approved(entry: ProjectedEntry, data: p.MovementApproved, rows: Rows) -> None:
+def _on_movement_approved(
+    entry: ProjectedEntry, data: p.MovementApproved, rows: BufferedRows
+) -> None:
     rows.put(
         movements,
         authority=entry.subject,
@@ -289,7 +309,9 @@ def _parse_regulation(body: str) -> u.RegulationIssuedV3:
     return u.RegulationIssuedV3.model_validate_json(body)
 
 
-def regulation(read: ReadSnapshot, authority: str, year: int) -> u.RegulationIssuedV3 | None:
+def find_general_regulation(
+    read: ReadSnapshot, authority: str, year: int
+) -> u.RegulationIssuedV3 | None:
     """Return the authority's general regulation for a year, or ``None`` if it has issued none."""
     row = read.first(regulations, authority=authority, year=year)
     return None if row is None else _parse_regulation(row["body"])
@@ -306,13 +328,13 @@ def cycle_regulation(read: ReadSnapshot, cycle: str) -> u.RegulationIssuedV3 | N
         for row in read.rows(extensions, cycle=cycle)
     }
     frame = Frame(cycle, extensions=extended)
-    general = regulation(read, frame.authority, frame.year)
+    general = find_general_regulation(read, frame.authority, frame.year)
     groups = {
         (frame.year, row["cluster_group"]): _parse_regulation(row["body"])
         for row in read.rows(group_regulations, authority=frame.authority, year=frame.year)
     }
     by_year = {} if general is None else {frame.year: general}
-    return regulation_of(
+    return regulation_in_force(
         Registry(frame.authority, regulations=by_year, group_regulations=groups), frame
     )
 
@@ -328,7 +350,7 @@ def days_late(read: ReadSnapshot, cycle: str, name: DeadlineName, rx: str | None
     return 0 if rx is None or deadline is None else deadline.days_late(local_day(parse_instant(rx)))
 
 
-def rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) -> Rulebook | None:
+def find_rulebook(read: ReadSnapshot, cycle: str, version: int | None = None) -> Rulebook | None:
     """Return *version* of a cycle's rulebook (default: the latest), or ``None`` if it does not exist."""
     versions = read.rows(rulebooks, cycle=cycle)
     if version is not None:
@@ -363,7 +385,7 @@ def worked_weekends(read: ReadSnapshot, authority: str) -> frozenset[date]:
     )
 
 
-def conferring_bodies(read: ReadSnapshot, cycle: str) -> dict[str, str]:
+def awarding_bodies_by_title(read: ReadSnapshot, cycle: str) -> dict[str, str]:
     """
     Return the organisation that awards each title, by title code.
 

@@ -13,12 +13,12 @@ from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
 
 
 def put_points_change(
     entry: ProjectedEntry,
-    rows: Rows,
+    rows: BufferedRows,
     key: tuple[str, str, str],
     criterion: str,
     points: Decimal,
@@ -37,7 +37,7 @@ def put_points_change(
         "ground": ground,
         "criterion": criterion,
         "points": format_points(points),
-        "rx": entry.effective,
+        "rx": entry.effective_time,
         "position": entry.position,
         **details,
     }
@@ -47,7 +47,9 @@ def put_points_change(
         rows.put(findings, **change)
 
 
-def delete_points_changes(entry: ProjectedEntry, rows: Rows, unit: str, **matching: str) -> None:
+def delete_points_changes(
+    entry: ProjectedEntry, rows: BufferedRows, unit: str, **matching: str
+) -> None:
     """Delete the matching changes to the points of *unit*, and restore the points that they had overridden."""
     for change in rows.where(point_changes, cycle=entry.subject, unit=unit, **matching):
         criterion = change["criterion"]

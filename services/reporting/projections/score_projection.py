@@ -26,7 +26,7 @@ from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
 
 SCORES = Projection(
     "scores",
@@ -52,11 +52,13 @@ def _format_optional_points(points: Decimal | None) -> str | None:
 
 
 @SCORES.on(u.ReportSubmittedV3)
-def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: Rows) -> None:
+def _on_report_submitted(
+    entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: BufferedRows
+) -> None:
     _put_current_report(entry, rows, data.unit, data.kind)
 
 
-def _put_current_report(entry: ProjectedEntry, rows: Rows, unit: str, kind: str) -> bool:
+def _put_current_report(entry: ProjectedEntry, rows: BufferedRows, unit: str, kind: str) -> bool:
     """Make a unit's latest report that is not withdrawn its current report, and return whether such a report exists."""
     report = latest_active_report(rows, entry.subject, unit, kind)
     if report is not None:
@@ -65,7 +67,9 @@ def _put_current_report(entry: ProjectedEntry, rows: Rows, unit: str, kind: str)
 
 
 @SCORES.on(u.ReportWithdrawn)
-def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
+def _on_report_withdrawn(
+    entry: ProjectedEntry, data: u.ReportWithdrawn, rows: BufferedRows
+) -> None:
     if _put_current_report(entry, rows, data.unit, data.kind):
         return
     rows.upsert(
@@ -75,19 +79,21 @@ def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: R
         data.kind,
         state="withdrawn",
         reason=data.reason,
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
 
 
 @SCORES.on_withdrawn(u.ReportWithdrawn)
-def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Rows) -> None:
+def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: BufferedRows) -> None:
     _put_current_report(entry, rows, item.unit, item.kind)
 
 
 @SCORES.on(u.EvidenceStoredV2)
-def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: Rows) -> None:
+def _on_evidence_stored(
+    entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: BufferedRows
+) -> None:
     file = data.evidence
     rows.put(
         evidence,
@@ -97,19 +103,21 @@ def _on_evidence_stored(entry: ProjectedEntry, data: u.EvidenceStoredV2, rows: R
         name=file.name,
         bytes=file.bytes,
         criterion=file.criterion,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @SCORES.on(u.EvidenceDeleted, fills=False)
-def _on_evidence_deleted(entry: ProjectedEntry, data: u.EvidenceDeleted, rows: Rows) -> None:
+def _on_evidence_deleted(
+    entry: ProjectedEntry, data: u.EvidenceDeleted, rows: BufferedRows
+) -> None:
     rows.delete(evidence, entry.subject, data.unit, data.sha256)
 
 
 @SCORES.on(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_submitted(
-    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV3, rows: Rows
+    entry: ProjectedEntry, data: u.ScoreSheetSubmittedV3, rows: BufferedRows
 ) -> None:
     marks = {
         mark.criterion: {
@@ -127,7 +135,7 @@ def _on_score_sheet_submitted(
         rulebook=data.rulebook,
         total=format_points(sum((mark.points for mark in data.marks[1:]), data.marks[0].points)),
         marks=marks,
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
@@ -135,23 +143,25 @@ def _on_score_sheet_submitted(
 
 @SCORES.on_withdrawn(u.ScoreSheetSubmittedV3)
 def _on_score_sheet_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV3, rows: Rows
+    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV3, rows: BufferedRows
 ) -> None:
     rows.delete(sheets, entry.subject, item.unit)
 
 
 @SCORES.on_withdrawn(u.CrossCheckPlanned)
-def _on_plan_withdrawn(entry: ProjectedEntry, _: u.CrossCheckPlanned, rows: Rows) -> None:
+def _on_plan_withdrawn(entry: ProjectedEntry, _: u.CrossCheckPlanned, rows: BufferedRows) -> None:
     _delete_teams(entry, rows)
 
 
-def _delete_teams(entry: ProjectedEntry, rows: Rows) -> None:
+def _delete_teams(entry: ProjectedEntry, rows: BufferedRows) -> None:
     for old in rows.where(teams, cycle=entry.subject):
         rows.delete(teams, entry.subject, old["team"])
 
 
 @SCORES.on(u.CrossCheckPlanned)
-def _on_cross_check_planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, rows: Rows) -> None:
+def _on_cross_check_planned(
+    entry: ProjectedEntry, data: u.CrossCheckPlanned, rows: BufferedRows
+) -> None:
     _delete_teams(entry, rows)
     for team in data.teams:
         rows.put(
@@ -170,7 +180,7 @@ def _on_cross_check_planned(entry: ProjectedEntry, data: u.CrossCheckPlanned, ro
 
 @SCORES.on(u.CrossCheckRecordedV3)
 def _on_cross_check_recorded(
-    entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: Rows
+    entry: ProjectedEntry, data: u.CrossCheckRecordedV3, rows: BufferedRows
 ) -> None:
     if entry.correction:
         delete_points_changes(entry, rows, data.unit, ground="cross-check")
@@ -184,13 +194,13 @@ def _on_cross_check_recorded(
 
 @SCORES.on_withdrawn(u.CrossCheckRecordedV3)
 def _on_cross_check_withdrawn(
-    entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: Rows
+    entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: BufferedRows
 ) -> None:
     delete_points_changes(entry, rows, item.unit, ground="cross-check")
 
 
 @SCORES.on(u.PointsAdjusted)
-def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Rows) -> None:
+def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: BufferedRows) -> None:
     rows.put(
         adjustments,
         cycle=entry.subject,
@@ -202,39 +212,47 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Row
         by=entry.unit,
         reason=data.reason,
         evidence=list(data.evidence),
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @SCORES.on_withdrawn(u.PointsAdjusted)
-def _on_adjustment_withdrawn(entry: ProjectedEntry, item: u.PointsAdjusted, rows: Rows) -> None:
+def _on_adjustment_withdrawn(
+    entry: ProjectedEntry, item: u.PointsAdjusted, rows: BufferedRows
+) -> None:
     rows.delete(adjustments, entry.subject, item.unit, item.adjustment)
 
 
 @SCORES.on(s.BonusApproved)
-def _on_bonus_approved(entry: ProjectedEntry, data: s.BonusApproved, rows: Rows) -> None:
+def _on_bonus_approved(entry: ProjectedEntry, data: s.BonusApproved, rows: BufferedRows) -> None:
     rows.upsert(adjustments, entry.subject, data.unit, data.adjustment, approved_at=entry.position)
 
 
 @SCORES.on_withdrawn(s.BonusApproved)
-def _on_approval_withdrawn(entry: ProjectedEntry, item: s.BonusApproved, rows: Rows) -> None:
+def _on_approval_withdrawn(
+    entry: ProjectedEntry, item: s.BonusApproved, rows: BufferedRows
+) -> None:
     rows.upsert(adjustments, entry.subject, item.unit, item.adjustment, approved_at=None)
 
 
 @SCORES.on(s.PointsDeducted)
-def _on_points_deducted(entry: ProjectedEntry, data: s.PointsDeducted, rows: Rows) -> None:
+def _on_points_deducted(entry: ProjectedEntry, data: s.PointsDeducted, rows: BufferedRows) -> None:
     fields = data.model_dump(mode="json")
-    rows.put(deductions, cycle=entry.subject, rx=entry.effective, position=entry.position, **fields)
+    rows.put(
+        deductions, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
+    )
 
 
 @SCORES.on_withdrawn(s.PointsDeducted)
-def _on_deduction_withdrawn(entry: ProjectedEntry, item: s.PointsDeducted, rows: Rows) -> None:
+def _on_deduction_withdrawn(
+    entry: ProjectedEntry, item: s.PointsDeducted, rows: BufferedRows
+) -> None:
     rows.delete(deductions, entry.subject, item.unit, item.deduction)
 
 
 @SCORES.on(s.ScoreReviewed)
-def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewed, rows: Rows) -> None:
+def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewed, rows: BufferedRows) -> None:
     key = (data.unit, "review", data.criterion)
     put_points_change(
         entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.basis
@@ -242,12 +260,12 @@ def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewed, rows: Rows)
 
 
 @SCORES.on_withdrawn(s.ScoreReviewed)
-def _on_review_withdrawn(entry: ProjectedEntry, item: s.ScoreReviewed, rows: Rows) -> None:
+def _on_review_withdrawn(entry: ProjectedEntry, item: s.ScoreReviewed, rows: BufferedRows) -> None:
     delete_points_changes(entry, rows, item.unit, ground="review", name=item.criterion)
 
 
 @SCORES.on(*_PROTESTS)
-def _on_protested(entry: ProjectedEntry, data: _Protest, rows: Rows) -> None:
+def _on_protest_submitted(entry: ProjectedEntry, data: _Protest, rows: BufferedRows) -> None:
     # ``change`` keeps the answer to a protest that is being corrected.
     rows.upsert(
         protests,
@@ -259,18 +277,20 @@ def _on_protested(entry: ProjectedEntry, data: _Protest, rows: Rows) -> None:
         evidence=list(data.evidence),
         claimed=format_points(data.claimed),
         reason=data.reason,
-        rx=entry.effective,
+        rx=entry.effective_time,
         position=entry.position,
     )
 
 
 @SCORES.on_withdrawn(*_PROTESTS)
-def _on_protest_withdrawn(entry: ProjectedEntry, item: _Protest, rows: Rows) -> None:
+def _on_protest_withdrawn(entry: ProjectedEntry, item: _Protest, rows: BufferedRows) -> None:
     rows.delete(protests, entry.subject, item.unit, item.protest)
 
 
 @SCORES.on(u.ProtestResolved)
-def _on_protest_resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: Rows) -> None:
+def _on_protest_resolved(
+    entry: ProjectedEntry, data: u.ProtestResolved, rows: BufferedRows
+) -> None:
     protest = rows.get(protests, entry.subject, data.unit, data.protest)
     rows.upsert(
         protests,
@@ -280,7 +300,7 @@ def _on_protest_resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: R
         outcome=data.outcome,
         points=_format_optional_points(data.points),
         answer=data.reason,
-        answered=entry.effective,
+        answered=entry.effective_time,
         answered_at=entry.position,
     )
     if protest is None:
@@ -293,14 +313,16 @@ def _on_protest_resolved(entry: ProjectedEntry, data: u.ProtestResolved, rows: R
 
 
 @SCORES.on_withdrawn(u.ProtestResolved)
-def _on_answer_withdrawn(entry: ProjectedEntry, item: u.ProtestResolved, rows: Rows) -> None:
+def _on_protest_resolution_withdrawn(
+    entry: ProjectedEntry, item: u.ProtestResolved, rows: BufferedRows
+) -> None:
     answer = dict.fromkeys(("outcome", "points", "answer", "answered", "answered_at"))
     if protest := rows.get(protests, entry.subject, item.unit, item.protest):
         rows.put(protests, **{**protest, **answer})
         _reset_protested_points(entry, rows, protest)
 
 
-def _reset_protested_points(entry: ProjectedEntry, rows: Rows, protest: Row) -> None:
+def _reset_protested_points(entry: ProjectedEntry, rows: BufferedRows, protest: Row) -> None:
     """
     Undo the change in points that resulted from an earlier answer to a unit's protest against its score.
 
@@ -322,7 +344,9 @@ def _reset_protested_points(entry: ProjectedEntry, rows: Rows, protest: Row) -> 
 
 
 @SCORES.on(u.ScoreCorrectedV3)
-def _on_score_corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV3, rows: Rows) -> None:
+def _on_score_corrected(
+    entry: ProjectedEntry, data: u.ScoreCorrectedV3, rows: BufferedRows
+) -> None:
     key = (data.unit, "correction", data.criterion)
     put_points_change(
         entry, rows, key, data.criterion, data.points, reason=data.reason, reference=data.reference
@@ -331,6 +355,6 @@ def _on_score_corrected(entry: ProjectedEntry, data: u.ScoreCorrectedV3, rows: R
 
 @SCORES.on_withdrawn(u.ScoreCorrectedV3)
 def _on_score_correction_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreCorrectedV3, rows: Rows
+    entry: ProjectedEntry, item: u.ScoreCorrectedV3, rows: BufferedRows
 ) -> None:
     delete_points_changes(entry, rows, item.unit, ground="correction", name=item.criterion)

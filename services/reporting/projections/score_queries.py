@@ -5,9 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.projections.file_signatures import signatures_of
-from services.reporting.projections.records import recorders_for
-from services.reporting.projections.rules import rulebook
+from services.reporting.projections.file_signatures import read_signature_states
+from services.reporting.projections.records import find_recorders_for_unit
+from services.reporting.projections.rules import find_rulebook
 from services.reporting.projections.scores import (
     adjustments,
     deductions,
@@ -63,7 +63,7 @@ class Scores:
     maximum: str | None = None
 
 
-def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
+def read_unit_scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
     """Return a unit's scores in a cycle, with the criteria in the order of the scoring table."""
     sheet = read.first(sheets, cycle=cycle, unit=unit)
     marks: dict[str, Any] = sheet["marks"] if sheet else {}
@@ -71,7 +71,7 @@ def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
         row["criterion"]: row for row in read.rows(findings, cycle=cycle, unit=unit)
     }
     lines = []
-    rules = rulebook(read, cycle)
+    rules = find_rulebook(read, cycle)
     table_order = (
         {definition.code: index for index, definition in enumerate(rules.rules.scoring.criteria)}
         if rules
@@ -96,7 +96,7 @@ def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
             )
         )
     table = rules.rules.scoring if rules else None
-    applicable = table.lines_of(unit) if table else {}
+    applicable = table.criteria_for_unit(unit) if table else {}
     return Scores(
         unit,
         sheet["total"] if sheet else None,
@@ -107,11 +107,11 @@ def scores(read: ReadSnapshot, cycle: str, unit: str) -> Scores:
         [dict(row) for row in read.rows(protests, cycle=cycle, unit=unit)],
         [dict(row) for row in read.rows(deductions, cycle=cycle, unit=unit)],
         [code for code in table.lines if code not in applicable] if table else [],
-        format_points(table.maximum_of(unit)) if table else None,
+        format_points(table.maximum_points_for_unit(unit)) if table else None,
     )
 
 
-def reports_of(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:
+def list_reports(read: ReadSnapshot, cycle: str, unit: str | None = None) -> list[dict[str, Any]]:
     """Return a cycle's reports with their figures and evidence, optionally only those of *unit*."""
     filters = {} if unit is None else {"unit": unit}
     return [dict(row) for row in read.rows(reports, cycle=cycle, **filters)]
@@ -137,7 +137,7 @@ class EvidenceFile:
     signatures: list[str] | None = None
 
 
-def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]:
+def list_evidence_files(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]:
     """Return the files that a unit has cited in a cycle, sorted by hash. Its other uploads are private."""
     uploaded = read.rows(evidence, cycle=cycle, unit=unit)
     stored = {row["sha256"]: row for row in uploaded if is_cited(read, row["sha256"], unit)}
@@ -157,8 +157,8 @@ def evidence_of(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]
         for row in read.rows(protests, cycle=cycle, unit=unit)
         for sha256 in row["evidence"] or ()
     }
-    files, signatures = [], signatures_of(read, cycle)
-    uploaders = {unit, *recorders_for(read, cycle, unit)}
+    files, signatures = [], read_signature_states(read, cycle)
+    uploaders = {unit, *find_recorders_for_unit(read, cycle, unit)}
     for sha256 in sorted({*stored, *cited, *criteria, *protested}):
         uploads = read.rows(evidence, sha256=sha256)
         # A recorder uploads a unit's files under its own code.

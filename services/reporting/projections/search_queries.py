@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from sqlalchemy import case, func, select
 
-from services.reporting.full_text import matches
+from services.reporting.full_text import build_match_condition
 from services.reporting.name_order import name_key
 from services.reporting.projections.search_index import search_entries, search_names
-from services.reporting.projections.timeline import timeline, timeline_entries_at
+from services.reporting.projections.timeline import timeline, timeline_entries_at_positions
 from services.reporting.projections.units import clusters, unit_names
-from services.reporting.search_tokens import contains, tokenise, type_token
+from services.reporting.search_tokens import contains_phrase, event_type_token, tokenise
 from thidua.words.events import EVENTS, event_name
 
 if TYPE_CHECKING:
@@ -62,12 +62,17 @@ def _find_names(read: ReadSnapshot, query: SearchQuery, named: Table) -> list[Ro
     statement = (
         select(table, index.c.words)
         .join_from(table, index, table.c.position == index.c.position)
-        .where(matches(read.connection, index, [[phrase] for phrase in query.phrases]))
+        .where(
+            build_match_condition(read.connection, index, [[phrase] for phrase in query.phrases])
+        )
     )
     return sorted(
-        (read.mask.row(named, dict(row)) for row in read.connection.execute(statement).mappings()),
+        (
+            read.mask.mask_row(named, dict(row))
+            for row in read.connection.execute(statement).mappings()
+        ),
         key=lambda row: (
-            not contains(tuple(row["words"].split()), query.whole),
+            not contains_phrase(tuple(row["words"].split()), query.whole),
             name_key(row.get("short_vi") or row["name_vi"]),
         ),
     )
@@ -87,15 +92,17 @@ def find_entries(
     A phrase may occur in the entry's free text, its unit's name, its year or the name of its event type.
     """
     index, connection = read.table(search_entries), read.connection
-    conditions = [matches(connection, index, [_with_event_types(p) for p in query.phrases])]
+    conditions = [
+        build_match_condition(connection, index, [_with_event_types(p) for p in query.phrases])
+    ]
     if types:
         conditions.append(index.c.type.in_(types))
     if read.mask:
-        conditions.append(index.c.position.not_in(withheld_in_index(read, *conditions)))
+        conditions.append(index.c.position.not_in(withheld_positions_in_index(read, *conditions)))
     total = connection.execute(
         select(func.count()).select_from(index).where(*conditions)
     ).scalar_one()
-    is_phrase = matches(connection, index, [_with_event_types(query.whole)])
+    is_phrase = build_match_condition(connection, index, [_with_event_types(query.whole)])
     rows = connection.execute(
         select(index.c.position, index.c.text)
         .where(*conditions)
@@ -103,11 +110,11 @@ def find_entries(
         .offset(offset)
         .limit(limit)
     ).all()
-    entries = timeline_entries_at(read, (position for position, _ in rows))
+    entries = timeline_entries_at_positions(read, (position for position, _ in rows))
     return FoundEntries(total, [FoundEntry(entries[position], text) for position, text in rows])
 
 
-def withheld_in_index(read: ReadSnapshot, *conditions: ColumnElement[bool]) -> list[int]:
+def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[bool]) -> list[int]:
     """Return the positions of the matching index rows that contain withheld text, including copies of it."""
     index, entries = read.table(search_entries), read.table(timeline)
     statement = (
@@ -125,13 +132,15 @@ def withheld_in_index(read: ReadSnapshot, *conditions: ColumnElement[bool]) -> l
 
 def _with_event_types(phrase: Phrase) -> list[Phrase]:
     """Return *phrase* and, as alternatives, the tokens of the event types whose names contain it."""
-    named = ((token,) for token, name in _event_type_names().items() if contains(name, phrase))
+    named = (
+        (token,) for token, name in _event_type_names().items() if contains_phrase(name, phrase)
+    )
     return [phrase, *named]
 
 
 @cache
 def _event_type_names() -> dict[str, Phrase]:
     return {
-        type_token(kind): tokenise(f"{event_name(kind, 'vi')} {event_name(kind, 'en')}")
+        event_type_token(kind): tokenise(f"{event_name(kind, 'vi')} {event_name(kind, 'en')}")
         for kind in EVENTS
     }

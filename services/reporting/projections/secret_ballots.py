@@ -10,17 +10,17 @@ from itertools import count
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
-    code,
-    digest,
-    document,
-    event_hash,
-    flag,
-    log_dependent,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    boolean_column,
+    code_column,
+    define_table,
+    digest_column,
+    event_hash_column,
+    integer_column,
+    json_column,
+    mark_log_order_dependent,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
@@ -30,84 +30,96 @@ from thidua.voting.rounds import places
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
 
-elections = read_model(
+elections = define_table(
     "elections",
     "Phiếu kín: nội dung đã chốt",
     "Secret ballots: their set-up",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    code("state"),
-    log_dependent(code("uuid", "mã riêng của phiếu kín", "unique id of the secret ballot")),
-    code("about"),
-    document("nominees"),
-    code("form", "mẫu phiếu", "form of the ballot"),
-    code("previous"),
-    event_hash("drafted_by", "mã băm sự kiện chuẩn bị", "event hash of the draft"),
-    document("trustees_wanted", "các nhóm người giữ khóa", "groups of trustees"),
-    code("keys_of", "dùng khóa của phiếu", "ballot whose keys are reused"),
-    number("min_ballots", "số phiếu ít nhất để kiểm", "minimum number of votes for decryption"),
-    number("decrypt_hours", "số giờ để mở kết quả", "hours allowed for decrypting the tally"),
-    number("complaint_days", "số ngày khiếu nại", "days for complaints"),
-    log_dependent(digest("fingerprint", "mã băm nội dung phiếu", "fingerprint of the election")),
-    log_dependent(text("election_text", "toàn văn nội dung phiếu", "exact text of the election")),
-    document("roll"),
-    moment("closes"),
-    number("box_opened", "lúc mở hòm, giây", "when the box opened, in seconds"),
-    number("counted", "số phiếu được cộng", "votes that were added up"),
-    log_dependent(text("encrypted_sum", "tổng đã mã hóa", "the encrypted sum")),
-    document("sums", "các tổng đã mở", "decrypted sums"),
-    text("void_reason"),
-    position(),
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    code_column("state"),
+    mark_log_order_dependent(
+        code_column("uuid", "mã riêng của phiếu kín", "unique id of the secret ballot")
+    ),
+    code_column("about"),
+    json_column("nominees"),
+    code_column("form", "mẫu phiếu", "form of the ballot"),
+    code_column("previous"),
+    event_hash_column("drafted_by", "mã băm sự kiện chuẩn bị", "event hash of the draft"),
+    json_column("trustees_wanted", "các nhóm người giữ khóa", "groups of trustees"),
+    code_column("keys_of", "dùng khóa của phiếu", "ballot whose keys are reused"),
+    integer_column(
+        "min_ballots", "số phiếu ít nhất để kiểm", "minimum number of votes for decryption"
+    ),
+    integer_column(
+        "decrypt_hours", "số giờ để mở kết quả", "hours allowed for decrypting the tally"
+    ),
+    integer_column("complaint_days", "số ngày khiếu nại", "days for complaints"),
+    mark_log_order_dependent(
+        digest_column("fingerprint", "mã băm nội dung phiếu", "fingerprint of the election")
+    ),
+    mark_log_order_dependent(
+        text_column("election_text", "toàn văn nội dung phiếu", "exact text of the election")
+    ),
+    json_column("roll"),
+    timestamp_column("closes"),
+    integer_column("box_opened", "lúc mở hòm, giây", "when the box opened, in seconds"),
+    integer_column("counted", "số phiếu được cộng", "votes that were added up"),
+    mark_log_order_dependent(text_column("encrypted_sum", "tổng đã mã hóa", "the encrypted sum")),
+    json_column("sums", "các tổng đã mở", "decrypted sums"),
+    text_column("void_reason"),
+    position_column(),
 )
-credentials = read_model(
+credentials = define_table(
     "credentials",
     "Thẻ cử tri đã đăng ký",
     "Registered credentials",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    code("unit", key=True),
-    log_dependent(
-        text("credential", "phần công khai của thẻ cử tri", "public half of a credential")
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    code_column("unit", key=True),
+    mark_log_order_dependent(
+        text_column("credential", "phần công khai của thẻ cử tri", "public half of a credential")
     ),
-    moment("rx"),
-    position(),
+    timestamp_column("rx"),
+    position_column(),
 )
-secret_votes = read_model(
+secret_votes = define_table(
     "secret_votes",
     "Phiếu kín trong hòm, theo mã tra cứu",
     "Votes in the secret box, by tracker",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    code("unit", key=True),
-    number("sequence", "lần bỏ phiếu", "number of the member's vote", key=True),
-    log_dependent(digest("tracker", "mã tra cứu", "tracker", index=True)),
-    flag(
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    code_column("unit", key=True),
+    integer_column("sequence", "lần bỏ phiếu", "number of the member's vote", key=True),
+    mark_log_order_dependent(digest_column("tracker", "mã tra cứu", "tracker", index=True)),
+    boolean_column(
         "checked",
         "chính đơn vị bỏ phiếu xác nhận đã tìm thấy",
         "the voter confirmed finding the tracker",
     ),
-    moment("rx"),
-    event_hash(),
-    position(),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
-key_shares = read_model(
+key_shares = define_table(
     "key_shares",
     "Người giữ khóa kiểm phiếu",
     "Trustees and their keys",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    number("trustee", "số của người giữ khóa", "trustee's number", key=True),
-    text("source"),
-    code("office"),
-    log_dependent(document("committed", "cam kết khóa", "commitment to the key")),
-    log_dependent(document("shared_out", "mảnh khóa đã niêm phong", "sealed shares")),
-    log_dependent(document("key_published", "phần khóa công bố", "published part of the key")),
-    log_dependent(document("key_confirmed", "khóa đã xác nhận", "confirmed key")),
-    flag("drilled", "đã thử khóa", "the key share was tested"),
-    log_dependent(text("decryption", "phần giải mã", "partial decryption")),
-    flag("destroyed", "đã hủy mảnh khóa", "the share is destroyed"),
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    integer_column("trustee", "số của người giữ khóa", "trustee's number", key=True),
+    text_column("source"),
+    code_column("office"),
+    mark_log_order_dependent(json_column("committed", "cam kết khóa", "commitment to the key")),
+    mark_log_order_dependent(json_column("shared_out", "mảnh khóa đã niêm phong", "sealed shares")),
+    mark_log_order_dependent(
+        json_column("key_published", "phần khóa công bố", "published part of the key")
+    ),
+    mark_log_order_dependent(json_column("key_confirmed", "khóa đã xác nhận", "confirmed key")),
+    boolean_column("drilled", "đã thử khóa", "the key share was tested"),
+    mark_log_order_dependent(text_column("decryption", "phần giải mã", "partial decryption")),
+    boolean_column("destroyed", "đã hủy mảnh khóa", "the share is destroyed"),
 )
 
 SECRET_BALLOTS = Projection(
@@ -123,7 +135,9 @@ SECRET_BALLOTS = Projection(
 
 
 @SECRET_BALLOTS.on(s.ElectionDrafted)
-def _on_election_drafted(entry: ProjectedEntry, data: s.ElectionDrafted, rows: Rows) -> None:
+def _on_election_drafted(
+    entry: ProjectedEntry, data: s.ElectionDrafted, rows: BufferedRows
+) -> None:
     rows.put(
         elections,
         cycle=entry.subject,
@@ -157,31 +171,37 @@ def _on_election_drafted(entry: ProjectedEntry, data: s.ElectionDrafted, rows: R
 
 
 @SECRET_BALLOTS.on(s.TrusteeCommitted)
-def _on_trustee_committed(entry: ProjectedEntry, data: s.TrusteeCommitted, rows: Rows) -> None:
+def _on_trustee_committed(
+    entry: ProjectedEntry, data: s.TrusteeCommitted, rows: BufferedRows
+) -> None:
     _store_trustee_message(entry, data, rows, "committed", "certificate", "coefexps")
 
 
 @SECRET_BALLOTS.on(s.TrusteePublished)
-def _on_trustee_published(entry: ProjectedEntry, data: s.TrusteePublished, rows: Rows) -> None:
+def _on_trustee_key_data_published(
+    entry: ProjectedEntry, data: s.TrusteePublished, rows: BufferedRows
+) -> None:
     _store_trustee_message(entry, data, rows, "key_published", "certificate", "coefexps")
 
 
 @SECRET_BALLOTS.on(s.TrusteeSharesSealed)
 def _on_trustee_shares_sealed(
-    entry: ProjectedEntry, data: s.TrusteeSharesSealed, rows: Rows
+    entry: ProjectedEntry, data: s.TrusteeSharesSealed, rows: BufferedRows
 ) -> None:
     _store_trustee_message(entry, data, rows, "shared_out", "approval", "shares")
 
 
 @SECRET_BALLOTS.on(s.TrusteeKeyConfirmed)
 def _on_trustee_key_confirmed(
-    entry: ProjectedEntry, data: s.TrusteeKeyConfirmed, rows: Rows
+    entry: ProjectedEntry, data: s.TrusteeKeyConfirmed, rows: BufferedRows
 ) -> None:
     _store_trustee_message(entry, data, rows, "key_confirmed", "public_key", "proof", "signature")
 
 
 @SECRET_BALLOTS.on(s.ElectionFixed)
-def _on_election_fixed(entry: ProjectedEntry, data: s.ElectionFixed, rows: Rows) -> None:
+def _on_election_parameters_fixed(
+    entry: ProjectedEntry, data: s.ElectionFixed, rows: BufferedRows
+) -> None:
     rows.upsert(
         elections,
         entry.subject,
@@ -193,13 +213,15 @@ def _on_election_fixed(entry: ProjectedEntry, data: s.ElectionFixed, rows: Rows)
 
 
 @SECRET_BALLOTS.on(s.TrusteeDrillPassed)
-def _on_trustee_drill_passed(entry: ProjectedEntry, data: s.TrusteeDrillPassed, rows: Rows) -> None:
+def _on_test_decryption_passed(
+    entry: ProjectedEntry, data: s.TrusteeDrillPassed, rows: BufferedRows
+) -> None:
     rows.upsert(key_shares, entry.subject, data.ballot, data.owner, drilled=True)
 
 
 @SECRET_BALLOTS.on(s.CredentialRegistered)
 def _on_credential_registered(
-    entry: ProjectedEntry, data: s.CredentialRegistered, rows: Rows
+    entry: ProjectedEntry, data: s.CredentialRegistered, rows: BufferedRows
 ) -> None:
     rows.put(
         credentials,
@@ -213,30 +235,30 @@ def _on_credential_registered(
 
 
 @SECRET_BALLOTS.on(b.BallotOpened, fills=False)
-def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: Rows) -> None:
+def _on_ballot_opened(entry: ProjectedEntry, data: b.BallotOpened, rows: BufferedRows) -> None:
     if data.mode == "secret":
         rows.upsert(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @SECRET_BALLOTS.on(b.RollFrozen, fills=False)
-def _on_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: Rows) -> None:
+def _on_voter_roll_frozen(entry: ProjectedEntry, data: b.RollFrozen, rows: BufferedRows) -> None:
     if _get_election(entry, data.ballot, rows):
         rows.upsert(elections, entry.subject, data.ballot, roll=list(data.roll))
 
 
 @SECRET_BALLOTS.on(b.BallotExtended, fills=False)
-def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: Rows) -> None:
+def _on_ballot_extended(entry: ProjectedEntry, data: b.BallotExtended, rows: BufferedRows) -> None:
     if _get_election(entry, data.ballot, rows):
         rows.upsert(elections, entry.subject, data.ballot, closes=format_log_time(data.closes))
 
 
 @SECRET_BALLOTS.on(s.ElectionOpened)
-def _on_election_opened(entry: ProjectedEntry, data: s.ElectionOpened, rows: Rows) -> None:
+def _on_election_opened(entry: ProjectedEntry, data: s.ElectionOpened, rows: BufferedRows) -> None:
     rows.upsert(elections, entry.subject, data.ballot, state="open", box_opened=data.timestamp)
 
 
 @SECRET_BALLOTS.on(s.SecretVoteCast)
-def _on_secret_vote_cast(entry: ProjectedEntry, data: s.SecretVoteCast, rows: Rows) -> None:
+def _on_secret_vote_cast(entry: ProjectedEntry, data: s.SecretVoteCast, rows: BufferedRows) -> None:
     rows.put(
         secret_votes,
         cycle=entry.subject,
@@ -252,7 +274,7 @@ def _on_secret_vote_cast(entry: ProjectedEntry, data: s.SecretVoteCast, rows: Ro
 
 
 @SECRET_BALLOTS.on(s.TrackerChecked)
-def _on_tracker_checked(entry: ProjectedEntry, data: s.TrackerChecked, rows: Rows) -> None:
+def _on_tracker_checked(entry: ProjectedEntry, data: s.TrackerChecked, rows: BufferedRows) -> None:
     unit = entry.unit or entry.source
     for sequence in count(1):
         vote = rows.get(secret_votes, entry.subject, data.ballot, unit, sequence)
@@ -264,7 +286,7 @@ def _on_tracker_checked(entry: ProjectedEntry, data: s.TrackerChecked, rows: Row
 
 
 @SECRET_BALLOTS.on(s.TallyEncrypted)
-def _on_tally_encrypted(entry: ProjectedEntry, data: s.TallyEncrypted, rows: Rows) -> None:
+def _on_tally_encrypted(entry: ProjectedEntry, data: s.TallyEncrypted, rows: BufferedRows) -> None:
     rows.upsert(
         elections,
         entry.subject,
@@ -276,33 +298,39 @@ def _on_tally_encrypted(entry: ProjectedEntry, data: s.TallyEncrypted, rows: Row
 
 
 @SECRET_BALLOTS.on(s.PartiallyDecrypted)
-def _on_partially_decrypted(entry: ProjectedEntry, data: s.PartiallyDecrypted, rows: Rows) -> None:
+def _on_partially_decrypted(
+    entry: ProjectedEntry, data: s.PartiallyDecrypted, rows: BufferedRows
+) -> None:
     rows.upsert(key_shares, entry.subject, data.ballot, data.owner, decryption=data.decryption)
 
 
 @SECRET_BALLOTS.on(s.ResultPublished)
-def _on_result_published(entry: ProjectedEntry, data: s.ResultPublished, rows: Rows) -> None:
+def _on_result_published(
+    entry: ProjectedEntry, data: s.ResultPublished, rows: BufferedRows
+) -> None:
     sums = [list(row) for row in data.result]
     rows.upsert(elections, entry.subject, data.ballot, state="counted", sums=sums)
 
 
 @SECRET_BALLOTS.on(b.BallotVoided, fills=False)
-def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: Rows) -> None:
+def _on_ballot_voided(entry: ProjectedEntry, data: b.BallotVoided, rows: BufferedRows) -> None:
     if _get_election(entry, data.ballot, rows):
         rows.upsert(elections, entry.subject, data.ballot, state="void", void_reason=data.reason)
 
 
 @SECRET_BALLOTS.on(s.KeyShareDestroyed)
-def _on_key_share_destroyed(entry: ProjectedEntry, data: s.KeyShareDestroyed, rows: Rows) -> None:
+def _on_key_share_destroyed(
+    entry: ProjectedEntry, data: s.KeyShareDestroyed, rows: BufferedRows
+) -> None:
     rows.upsert(key_shares, entry.subject, data.ballot, data.owner, destroyed=True)
 
 
 def _store_trustee_message(
-    entry: ProjectedEntry, data: s.TrusteeEvent, rows: Rows, column: str, *names: str
+    entry: ProjectedEntry, data: s.TrusteeEvent, rows: BufferedRows, column: str, *names: str
 ) -> None:
     message = data.model_dump(mode="json", include=set(names))
     rows.upsert(key_shares, entry.subject, data.ballot, data.owner, **{column: message})
 
 
-def _get_election(entry: ProjectedEntry, ballot: str, rows: Rows) -> Row | None:
+def _get_election(entry: ProjectedEntry, ballot: str, rows: BufferedRows) -> Row | None:
     return rows.get(elections, entry.subject, ballot)

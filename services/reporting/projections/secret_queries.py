@@ -114,7 +114,7 @@ class ReusableKeys:
     groups: list[dict[str, Any]]
 
 
-def secret_election(read: ReadSnapshot, cycle: str, ballot: str) -> SecretElection | None:
+def find_secret_election(read: ReadSnapshot, cycle: str, ballot: str) -> SecretElection | None:
     """Return the setup of a secret ballot, or ``None`` if there is no such secret ballot."""
     row = read.first(elections, cycle=cycle, ballot=ballot)
     if row is None:
@@ -159,7 +159,7 @@ def secret_election(read: ReadSnapshot, cycle: str, ballot: str) -> SecretElecti
     )
 
 
-def trackers_of(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrackedVote] | None:
+def list_vote_trackers(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrackedVote] | None:
     """Return the votes cast in a secret ballot, oldest first, or ``None`` if there is no such secret ballot."""
     if read.first(elections, cycle=cycle, ballot=ballot) is None:
         return None
@@ -181,9 +181,11 @@ def trackers_of(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrackedVote
     ]
 
 
-def checked_trackers(read: ReadSnapshot, cycle: str, ballot: str) -> CheckedTrackers | None:
+def count_voter_confirmed_votes(
+    read: ReadSnapshot, cycle: str, ballot: str
+) -> CheckedTrackers | None:
     """Return how many voters confirmed that their counted vote is in the ballot box; ``None`` for an unknown ballot."""
-    votes = trackers_of(read, cycle, ballot)
+    votes = list_vote_trackers(read, cycle, ballot)
     if votes is None:
         return None
     rows = read.rows(secret_votes, cycle=cycle, ballot=ballot)
@@ -238,7 +240,9 @@ def reusable_keys(read: ReadSnapshot, cycle: str) -> ReusableKeys | None:
     return None
 
 
-def key_generation(read: ReadSnapshot, cycle: str, ballot: str) -> list[TrusteeShare] | None:
+def list_key_generation_messages(
+    read: ReadSnapshot, cycle: str, ballot: str
+) -> list[TrusteeShare] | None:
     """
     Return the messages that each key holder (trustee) published while generating a secret ballot's key.
 

@@ -10,13 +10,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.reporting.columns import (
-    code,
-    document,
-    event_hash,
-    moment,
-    position,
-    read_model,
-    text,
+    code_column,
+    define_table,
+    event_hash_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
@@ -24,35 +24,35 @@ from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
 
-sent_reports = read_model(
+sent_reports = define_table(
     "sent_reports",
     "Báo cáo đã gửi, chưa rút",
     "Reports sent and not withdrawn",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code("kind", key=True),
-    position(key=True),
-    text("summary"),
-    document("figures"),
-    document("evidence"),
-    moment("rx"),
-    event_hash(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("kind", key=True),
+    position_column(key=True),
+    text_column("summary"),
+    json_column("figures"),
+    json_column("evidence"),
+    timestamp_column("rx"),
+    event_hash_column(),
 )
-withdrawn_reports = read_model(
+withdrawn_reports = define_table(
     "withdrawn_reports",
     "Báo cáo rút gần nhất",
     "Reports withdrawn last",
-    code("cycle", key=True),
-    code("unit", key=True),
-    code("kind", key=True),
-    position(),
-    text("summary"),
-    document("figures"),
-    document("evidence"),
-    moment("rx"),
-    event_hash(),
+    code_column("cycle", key=True),
+    code_column("unit", key=True),
+    code_column("kind", key=True),
+    position_column(),
+    text_column("summary"),
+    json_column("figures"),
+    json_column("evidence"),
+    timestamp_column("rx"),
+    event_hash_column(),
 )
 
 SENT_REPORTS = Projection(
@@ -61,8 +61,10 @@ SENT_REPORTS = Projection(
 
 
 @SENT_REPORTS.on(u.ReportSubmittedV3)
-def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: Rows) -> None:
-    rx = entry.effective
+def _on_report_submitted(
+    entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: BufferedRows
+) -> None:
+    rx = entry.effective_time
     if entry.correction and (
         original := latest_active_report(rows, entry.subject, data.unit, data.kind)
     ):
@@ -86,24 +88,26 @@ def _on_report_submitted(entry: ProjectedEntry, data: u.ReportSubmittedV3, rows:
 
 
 @SENT_REPORTS.on(u.ReportWithdrawn, fills=False)
-def _on_report_withdrawn(entry: ProjectedEntry, data: u.ReportWithdrawn, rows: Rows) -> None:
+def _on_report_withdrawn(
+    entry: ProjectedEntry, data: u.ReportWithdrawn, rows: BufferedRows
+) -> None:
     if latest := latest_active_report(rows, entry.subject, data.unit, data.kind):
         rows.put(withdrawn_reports, **latest)
     while (report := latest_active_report(rows, entry.subject, data.unit, data.kind)) is not None:
         rows.delete(sent_reports, entry.subject, data.unit, data.kind, report["position"])
         # Under judge version 1, a withdrawal removes the earlier reports too.
-        if entry.judge > 1:
+        if entry.rules_version > 1:
             return
 
 
 @SENT_REPORTS.on_withdrawn(u.ReportWithdrawn)
-def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Rows) -> None:
+def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: BufferedRows) -> None:
     if report := rows.get(withdrawn_reports, entry.subject, item.unit, item.kind):
         rows.put(sent_reports, **report)
         rows.delete(withdrawn_reports, entry.subject, item.unit, item.kind)
 
 
-def latest_active_report(rows: Rows, cycle: str, unit: str, kind: str) -> Row | None:
+def latest_active_report(rows: BufferedRows, cycle: str, unit: str, kind: str) -> Row | None:
     """Return the latest report of *kind* that *unit* has not withdrawn, or ``None``."""
     sent = rows.where(sent_reports, cycle=cycle, unit=unit, kind=kind)
     return max(sent, key=lambda row: row["position"], default=None)

@@ -5,7 +5,15 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, digest, event_hash, moment, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    digest_column,
+    event_hash_column,
+    position_column,
+    text_column,
+    timestamp_column,
+)
 from services.reporting.projection import Projection
 from services.reporting.projections.timeline import find_timeline_entry
 from thidua.contracts import units as u
@@ -13,46 +21,46 @@ from thidua.contracts import units as u
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
     from services.reporting.projections.timeline import TimelineEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-signed_papers = read_model(
+signed_papers = define_table(
     "signed_papers",
     "Bản đã ký của các văn bản",
     "Signed documents",
-    code("cycle", key=True),
-    text(
+    code_column("cycle", key=True),
+    text_column(
         "event",
         "mã băm sự kiện của văn bản",
         "hash of the event that the document is based on",
         key=True,
     ),
-    digest("document", "mã băm tệp", "SHA-256 of the file", key=True),
-    code("unit"),
-    moment("rx"),
-    event_hash(),
-    position(),
+    digest_column("document", "mã băm tệp", "SHA-256 of the file", key=True),
+    code_column("unit"),
+    timestamp_column("rx"),
+    event_hash_column(),
+    position_column(),
 )
 
 SIGNED_PAPERS = Projection("signed-papers", "Bản đã ký", "Signed documents", 2, signed_papers)
 
 
 @SIGNED_PAPERS.on(u.PaperAttached)
-def _on_paper_attached(entry: ProjectedEntry, data: u.PaperAttached, rows: Rows) -> None:
+def _on_paper_attached(entry: ProjectedEntry, data: u.PaperAttached, rows: BufferedRows) -> None:
     rows.put(
         signed_papers,
         cycle=entry.subject,
         event=data.event,
         document=data.document,
         unit=entry.unit,
-        rx=entry.effective,
+        rx=entry.effective_time,
         hash=entry.hash,
         position=entry.position,
     )
 
 
 @SIGNED_PAPERS.on_withdrawn(u.PaperAttached)
-def _on_paper_withdrawn(entry: ProjectedEntry, item: u.PaperAttached, rows: Rows) -> None:
+def _on_paper_withdrawn(entry: ProjectedEntry, item: u.PaperAttached, rows: BufferedRows) -> None:
     rows.delete(signed_papers, entry.subject, item.event, item.document)
 
 
@@ -67,7 +75,7 @@ class SignedPaper:
     position: int
 
 
-def signed_papers_of(read: ReadSnapshot, cycle: str) -> list[SignedPaper]:
+def list_signed_documents(read: ReadSnapshot, cycle: str) -> list[SignedPaper]:
     """Return a cycle's signed documents in the order in which they were attached."""
     rows = sorted(read.rows(signed_papers, cycle=cycle), key=lambda row: row["position"])
     return [

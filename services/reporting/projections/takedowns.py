@@ -4,46 +4,53 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.columns import code, digest, moment, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    digest_column,
+    position_column,
+    text_column,
+    timestamp_column,
+)
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
-from thidua.contracts._citations import citations
+from thidua.contracts._citations import cited_files_by_owner
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 
-withheld_entries = read_model(
+withheld_entries = define_table(
     "withheld_entries",
     "Các mục đã ẩn phần chữ",
     "Entries whose free text is withheld",
-    code("authority", key=True),
-    position("entry", "mục bị ẩn", "log position of the withheld entry", key=True),
-    text("reason"),
-    moment("rx"),
-    position(),
+    code_column("authority", key=True),
+    position_column("entry", "mục bị ẩn", "log position of the withheld entry", key=True),
+    text_column("reason"),
+    timestamp_column("rx"),
+    position_column(),
 )
-files_taken_down = read_model(
+files_taken_down = define_table(
     "files_taken_down",
     "Các tệp đã gỡ",
     "Files that were taken down",
-    code("authority", key=True),
-    digest("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
-    text("reason"),
-    moment("rx"),
-    position(),
+    code_column("authority", key=True),
+    digest_column("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
+    text_column("reason"),
+    timestamp_column("rx"),
+    position_column(),
 )
-cited_files = read_model(
+cited_files = define_table(
     "cited_files",
     "Các tệp đã được dẫn trong một sự kiện",
     "Files that a recorded event cites",
-    digest("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
-    code("unit", key=True),
-    code("subject", key=True),
+    digest_column("sha256", "mã băm tệp", "SHA-256 of the file", key=True),
+    code_column("unit", key=True),
+    code_column("subject", key=True),
 )
 
 TAKEDOWNS = Projection(
@@ -53,31 +60,37 @@ CITATIONS = Projection("citations", "Tệp được dẫn", "Cited files", 1, ci
 
 
 @TAKEDOWNS.on(u.TextWithheld)
-def _on_text_withheld(entry: ProjectedEntry, data: u.TextWithheld, rows: Rows) -> None:
+def _on_text_withheld(entry: ProjectedEntry, data: u.TextWithheld, rows: BufferedRows) -> None:
     details = {"reason": data.reason, "rx": entry.rx, "position": entry.position}
     rows.put(withheld_entries, authority=entry.authority, entry=data.position, **details)
 
 
 @TAKEDOWNS.on_withdrawn(u.TextWithheld)
-def _on_text_shown_again(entry: ProjectedEntry, item: u.TextWithheld, rows: Rows) -> None:
+def _on_text_shown_again(entry: ProjectedEntry, item: u.TextWithheld, rows: BufferedRows) -> None:
     rows.delete(withheld_entries, entry.authority, item.position)
 
 
 @TAKEDOWNS.on(u.FileTakenDown)
-def _on_file_taken_down(entry: ProjectedEntry, data: u.FileTakenDown, rows: Rows) -> None:
+def _on_file_taken_down(entry: ProjectedEntry, data: u.FileTakenDown, rows: BufferedRows) -> None:
     details = {"reason": data.reason, "rx": entry.rx, "position": entry.position}
     rows.put(files_taken_down, authority=entry.authority, sha256=data.file, **details)
 
 
 @TAKEDOWNS.on_withdrawn(u.FileTakenDown)
-def _on_file_allowed_again(entry: ProjectedEntry, item: u.FileTakenDown, rows: Rows) -> None:
+def _on_file_allowed_again(
+    entry: ProjectedEntry, item: u.FileTakenDown, rows: BufferedRows
+) -> None:
     rows.delete(files_taken_down, entry.authority, item.file)
 
 
 @CITATIONS.on_all
-def _note_citations(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None:
+def _record_file_citations(
+    entry: ProjectedEntry, data: EventData | None, rows: BufferedRows
+) -> None:
     if entry.outcome == "recorded" and data is not None:
-        for unit, sha256 in citations(data, entry.source, entry.onbehalfof, entry.document):
+        for unit, sha256 in cited_files_by_owner(
+            data, entry.source, entry.onbehalfof, entry.document
+        ):
             rows.put(cited_files, sha256=sha256, unit=unit, subject=entry.subject)
 
 
@@ -91,7 +104,7 @@ def is_cited(read: ReadSnapshot, sha256: str, unit: str) -> bool:
     return any(row["unit"] == unit for row in read.rows(cited_files, sha256=sha256))
 
 
-def takedowns_of(
+def read_entry_takedowns(
     read: ReadSnapshot, subject: str, entry: int, files: Iterable[str]
 ) -> dict[str, Any]:
     """Return the ``withholding`` of the entry at a position, if any, and its ``files_taken_down``."""

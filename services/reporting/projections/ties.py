@@ -5,38 +5,45 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, document, number, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+)
 from services.reporting.projection import Projection
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-ties = read_model(
+ties = define_table(
     "ties",
     "Đơn vị bằng phiếu và đồng hạng, và cách phân định",
     "Units equal in votes and rank, and how it was decided",
-    code("cycle", key=True),
-    code("ballot", key=True),
-    document("among", "đơn vị bằng phiếu và đồng hạng", "units equal in votes and rank"),
-    number("places"),
-    code(
+    code_column("cycle", key=True),
+    code_column("ballot", key=True),
+    json_column("among", "đơn vị bằng phiếu và đồng hạng", "units equal in votes and rank"),
+    integer_column("places"),
+    code_column(
         "left_to", "ai quyết định khi bằng phiếu, theo quy chế", "who decides a tie by the rulebook"
     ),
-    document("chosen", "đơn vị được chọn khi bằng phiếu", "units chosen from a tie"),
-    code("conference"),
-    text("reason"),
-    position(),
-    position("decided_at"),
+    json_column("chosen", "đơn vị được chọn khi bằng phiếu", "units chosen from a tie"),
+    code_column("conference"),
+    text_column("reason"),
+    position_column(),
+    position_column("decided_at"),
 )
 
 TIES = Projection("ties", "Trường hợp bằng phiếu", "Ties", 2, ties)
 
 
 @TIES.on(b.TieLeftOpen)
-def _on_tie_left_open(entry: ProjectedEntry, data: b.TieLeftOpen, rows: Rows) -> None:
+def _on_tie_left_open(entry: ProjectedEntry, data: b.TieLeftOpen, rows: BufferedRows) -> None:
     rows.put(
         ties,
         cycle=entry.subject,
@@ -49,7 +56,7 @@ def _on_tie_left_open(entry: ProjectedEntry, data: b.TieLeftOpen, rows: Rows) ->
 
 
 @TIES.on(b.TieDecided, fills=False)
-def _on_tie_decided(entry: ProjectedEntry, data: b.TieDecided, rows: Rows) -> None:
+def _on_tie_decided(entry: ProjectedEntry, data: b.TieDecided, rows: BufferedRows) -> None:
     rows.upsert(
         ties,
         entry.subject,
@@ -62,13 +69,15 @@ def _on_tie_decided(entry: ProjectedEntry, data: b.TieDecided, rows: Rows) -> No
 
 
 @TIES.on_withdrawn(b.TieDecided)
-def _on_tie_decision_withdrawn(entry: ProjectedEntry, item: b.TieDecided, rows: Rows) -> None:
+def _on_tie_decision_withdrawn(
+    entry: ProjectedEntry, item: b.TieDecided, rows: BufferedRows
+) -> None:
     undecided = dict.fromkeys(("chosen", "conference", "reason", "decided_at"))
     rows.upsert(ties, entry.subject, item.ballot, **undecided)
 
 
 @TIES.on_withdrawn(b.BallotOpened)
-def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: Rows) -> None:
+def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: BufferedRows) -> None:
     rows.delete(ties, entry.subject, item.ballot)
 
 
@@ -91,7 +100,7 @@ class Tie:
     decided_at: int | None
 
 
-def ties_of(read: ReadSnapshot, cycle: str) -> dict[str, Tie]:
+def read_ties_by_ballot(read: ReadSnapshot, cycle: str) -> dict[str, Tie]:
     """Return a cycle's ties, by ballot code."""
     return {
         row["ballot"]: Tie(

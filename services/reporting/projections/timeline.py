@@ -21,28 +21,31 @@ from sqlalchemy import (
 )
 
 from services.reporting.columns import (
-    code,
-    document,
-    event_hash,
-    log_dependent,
-    moment,
-    number,
-    position,
-    read_model,
-    text,
+    code_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    json_column,
+    mark_log_order_dependent,
+    position_column,
+    text_column,
+    timestamp_column,
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.ballot_queries import ballot_names
 from services.reporting.projections.ballots import ballots
 from services.reporting.projections.cluster_rules import extensions
-from services.reporting.projections.corrections import Replacement, replacements_at
+from services.reporting.projections.corrections import Replacement, replacements_at_positions
 from services.reporting.projections.keys import keys
-from services.reporting.projections.organisations import shared_terms, terms_of
+from services.reporting.projections.organisations import (
+    read_cluster_terminology,
+    read_shared_terminology,
+)
 from services.reporting.projections.parked import parked
 from services.reporting.projections.pledge_queries import target_names
 from services.reporting.projections.pledges import drafts
-from services.reporting.projections.records import Record, records_at
+from services.reporting.projections.records import Record, paper_records_at_positions
 from services.reporting.projections.refused import refusals
 from services.reporting.projections.rules import title_names
 from services.reporting.projections.secret_ballots import elections
@@ -50,7 +53,7 @@ from services.reporting.projections.timeline_sentences import (
     describe_recorded_entry,
     describe_refused_entry,
 )
-from services.reporting.projections.unit_queries import Names, names
+from services.reporting.projections.unit_queries import UnitNameLookup, get_name_lookup
 from thidua.clock import format_instant, parse_instant
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import format_points
@@ -60,29 +63,29 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
     from thidua.words.terms import Terms
 
-timeline = read_model(
+timeline = define_table(
     "timeline",
     "Mọi mục của nhật ký",
     "Every entry of the log",
-    position(key=True),
-    moment("rx"),
-    moment("time", "thời điểm bên gửi ghi", "time the publisher states"),
-    code("outcome"),
-    code("type", index=True),
-    code("subject", index=True),
-    code("unit"),
-    text("source"),
-    code("kid"),
-    log_dependent(number("seq")),
-    log_dependent(text("id")),
-    code("code"),
-    document("facts"),
-    event_hash(),
+    position_column(key=True),
+    timestamp_column("rx"),
+    timestamp_column("time", "thời điểm bên gửi ghi", "time the publisher states"),
+    code_column("outcome"),
+    code_column("type", index=True),
+    code_column("subject", index=True),
+    code_column("unit"),
+    text_column("source"),
+    code_column("kid"),
+    mark_log_order_dependent(integer_column("seq")),
+    mark_log_order_dependent(text_column("id")),
+    code_column("code"),
+    json_column("facts"),
+    event_hash_column(),
     appended=True,
 )
 _HASH_PREFIX_LENGTH: Final = 4
@@ -107,7 +110,7 @@ _FACT_NAMES: Final = {kind: words.facts for kind, words in EVENTS.items()}
 
 
 @TIMELINE.on_all
-def _add_timeline_row(entry: ProjectedEntry, data: EventData | None, rows: Rows) -> None:
+def _add_timeline_row(entry: ProjectedEntry, data: EventData | None, rows: BufferedRows) -> None:
     facts: dict[str, Any] | None = None
     if entry.outcome == "recorded":
         fact_names = _FACT_NAMES.get(entry.type, ())
@@ -201,7 +204,7 @@ def timeline_entries(
     """Return the most recent timeline entries that match the filters, newest first, optionally *before* a position."""
     arguments = {"subject": subject, "unit": unit, "type": type, "source": source}
     filters = {name: value for name, value in arguments.items() if value is not None}
-    rows = read.newest(timeline, "position", most=most, before=before, **filters)
+    rows = read.newest_rows(timeline, "position", most=most, before=before, **filters)
     return _describe_rows(read, rows)
 
 
@@ -223,7 +226,9 @@ def find_timeline_entry(
     return None if row is None else _describe_rows(read, [row])[0]
 
 
-def timeline_entries_at(read: ReadSnapshot, positions: Iterable[int]) -> dict[int, TimelineEntry]:
+def timeline_entries_at_positions(
+    read: ReadSnapshot, positions: Iterable[int]
+) -> dict[int, TimelineEntry]:
     """Return the timeline entries at *positions*, by position, looking up each cycle's display names only once."""
     described = _describe_rows(read, read.preload(timeline, "position", positions))
     return {entry.position: entry for entry in described}
@@ -235,7 +240,7 @@ def timeline_entries_by_hash(
     """Return the entries of one subject that have the given event hashes, by hash."""
     rows = read.values(timeline, "hash", "position", subject=subject) if hashes else []
     first = {event: position for event, position in sorted(rows, reverse=True) if event in hashes}
-    entries = timeline_entries_at(read, first.values())
+    entries = timeline_entries_at_positions(read, first.values())
     return {event: entries[position] for event, position in first.items()}
 
 
@@ -247,7 +252,7 @@ class RecordedId(NamedTuple):
     hash: str
 
 
-def recorded_with_id_prefix(
+def find_events_by_id_prefix(
     read: ReadSnapshot, source: str, subject: str, wire_type: str, prefix: str
 ) -> list[RecordedId]:
     """Return a publisher's recorded events of one subject and type whose ids start with *prefix*, in log order."""
@@ -264,11 +269,11 @@ def recorded_with_id_prefix(
 
 def last_arrival_time(read: ReadSnapshot) -> datetime | None:
     """Return the arrival time of the last log entry, which the read models treat as the current time."""
-    row = read.newest(timeline, "position", most=1)
+    row = read.newest_rows(timeline, "position", most=1)
     return parse_instant(row[0]["rx"]) if row else None
 
 
-def position_at(read: ReadSnapshot, moment: datetime) -> int:
+def log_position_at_time(read: ReadSnapshot, moment: datetime) -> int:
     """Return the position just before the first entry that arrived after *moment*."""
     table = read.table(timeline)
     later = select(func.min(table.c.position)).where(table.c.rx > format_instant(moment))
@@ -295,17 +300,20 @@ def entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
 
 
 def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
-    display_names, default_names = names(read), _YearNames({}, {}, {}, shared_terms(read))
+    display_names, default_names = (
+        get_name_lookup(read),
+        _YearNames({}, {}, {}, read_shared_terminology(read)),
+    )
     years: dict[tuple[str, str], _YearNames] = {}
     cycles = {row["subject"] for row in rows if "/" in (row["subject"] or "")}
     for table in (ballots, elections, drafts, extensions):
         read.preload(table, "cycle", cycles)
-    found = replacements_at(read, [row["position"] for row in rows]) if rows else []
+    found = replacements_at_positions(read, [row["position"] for row in rows]) if rows else []
     replaced, replaces = (
         {item.original: item for item in found},
         {item.position: item for item in found},
     )
-    records = records_at(read, [row["position"] for row in rows])
+    records = paper_records_at_positions(read, [row["position"] for row in rows])
     entries = (
         _describe_row(
             read,
@@ -334,7 +342,7 @@ class _YearNames(NamedTuple):
 def _describe_row(
     read: ReadSnapshot,
     row: Row,
-    display_names: Names,
+    display_names: UnitNameLookup,
     years: dict[tuple[str, str], _YearNames],
     default_names: _YearNames,
 ) -> TimelineEntry:
@@ -347,7 +355,7 @@ def _describe_row(
                 title_names(read, subject, english=english),
                 ballot_names(read, subject, english=english),
                 target_names(read, subject),
-                terms_of(read, subject),
+                read_cluster_terminology(read, subject),
             )
         year_names = years.get((subject, language), default_names)
         if row["outcome"] == "recorded":

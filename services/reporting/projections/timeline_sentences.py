@@ -17,7 +17,7 @@ from thidua.words.events import EVENTS, event_name
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from services.reporting.projections.unit_queries import Names
+    from services.reporting.projections.unit_queries import UnitNameLookup
     from services.reporting.rows import Row
     from thidua.words.terms import Terms
 
@@ -55,7 +55,7 @@ _TIMESTAMP_PATTERN: Final = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z"
 
 def describe_recorded_entry(
     row: Row,
-    names: Names,
+    names: UnitNameLookup,
     titles: Mapping[str, str],
     ballots: Mapping[str, str],
     targets: Mapping[str, str],
@@ -103,7 +103,7 @@ def describe_recorded_entry(
     return f"{sentence} ({how}, khai ngày {stated})"
 
 
-def describe_refused_entry(row: Row, names: Names, terms: Terms, language: str) -> str:
+def describe_refused_entry(row: Row, names: UnitNameLookup, terms: Terms, language: str) -> str:
     """Describe a refused entry in one sentence, in ``vi`` or ``en``."""
     publisher_name = (
         publisher_display_name(row["source"], names, language) if row["source"] else row["kid"]
@@ -119,7 +119,7 @@ def describe_refused_entry(row: Row, names: Names, terms: Terms, language: str) 
 
 
 def publisher_display_name(
-    source: str, names: Names, language: str, day: date | None = None
+    source: str, names: UnitNameLookup, language: str, day: date | None = None
 ) -> str:
     """Return the display name of the publisher that an event's ``source`` identifies."""
     _, _, rest = source.partition("/")
@@ -128,14 +128,14 @@ def publisher_display_name(
         word = WORDS["service"].get(code)
         return code if word is None else word.en if language == "en" else word.vi
     if language == "en":
-        return names.full(code, day, english=True)
-    return names.short(code, day) if kind == "units" else names.other(code)
+        return names.full_name(code, day, english=True)
+    return names.short_name(code, day) if kind == "units" else names.authority_or_cluster_name(code)
 
 
 def _format_fact(
     name: str,
     value: Any,
-    names: Names,
+    names: UnitNameLookup,
     titles: Mapping[str, str],
     terms: Terms,
     language: str,
@@ -162,7 +162,11 @@ def _format_fact(
         return moment
     if name == "owner":
         return publisher_display_name(value, names, language, day)
-    return names.full(value, day, english=True) if language == "en" else names.short(value, day)
+    return (
+        names.full_name(value, day, english=True)
+        if language == "en"
+        else names.short_name(value, day)
+    )
 
 
 def _format_integer(name: str, value: int, terms: Terms, language: str) -> str:

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, Literal
 
-from services.reporting.projections.secret_queries import secret_election, trackers_of
+from services.reporting.projections.secret_queries import find_secret_election, list_vote_trackers
 
 if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
@@ -53,8 +53,8 @@ def parse_tracker_prefix(text: str) -> str | None:
 
 def find_tracker(read: ReadSnapshot, cycle: str, ballot: str, prefix: str) -> TrackerSearch | None:
     """Return the encrypted votes whose hash (tracker) starts with *prefix*; ``None`` if the secret ballot is unknown."""
-    election = secret_election(read, cycle, ballot)
-    votes = trackers_of(read, cycle, ballot)
+    election = find_secret_election(read, cycle, ballot)
+    votes = list_vote_trackers(read, cycle, ballot)
     if election is None or votes is None:
         return None
     return TrackerSearch(

@@ -9,7 +9,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.columns import code, day, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    date_column,
+    define_table,
+    position_column,
+    text_column,
+)
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.units import unit_changes
@@ -17,24 +23,26 @@ from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Rows
+    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
-unit_kinds = read_model(
+unit_kinds = define_table(
     "unit_kinds",
     "Loại đơn vị qua thời gian",
     "Kinds of units through time",
-    code("unit", key=True),
-    day("valid_from", key=True),
-    text("kind_vi", "loại đơn vị", "kind of unit"),
-    position(),
+    code_column("unit", key=True),
+    date_column("valid_from", key=True),
+    text_column("kind_vi", "loại đơn vị", "kind of unit"),
+    position_column(),
 )
 
 UNIT_KINDS = Projection("unit-kinds", "Loại đơn vị", "Kinds of units", 2, unit_kinds)
 
 
 @UNIT_KINDS.on(u.UnitRegisteredV2, fills=False)
-def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> None:
+def _on_unit_registered(
+    entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: BufferedRows
+) -> None:
     if entry.correction is not None:
         # The start date is part of the key and may have been corrected.
         renamed = {
@@ -47,25 +55,27 @@ def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: R
 
 
 @UNIT_KINDS.on(u.UnitRenamedV2, fills=False)
-def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -> None:
+def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: BufferedRows) -> None:
     if entry.correction is not None:
         rows.delete(unit_kinds, data.unit, format_log_time(data.valid_from))
     _put_unit_kind(entry, data, rows)
 
 
 @UNIT_KINDS.on_withdrawn(u.UnitRegisteredV2)
-def _on_unit_withdrawn(_entry: ProjectedEntry, item: u.UnitRegisteredV2, rows: Rows) -> None:
+def _on_unit_withdrawn(
+    _entry: ProjectedEntry, item: u.UnitRegisteredV2, rows: BufferedRows
+) -> None:
     for row in rows.where(unit_kinds, unit=item.unit):
         rows.delete(unit_kinds, item.unit, row["valid_from"])
 
 
 @UNIT_KINDS.on_withdrawn(u.UnitRenamedV2)
-def _on_name_withdrawn(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: Rows) -> None:
+def _on_name_withdrawn(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: BufferedRows) -> None:
     rows.delete(unit_kinds, item.unit, format_log_time(item.valid_from))
 
 
 def _put_unit_kind(
-    entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, rows: Rows
+    entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, rows: BufferedRows
 ) -> None:
     if data.kind_vi is not None:
         rows.put(

@@ -65,7 +65,7 @@ class Membership:
     last_day: str | None
     position: int
 
-    def holds(self, day: date) -> bool:
+    def is_active_on(self, day: date) -> bool:
         """Return whether the membership is in effect on *day*."""
         iso_day = day.isoformat()
         return self.valid_from <= iso_day and (self.last_day is None or iso_day <= self.last_day)
@@ -90,7 +90,7 @@ class Unit:
     kind_vi: str | None = None
 
 
-class Names:
+class UnitNameLookup:
     """
     A lookup of the display names of units, clusters and authorities. An unregistered code is returned unchanged.
 
@@ -104,7 +104,7 @@ class Names:
         self._loads = 0
 
     @cached_property
-    def _others(self) -> dict[str, tuple[str, str | None]]:
+    def _authority_and_cluster_names(self) -> dict[str, tuple[str, str | None]]:
         formed = self._read.values(clusters, "authority", "cluster", "name_vi", "name_en")
         uses = Counter(row[1] for row in formed)
         rows = (
@@ -131,13 +131,13 @@ class Names:
         peers = self._read.preload(memberships, "cluster", joined)
         self.load({code, *(row["unit"] for row in peers)})
 
-    def _name_row_on(self, code: str, day: date | None) -> Row | None:
+    def _name_row_for_date(self, code: str, day: date | None) -> Row | None:
         if "/" in code:
             return None
         if code not in self._units and self._loads <= _MAX_PARTIAL_LOADS:
             # A cluster can have the same code as a unit, in which case the unit's name is meant.
-            if code in self._others:
-                self.load(other for other in self._others if "/" not in other)
+            if code in self._authority_and_cluster_names:
+                self.load(other for other in self._authority_and_cluster_names if "/" not in other)
             else:
                 self._load_around(code)
         names = self._units.get(code)
@@ -148,40 +148,44 @@ class Names:
         in_effect = [name for name in names if name["valid_from"] <= day.isoformat()]
         return in_effect[-1] if in_effect else names[0]
 
-    def full(self, code: str, day: date | None = None, *, english: bool = False) -> str:
+    def full_name(self, code: str, day: date | None = None, *, english: bool = False) -> str:
         """Return the full name on *day*, or the latest name if *day* is omitted."""
-        name_row = self._name_row_on(code, day)
+        name_row = self._name_row_for_date(code, day)
         if name_row is None:
-            return self.other(code, english=english)
+            return self.authority_or_cluster_name(code, english=english)
         return str((english and name_row["name_en"]) or name_row["name_vi"])
 
-    def short(self, code: str, day: date | None = None) -> str:
+    def short_name(self, code: str, day: date | None = None) -> str:
         """Return the short Vietnamese name on *day*, or the latest name if *day* is omitted."""
-        name_row = self._name_row_on(code, day)
-        return self.other(code) if name_row is None else str(name_row["short_vi"])
+        name_row = self._name_row_for_date(code, day)
+        return (
+            self.authority_or_cluster_name(code) if name_row is None else str(name_row["short_vi"])
+        )
 
-    def in_order(self, codes: Iterable[str]) -> list[str]:
+    def sort_by_name(self, codes: Iterable[str]) -> list[str]:
         """Return the codes of units or clusters, sorted by their latest short names."""
         codes = list(codes)
         self.load(codes)
-        return sorted(codes, key=lambda code: (name_key(self.short(code)), code))
+        return sorted(codes, key=lambda code: (name_key(self.short_name(code)), code))
 
-    def other(self, code: str, *, english: bool = False) -> str:
+    def authority_or_cluster_name(self, code: str, *, english: bool = False) -> str:
         """
         Return the name of an authority, or of a cluster given as ``<authority>/<cluster>``.
 
         A cluster's code alone is understood only if no other authority uses it.
         """
-        vietnamese, in_english = self._others.get(code, (code.rpartition("/")[2], None))
+        vietnamese, in_english = self._authority_and_cluster_names.get(
+            code, (code.rpartition("/")[2], None)
+        )
         return (english and in_english) or vietnamese
 
 
-def names(read: ReadSnapshot) -> Names:
+def get_name_lookup(read: ReadSnapshot) -> UnitNameLookup:
     """Return the snapshot's lookup of display names."""
-    return read.shared(Names)
+    return read.memoise(UnitNameLookup)
 
 
-def unit(read: ReadSnapshot, code: str) -> Unit | None:
+def find_unit(read: ReadSnapshot, code: str) -> Unit | None:
     """Return a unit with its history, or ``None`` if it was never registered."""
     return next(iter(_read_units(read, unit=code)), None)
 
@@ -211,14 +215,14 @@ def unit_summaries(read: ReadSnapshot, codes: Iterable[str]) -> list[Row]:
 def _read_units(read: ReadSnapshot, **equals: str) -> list[Unit]:
     """Return the matching units, with one query per table however many units there are."""
 
-    def by_unit(table: Table) -> defaultdict[str, list[Row]]:
+    def rows_by_unit(table: Table) -> defaultdict[str, list[Row]]:
         grouped = defaultdict(list)
         for row in read.rows(table, **equals):
             grouped[row["unit"]].append(row)
         return grouped
 
     name_rows, changes, joined, appointed = map(
-        by_unit, (unit_names, unit_changes, memberships, delegates)
+        rows_by_unit, (unit_names, unit_changes, memberships, delegates)
     )
     kinds = kinds_of_units(read)
     columns = ("name_vi", "short_vi", "name_en", "valid_from", "basis", "position")
@@ -245,7 +249,7 @@ def _read_units(read: ReadSnapshot, **equals: str) -> list[Unit]:
     ]
 
 
-def members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list[str]:
+def list_cluster_members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list[str]:
     """Return the sorted codes of the units that exist and belong to the cluster on *day*."""
     joined = [
         row for row in read.rows(memberships, cluster=cluster) if row["authority"] == authority
@@ -255,7 +259,7 @@ def members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list
     return sorted(
         m.unit
         for m in map(_build_membership, joined)
-        if m.holds(day) and (ended.get(m.unit) is None or day.isoformat() < ended[m.unit])
+        if m.is_active_on(day) and (ended.get(m.unit) is None or day.isoformat() < ended[m.unit])
     )
 
 

@@ -6,98 +6,106 @@ from datetime import date
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.columns import code, day, digest, document, position, read_model, text
+from services.reporting.columns import (
+    code_column,
+    date_column,
+    define_table,
+    digest_column,
+    json_column,
+    position_column,
+    text_column,
+)
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import Row, Rows
+    from services.reporting.rows import BufferedRows, Row
     from thidua.deciding.registry import Restructuring
 
-authorities = read_model(
+authorities = define_table(
     "authorities",
     "Cơ quan chủ trì",
     "Authorities that run clusters",
-    code("authority", key=True),
-    text("name_vi"),
-    text("name_en"),
-    position(),
+    code_column("authority", key=True),
+    text_column("name_vi"),
+    text_column("name_en"),
+    position_column(),
 )
-clusters = read_model(
+clusters = define_table(
     "clusters",
     "Cụm thi đua",
     "Emulation clusters",
-    code("authority", key=True),
-    code("cluster", key=True),
-    text("name_vi"),
-    text("name_en"),
-    day("valid_from"),
-    text("basis"),
-    position(),
+    code_column("authority", key=True),
+    code_column("cluster", key=True),
+    text_column("name_vi"),
+    text_column("name_en"),
+    date_column("valid_from"),
+    text_column("basis"),
+    position_column(),
 )
-units = read_model(
+units = define_table(
     "units",
     "Đơn vị",
     "Units",
-    code("unit", key=True),
-    code("authority"),
-    code("kind"),
-    text("province", "tỉnh", "province"),
-    day("valid_from"),
-    day("ended", "ngày kết thúc", "date on which the unit ceased to exist"),
-    document("into", "đơn vị tiếp nhận", "successor units"),
-    document("predecessors", "đơn vị tiền thân", "predecessors"),
-    position(),
+    code_column("unit", key=True),
+    code_column("authority"),
+    code_column("kind"),
+    text_column("province", "tỉnh", "province"),
+    date_column("valid_from"),
+    date_column("ended", "ngày kết thúc", "date on which the unit ceased to exist"),
+    json_column("into", "đơn vị tiếp nhận", "successor units"),
+    json_column("predecessors", "đơn vị tiền thân", "predecessors"),
+    position_column(),
 )
-unit_names = read_model(
+unit_names = define_table(
     "unit_names",
     "Tên đơn vị qua thời gian",
     "Names of units through time",
-    code("unit", key=True),
-    day("valid_from", key=True),
-    text("name_vi"),
-    text("short_vi", "tên ngắn", "short name"),
-    text("name_en"),
-    text("basis"),
-    position(),
+    code_column("unit", key=True),
+    date_column("valid_from", key=True),
+    text_column("name_vi"),
+    text_column("short_vi", "tên ngắn", "short name"),
+    text_column("name_en"),
+    text_column("basis"),
+    position_column(),
 )
-unit_changes = read_model(
+unit_changes = define_table(
     "unit_changes",
     "Thay đổi của đơn vị: sáp nhập, chia tách",
     "Changes to units: mergers, splits",
-    code("unit", key=True),
-    position(key=True),
-    code("change", "loại thay đổi", "kind of change"),
-    day("on"),
-    text("basis"),
-    document("others", "đơn vị liên quan", "other units concerned"),
+    code_column("unit", key=True),
+    position_column(key=True),
+    code_column("change", "loại thay đổi", "kind of change"),
+    date_column("on"),
+    text_column("basis"),
+    json_column("others", "đơn vị liên quan", "other units concerned"),
 )
-memberships = read_model(
+memberships = define_table(
     "memberships",
     "Đơn vị thuộc cụm nào, từ ngày nào",
     "Which unit belongs to which cluster, from when",
-    code("authority", key=True),
-    code("cluster", key=True),
-    code("unit", key=True),
-    day("valid_from", key=True),
-    day("last_day", "ngày cuối cùng", "last day"),
-    text("basis"),
-    position(),
+    code_column("authority", key=True),
+    code_column("cluster", key=True),
+    code_column("unit", key=True),
+    date_column("valid_from", key=True),
+    date_column("last_day", "ngày cuối cùng", "last day"),
+    text_column("basis"),
+    position_column(),
 )
-delegates = read_model(
+delegates = define_table(
     "delegates",
     "Người đại diện, chỉ theo vai trò",
     "Delegates, by role only",
-    code("unit", key=True),
-    code("delegate", "người đại diện, mã", "delegate's code", key=True),
-    text("role_vi", "vai trò", "role"),
-    digest("commitment", "cam kết thay cho họ tên", "commitment stored instead of the name"),
-    day("valid_from"),
-    day("valid_to", "có giá trị đến ngày", "valid to"),
-    position(),
-    position(
+    code_column("unit", key=True),
+    code_column("delegate", "người đại diện, mã", "delegate's code", key=True),
+    text_column("role_vi", "vai trò", "role"),
+    digest_column("commitment", "cam kết thay cho họ tên", "commitment stored instead of the name"),
+    date_column("valid_from"),
+    date_column("valid_to", "có giá trị đến ngày", "valid to"),
+    position_column(),
+    position_column(
         "erased_at",
         "mục ghi đã xóa dữ liệu cá nhân",
         "log position of the erasure of the personal data",
@@ -121,7 +129,7 @@ UNITS = Projection(
 
 @UNITS.on(u.AuthorityEstablished)
 def _on_authority_established(
-    entry: ProjectedEntry, data: u.AuthorityEstablished, rows: Rows
+    entry: ProjectedEntry, data: u.AuthorityEstablished, rows: BufferedRows
 ) -> None:
     rows.put(
         authorities,
@@ -133,7 +141,7 @@ def _on_authority_established(
 
 
 @UNITS.on(u.ClusterFormed)
-def _on_cluster_formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: Rows) -> None:
+def _on_cluster_formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: BufferedRows) -> None:
     rows.put(
         clusters,
         authority=entry.subject,
@@ -147,7 +155,9 @@ def _on_cluster_formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: Rows)
 
 
 @UNITS.on(u.UnitRegisteredV2)
-def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: Rows) -> None:
+def _on_unit_registered(
+    entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: BufferedRows
+) -> None:
     if entry.correction is None:
         rows.put(units, unit=data.unit, into=[], predecessors=[])
     for change in rows.where(unit_changes, unit=data.unit, change="registered"):
@@ -168,7 +178,7 @@ def _on_unit_registered(entry: ProjectedEntry, data: u.UnitRegisteredV2, rows: R
 
 
 @UNITS.on(u.UnitRenamedV2)
-def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -> None:
+def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: BufferedRows) -> None:
     if entry.correction is not None:
         _delete_renaming(entry, data, rows)
     _put_unit_name(entry, data, rows)
@@ -176,7 +186,7 @@ def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: Rows) -
 
 
 @UNITS.on(u.UnitMerged)
-def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> None:
+def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: BufferedRows) -> None:
     if entry.correction is not None:
         _undo_restructuring(entry, data, rows)
     for merged in data.units:
@@ -187,7 +197,7 @@ def _on_unit_merged(entry: ProjectedEntry, data: u.UnitMerged, rows: Rows) -> No
 
 
 @UNITS.on(u.UnitSplit)
-def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None:
+def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: BufferedRows) -> None:
     if entry.correction is not None:
         _undo_restructuring(entry, data, rows)
     parent: dict[str, Any] = {"into": list(data.into)}
@@ -201,7 +211,7 @@ def _on_unit_split(entry: ProjectedEntry, data: u.UnitSplit, rows: Rows) -> None
 
 
 @UNITS.on(u.UnitDissolved)
-def _on_unit_dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: Rows) -> None:
+def _on_unit_dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: BufferedRows) -> None:
     if entry.correction is not None:
         _undo_restructuring(entry, data, rows)
     into = [data.receiving] if data.receiving else []
@@ -210,7 +220,9 @@ def _on_unit_dissolved(entry: ProjectedEntry, data: u.UnitDissolved, rows: Rows)
 
 
 @UNITS.on(u.MembershipStarted)
-def _on_membership_started(entry: ProjectedEntry, data: u.MembershipStarted, rows: Rows) -> None:
+def _on_membership_started(
+    entry: ProjectedEntry, data: u.MembershipStarted, rows: BufferedRows
+) -> None:
     original = None if entry.correction is None else _delete_membership(entry, data, rows)
     rows.put(
         memberships,
@@ -225,7 +237,9 @@ def _on_membership_started(entry: ProjectedEntry, data: u.MembershipStarted, row
 
 
 @UNITS.on(u.MembershipEnded)
-def _on_membership_ended(entry: ProjectedEntry, data: u.MembershipEnded, rows: Rows) -> None:
+def _on_membership_ended(
+    entry: ProjectedEntry, data: u.MembershipEnded, rows: BufferedRows
+) -> None:
     if entry.correction is not None:
         _reopen_membership(entry, data, rows)
     open_memberships = rows.where(
@@ -236,14 +250,18 @@ def _on_membership_ended(entry: ProjectedEntry, data: u.MembershipEnded, rows: R
 
 
 @UNITS.on(u.UnitReferenceEnded, fills=False)
-def _on_reference_ended(entry: ProjectedEntry, data: u.UnitReferenceEnded, rows: Rows) -> None:
+def _on_shared_unit_reference_ended(
+    entry: ProjectedEntry, data: u.UnitReferenceEnded, rows: BufferedRows
+) -> None:
     last_day = data.last_day.isoformat()
     for row in rows.where(memberships, authority=entry.subject, unit=data.unit):
         rows.put(memberships, **{**row, "last_day": min(row["last_day"] or last_day, last_day)})
 
 
 @UNITS.on(u.DelegateAppointed)
-def _on_delegate_appointed(entry: ProjectedEntry, data: u.DelegateAppointed, rows: Rows) -> None:
+def _on_delegate_appointed(
+    entry: ProjectedEntry, data: u.DelegateAppointed, rows: BufferedRows
+) -> None:
     rows.put(
         delegates,
         unit=data.unit,
@@ -257,7 +275,9 @@ def _on_delegate_appointed(entry: ProjectedEntry, data: u.DelegateAppointed, row
 
 
 @UNITS.on(u.PersonalDataErased)
-def _on_personal_data_erased(entry: ProjectedEntry, data: u.PersonalDataErased, rows: Rows) -> None:
+def _on_personal_data_erased(
+    entry: ProjectedEntry, data: u.PersonalDataErased, rows: BufferedRows
+) -> None:
     if data.cycle is not None:
         return
     for row in rows.where(delegates, unit=data.unit, commitment=data.commitment):
@@ -265,34 +285,40 @@ def _on_personal_data_erased(entry: ProjectedEntry, data: u.PersonalDataErased, 
 
 
 @UNITS.on_withdrawn(u.ClusterFormed)
-def _on_cluster_withdrawn(entry: ProjectedEntry, item: u.ClusterFormed, rows: Rows) -> None:
+def _on_cluster_withdrawn(entry: ProjectedEntry, item: u.ClusterFormed, rows: BufferedRows) -> None:
     rows.delete(clusters, entry.subject, item.cluster)
 
 
 @UNITS.on_withdrawn(u.UnitRegisteredV2)
-def _on_unit_withdrawn(_entry: ProjectedEntry, item: u.UnitRegisteredV2, rows: Rows) -> None:
+def _on_unit_withdrawn(
+    _entry: ProjectedEntry, item: u.UnitRegisteredV2, rows: BufferedRows
+) -> None:
     for change in rows.where(unit_changes, unit=item.unit):
         _delete_name(rows, change)
     rows.delete(units, item.unit)
 
 
 @UNITS.on_withdrawn(u.DelegateAppointed)
-def _on_delegate_withdrawn(_entry: ProjectedEntry, item: u.DelegateAppointed, rows: Rows) -> None:
+def _on_delegate_withdrawn(
+    _entry: ProjectedEntry, item: u.DelegateAppointed, rows: BufferedRows
+) -> None:
     rows.delete(delegates, item.unit, item.delegate)
 
 
 @UNITS.on_withdrawn(u.MembershipStarted)
-def _on_membership_withdrawn(entry: ProjectedEntry, item: u.MembershipStarted, rows: Rows) -> None:
+def _on_membership_withdrawn(
+    entry: ProjectedEntry, item: u.MembershipStarted, rows: BufferedRows
+) -> None:
     _delete_membership(entry, item, rows)
 
 
-def _delete_renaming(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: Rows) -> None:
+def _delete_renaming(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: BufferedRows) -> None:
     on = format_log_time(item.valid_from)
     for change in rows.where(unit_changes, unit=item.unit, change="renamed", on=on):
         _delete_name(rows, change)
 
 
-def _delete_name(rows: Rows, change: Row) -> None:
+def _delete_name(rows: BufferedRows, change: Row) -> None:
     """Delete a registration or renaming from a unit's history, together with the name that it introduced."""
     rows.delete(unit_changes, change["unit"], change["position"])
     name = rows.get(unit_names, change["unit"], change["on"])
@@ -300,7 +326,7 @@ def _delete_name(rows: Rows, change: Row) -> None:
         rows.delete(unit_names, change["unit"], change["on"])
 
 
-def _undo_restructuring(_entry: ProjectedEntry, item: Restructuring, rows: Rows) -> None:
+def _undo_restructuring(_entry: ProjectedEntry, item: Restructuring, rows: BufferedRows) -> None:
     match item:
         case u.UnitMerged():
             key = {"unit": item.into, "change": "took-over", "on": format_log_time(item.on)}
@@ -314,7 +340,7 @@ def _undo_restructuring(_entry: ProjectedEntry, item: Restructuring, rows: Rows)
             _restore_lineage(rows, change)
 
 
-def _restore_lineage(rows: Rows, undone: Row) -> None:
+def _restore_lineage(rows: BufferedRows, undone: Row) -> None:
     """Recompute a unit's end date, successors and predecessors after a restructuring, such as a merger, is withdrawn."""
     unit = undone["unit"]
     if undone["change"] in {"merged", "split", "dissolved"} and rows.where(
@@ -335,7 +361,7 @@ def _restore_lineage(rows: Rows, undone: Row) -> None:
 
 
 def _delete_membership(
-    entry: ProjectedEntry, item: u.MembershipStarted | u.MembershipEnded, rows: Rows
+    entry: ProjectedEntry, item: u.MembershipStarted | u.MembershipEnded, rows: BufferedRows
 ) -> Row:
     """Delete and return the unit's latest membership of the cluster."""
     latest = rows.where(memberships, authority=entry.subject, cluster=item.cluster, unit=item.unit)[
@@ -345,7 +371,7 @@ def _delete_membership(
     return latest
 
 
-def _reopen_membership(entry: ProjectedEntry, item: u.MembershipEnded, rows: Rows) -> None:
+def _reopen_membership(entry: ProjectedEntry, item: u.MembershipEnded, rows: BufferedRows) -> None:
     rows.put(memberships, **{**_delete_membership(entry, item, rows), "last_day": None})
 
 
@@ -357,7 +383,7 @@ UNITS.on_withdrawn(u.MembershipEnded)(_reopen_membership)
 
 
 def _put_unit_name(
-    entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, rows: Rows
+    entry: ProjectedEntry, data: u.UnitRegisteredV2 | u.UnitRenamedV2, rows: BufferedRows
 ) -> None:
     rows.put(
         unit_names,
@@ -371,7 +397,7 @@ def _put_unit_name(
     )
 
 
-def _add_predecessors(rows: Rows, heir: str, from_units: tuple[str, ...]) -> None:
+def _add_predecessors(rows: BufferedRows, heir: str, from_units: tuple[str, ...]) -> None:
     row = rows.get(units, heir)
     before = list(row["predecessors"] or []) if row else []
     rows.upsert(units, heir, predecessors=[*before, *from_units])
@@ -379,7 +405,7 @@ def _add_predecessors(rows: Rows, heir: str, from_units: tuple[str, ...]) -> Non
 
 def _put_unit_change(
     entry: ProjectedEntry,
-    rows: Rows,
+    rows: BufferedRows,
     unit: str,
     change: str,
     on: date,

@@ -11,7 +11,7 @@ from math import ceil
 from typing import TYPE_CHECKING, Any
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event
+from services.tools.auditing.chain import BilingualText, Explanation, add_triggering_event
 from services.tools.auditing.not_awarded import explain_no_award
 from services.tools.auditing.scoring import explain_ranking
 from services.tools.auditing.ties import find_tie_decision
@@ -23,14 +23,16 @@ if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
-def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
+def explain_award(facts: CycleEvents, chain: Explanation, unit: str, title: str) -> None:
     """
     Add to the explanation the log entries that show why a unit did or did not receive an award.
 
     The unit may have received the award, been refused it, or never been proposed for it. A proposal that has
     not been decided yet is reported as a proposal.
     """
-    proposal = facts.last(b.ProposalRecorded, lambda data: (data.unit, data.title) == (unit, title))
+    proposal = facts.last_of_type(
+        b.ProposalRecorded, lambda data: (data.unit, data.title) == (unit, title)
+    )
     decision = _latest_decision(facts, unit, title)
     if decision is None and (proposal is None or facts.has_lapsed(proposal)):
         explain_no_award(facts, chain, unit, title)
@@ -46,13 +48,13 @@ def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> No
             f"{unit}, {title}: {words.vi}", f"{unit}, {title}: {words.en}"
         )
         return
-    council = facts.before(decision.position).last(
+    council = facts.before_position(decision.position).last_of_type(
         b.CouncilVoted, lambda data: data.title == title and unit in data.votes
     )
     if council is not None:
-        chain.add(council, "Hội đồng biểu quyết", "the council voted")
+        chain.add_event(council, "Hội đồng biểu quyết", "the council voted")
         _explain_council_vote(facts, chain, council, unit)
-    chain.add(decision, "quyết định của cấp có thẩm quyền", "the authority's decision")
+    chain.add_event(decision, "quyết định của cấp có thẩm quyền", "the authority's decision")
     if isinstance(decision.data, b.AwardDecided):
         if council is None and _needs_council(facts, title):
             chain.add_finding(
@@ -62,14 +64,16 @@ def explain_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> No
     chain.concluded_by = decision.position
 
 
-def explain_eligibility(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
+def explain_eligibility(facts: CycleEvents, chain: Explanation, unit: str, title: str) -> None:
     """Add to the explanation the latest check of a unit's eligibility for an award, with the event behind each condition."""
-    determination = facts.last(b.EligibilityDeterminedV2, lambda data: data.title in (None, title))
-    if not chain.require(
+    determination = facts.last_of_type(
+        b.EligibilityDeterminedV2, lambda data: data.title in (None, title)
+    )
+    if not chain.add_required_event(
         determination, "xác định điều kiện xét", "the determination of eligibility"
     ):
         return
-    add_triggering_event(chain, determination, facts.by_hash(determination.event.cause))
+    add_triggering_event(chain, determination, facts.find_by_hash(determination.event.cause))
     row = next(
         (item for item in determination.data.rows if (item.unit, item.title) == (unit, title)), None
     )
@@ -85,8 +89,8 @@ def explain_eligibility(facts: CycleEvents, chain: Chain, unit: str, title: str)
             determination, f"{verdict[0]} {rule[0]}: {finding.fact}", f"{rule[1]}: {verdict[1]}"
         )
         if finding.event is not None:
-            basis = facts.before(determination.position).by_hash(finding.event)
-            chain.require(
+            basis = facts.before_position(determination.position).find_by_hash(finding.event)
+            chain.add_required_event(
                 basis,
                 f"căn cứ của điều kiện “{rule[0]}”",
                 f"basis of the rule “{rule[1]}”",
@@ -98,16 +102,16 @@ def explain_eligibility(facts: CycleEvents, chain: Chain, unit: str, title: str)
 
 
 def _explain_proposal(
-    facts: CycleEvents, chain: Chain, proposal: RecordedEvent[b.ProposalRecorded]
+    facts: CycleEvents, chain: Explanation, proposal: RecordedEvent[b.ProposalRecorded]
 ) -> None:
-    data, earlier = proposal.data, facts.before(proposal.position)
-    chain.add(proposal, "hội nghị đề nghị", "the cluster proposes")
-    add_triggering_event(chain, proposal, facts.by_hash(proposal.event.cause))
+    data, earlier = proposal.data, facts.before_position(proposal.position)
+    chain.add_event(proposal, "hội nghị đề nghị", "the cluster proposes")
+    add_triggering_event(chain, proposal, facts.find_by_hash(proposal.event.cause))
     explain_eligibility(earlier, chain, data.unit, data.title)
     explain_ranking(earlier, chain, unit=data.unit)
-    agreed = earlier.last(b.TitleAgreed, lambda event: event.ballot == data.ballot)
+    agreed = earlier.last_of_type(b.TitleAgreed, lambda event: event.ballot == data.ballot)
     if agreed is not None:
-        chain.add(agreed, "hội nghị thống nhất, không bỏ phiếu", "agreed without a ballot")
+        chain.add_event(agreed, "hội nghị thống nhất, không bỏ phiếu", "agreed without a ballot")
         return
     outcome = explain_ballot(earlier, chain, data.ballot)
     if outcome is not None:
@@ -122,15 +126,17 @@ def _explain_proposal(
 
 def _latest_decision(facts: CycleEvents, unit: str, title: str) -> RecordedEvent[Any] | None:
     decided: list[RecordedEvent[Any]] = [
-        *facts.all(b.AwardDecided, lambda data: (data.unit, data.award) == (unit, title)),
-        *facts.all(b.AwardRefused, lambda data: (data.unit, data.title) == (unit, title)),
-        *facts.all(b.AwardRevoked, lambda data: (data.unit, data.award) == (unit, title)),
-        *facts.all(b.AwardDowngraded, lambda data: (data.unit, data.award) == (unit, title)),
+        *facts.all_of_type(b.AwardDecided, lambda data: (data.unit, data.award) == (unit, title)),
+        *facts.all_of_type(b.AwardRefused, lambda data: (data.unit, data.title) == (unit, title)),
+        *facts.all_of_type(b.AwardRevoked, lambda data: (data.unit, data.award) == (unit, title)),
+        *facts.all_of_type(
+            b.AwardDowngraded, lambda data: (data.unit, data.award) == (unit, title)
+        ),
     ]
     return max(decided, key=lambda event: event.position, default=None)
 
 
-def _explain_dossier(facts: CycleEvents, chain: Chain, unit: str, *, needed: bool) -> None:
+def _explain_dossier(facts: CycleEvents, chain: Explanation, unit: str, *, needed: bool) -> None:
     steps: tuple[tuple[type[Any], str, str], ...] = (
         (b.DossierSubmitted, "gửi hồ sơ", "dossier sent"),
         (b.DossierReceived, "nhận hồ sơ, dấu bưu điện", "dossier received, postmark"),
@@ -139,9 +145,9 @@ def _explain_dossier(facts: CycleEvents, chain: Chain, unit: str, *, needed: boo
         (b.DossierAppraised, "thẩm định hồ sơ", "dossier appraised"),
     )
     for kind, vi, en in steps:
-        for event in facts.all(kind, lambda data: data.unit == unit):
-            chain.add(event, f"{vi}: {unit}", f"{en}: {unit}")
-    if needed and facts.last(b.DossierSubmitted, lambda data: data.unit == unit) is None:
+        for event in facts.all_of_type(kind, lambda data: data.unit == unit):
+            chain.add_event(event, f"{vi}: {unit}", f"{en}: {unit}")
+    if needed and facts.last_of_type(b.DossierSubmitted, lambda data: data.unit == unit) is None:
         chain.add_finding(None, f"thiếu: hồ sơ của {unit}", f"missing: the dossier of {unit}")
 
 
@@ -151,10 +157,10 @@ def _needs_council(facts: CycleEvents, title: str) -> bool:
 
 
 def _explain_council_vote(
-    facts: CycleEvents, chain: Chain, council_vote: RecordedEvent[b.CouncilVoted], unit: str
+    facts: CycleEvents, chain: Explanation, council_vote: RecordedEvent[b.CouncilVoted], unit: str
 ) -> None:
     rules = facts.regulation()
-    if not chain.require(rules, "quy định của năm", "the year's regulation"):
+    if not chain.add_required_event(rules, "quy định của năm", "the year's regulation"):
         return
     council, votes = rules.data.council, council_vote.data.votes[unit]
     needed = council.threshold.needed(council.members)
@@ -169,16 +175,16 @@ def _explain_council_vote(
 
 
 def _check_reward(
-    facts: CycleEvents, chain: Chain, decision: RecordedEvent[Any], title: str
+    facts: CycleEvents, chain: Explanation, decision: RecordedEvent[Any], title: str
 ) -> None:
     rules = facts.regulation()
     day = decision.data.decided_on
-    salaries = facts.before(decision.position).in_force(u.BaseSalarySet)
+    salaries = facts.before_position(decision.position).events_in_force(u.BaseSalarySet)
     salary = [event for event in salaries if event.data.valid_from <= day]
-    if not chain.require(rules, "quy định của năm", "the year's regulation"):
+    if not chain.add_required_event(rules, "quy định của năm", "the year's regulation"):
         return
     newest = max(salary, key=lambda event: event.data.valid_from, default=None)
-    if not chain.require(newest, "mức lương cơ sở", "the base salary"):
+    if not chain.add_required_event(newest, "mức lương cơ sở", "the base salary"):
         return
     award = next((candidate for candidate in rules.data.titles if candidate.code == title), None)
     if award is None:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections import Counter
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event
+from services.tools.auditing.chain import BilingualText, Explanation, add_triggering_event
 from services.tools.auditing.secret import explain_secret_ballot, secret_ballot_voters
 from services.tools.auditing.ties import explain_tie
 from thidua.contracts import ballots as b
@@ -28,68 +28,74 @@ _BASE_LABELS: Final = {
 
 
 def explain_ballot(
-    facts: CycleEvents, chain: Chain, ballot: str
+    facts: CycleEvents, chain: Explanation, ballot: str
 ) -> RecordedEvent[b.OutcomeDecided] | None:
     """Add a ballot's log entries to the explanation, and return the ballot's outcome, or ``None`` if it has no outcome."""
-    opened = facts.last(b.BallotOpened, lambda data: data.ballot == ballot)
-    if not chain.require(opened, f"mở phiếu {ballot}", f"opening of ballot {ballot}"):
+    opened = facts.last_of_type(b.BallotOpened, lambda data: data.ballot == ballot)
+    if not chain.add_required_event(opened, f"mở phiếu {ballot}", f"opening of ballot {ballot}"):
         return None
-    roll = facts.last(b.RollFrozen, lambda data: data.ballot == ballot)
-    chain.require(roll, "danh sách được biểu quyết, chốt khi mở", "the roll, frozen at opening")
+    roll = facts.last_of_type(b.RollFrozen, lambda data: data.ballot == ballot)
+    chain.add_required_event(
+        roll, "danh sách được biểu quyết, chốt khi mở", "the roll, frozen at opening"
+    )
     if opened.data.conference is not None:
-        _explain_conference(facts.before(opened.position), chain, opened.data.conference)
-    void = facts.last(b.BallotVoided, lambda data: data.ballot == ballot)
-    closed = facts.last(b.BallotClosed, lambda data: data.ballot == ballot)
+        _explain_conference(facts.before_position(opened.position), chain, opened.data.conference)
+    void = facts.last_of_type(b.BallotVoided, lambda data: data.ballot == ballot)
+    closed = facts.last_of_type(b.BallotClosed, lambda data: data.ballot == ballot)
     if closed is None:
         if void is not None:
-            chain.add(void, "phiếu bị hủy trước khi đóng", "the ballot was voided before closing")
+            chain.add_event(
+                void, "phiếu bị hủy trước khi đóng", "the ballot was voided before closing"
+            )
         else:
             chain.add_finding(
                 opened, "phiếu chưa đóng, chưa có kết quả", "still open, no outcome yet"
             )
         return None
-    chain.add(
+    chain.add_event(
         closed, "đóng phiếu: sau đây không phiếu nào được tính", "closed: later votes do not count"
     )
-    add_triggering_event(chain, closed, facts.by_hash(closed.event.cause))
-    tally = facts.last(b.TallyPublished, lambda data: data.ballot == ballot)
+    add_triggering_event(chain, closed, facts.find_by_hash(closed.event.cause))
+    tally = facts.last_of_type(b.TallyPublished, lambda data: data.ballot == ballot)
     if tally is None and opened.data.mode == "secret" and void is not None:
-        chain.add(void, "phiếu kín bị hủy, không mở phiếu nào", "void: no vote was decrypted")
+        chain.add_event(void, "phiếu kín bị hủy, không mở phiếu nào", "void: no vote was decrypted")
         return None
-    if not chain.require(tally, "số liệu kiểm phiếu", "the tally"):
+    if not chain.add_required_event(tally, "số liệu kiểm phiếu", "the tally"):
         return None
     if opened.data.mode == "secret":
         explain_secret_ballot(facts, chain, ballot, tally)
     else:
-        _check_tally(facts.before(closed.position), chain, opened.data, tally)
+        _check_tally(facts.before_position(closed.position), chain, opened.data, tally)
     if void is not None:
-        chain.add(void, "phiếu bị hủy: không có kết quả", "the ballot is void: no outcome")
+        chain.add_event(void, "phiếu bị hủy: không có kết quả", "the ballot is void: no outcome")
         return None
-    outcome = facts.last(b.OutcomeDecided, lambda data: data.ballot == ballot)
-    if not chain.require(outcome, "kết quả", "the outcome"):
+    outcome = facts.last_of_type(b.OutcomeDecided, lambda data: data.ballot == ballot)
+    if not chain.add_required_event(outcome, "kết quả", "the outcome"):
         return None
     _check_outcome(facts, chain, outcome, tally, roll)
     explain_tie(facts, chain, outcome)
     return outcome
 
 
-def _explain_conference(earlier: CycleEvents, chain: Chain, conference: str) -> None:
-    opened = earlier.last(b.ConferenceOpened, lambda data: data.conference == conference)
-    chain.require(opened, "khai mạc hội nghị", "the conference was opened")
-    attendance = earlier.last(b.AttendanceRecorded, lambda data: data.conference == conference)
+def _explain_conference(earlier: CycleEvents, chain: Explanation, conference: str) -> None:
+    opened = earlier.last_of_type(b.ConferenceOpened, lambda data: data.conference == conference)
+    chain.add_required_event(opened, "khai mạc hội nghị", "the conference was opened")
+    attendance = earlier.last_of_type(
+        b.AttendanceRecorded, lambda data: data.conference == conference
+    )
     if attendance is not None:
-        chain.add(attendance, "ai có mặt", "attendance")
+        chain.add_event(attendance, "ai có mặt", "attendance")
 
 
 def _check_tally(
     earlier: CycleEvents,
-    chain: Chain,
+    chain: Explanation,
     opened: b.BallotOpened,
     tally: RecordedEvent[b.TallyPublished],
 ) -> None:
     written = _written_opinions(earlier, chain, opened)
     slips: dict[str, b.Answers] | None
-    if vote := earlier.last(b.VoteRecorded, lambda data: data.ballot == opened.ballot):
+    if vote := earlier.last_of_type(b.VoteRecorded, lambda data: data.ballot == opened.ballot):
         slips = _explain_recorded_vote(chain, vote)
     elif opened.mode == "paper":
         slips = _find_signed_paper_count(earlier, chain, opened.ballot)
@@ -116,7 +122,7 @@ def _check_tally(
 
 
 def _explain_recorded_vote(
-    chain: Chain, recorded: RecordedEvent[b.VoteRecorded]
+    chain: Explanation, recorded: RecordedEvent[b.VoteRecorded]
 ) -> dict[str, b.Answers]:
     """Add a vote that was entered from its finished count to the explanation, and return that count."""
     data = recorded.data
@@ -125,7 +131,7 @@ def _explain_recorded_vote(
     else:
         cited = data.record or data.document
         vi, en = f"số phiếu theo biên bản kiểm phiếu {cited}", f"the counting record {cited}"
-    chain.add(
+    chain.add_event(
         recorded,
         f"{vi}, theo lời người ghi; sổ không có phiếu của từng đơn vị",
         f"{en}, as stated by whoever entered it; the log holds no individual votes",
@@ -140,30 +146,32 @@ def _explain_recorded_vote(
 
 
 def _written_opinions(
-    earlier: CycleEvents, chain: Chain, opened: b.BallotOpened
+    earlier: CycleEvents, chain: Explanation, opened: b.BallotOpened
 ) -> dict[str, b.Marks]:
     """Return the votes that units submitted in writing before the ballot box was opened, keyed by unit."""
-    box = earlier.last(b.BoxOpened, lambda data: data.ballot == opened.ballot)
-    in_time = earlier if box is None else earlier.before(box.position)
-    rules = earlier.last(u.RulebookAdoptedV3)
+    box = earlier.last_of_type(b.BoxOpened, lambda data: data.ballot == opened.ballot)
+    in_time = earlier if box is None else earlier.before_position(box.position)
+    rules = earlier.last_of_type(u.RulebookAdoptedV3)
     if rules is None or not rules.data.voting.written_opinions:
         return {}
     opinions: dict[str, b.Marks] = {}
-    for event in in_time.all(b.WrittenOpinionReceived, lambda data: data.ballot == opened.ballot):
-        chain.add(event, f"ý kiến bằng văn bản của {event.data.member}", "a written opinion")
+    for event in in_time.all_of_type(
+        b.WrittenOpinionReceived, lambda data: data.ballot == opened.ballot
+    ):
+        chain.add_event(event, f"ý kiến bằng văn bản của {event.data.member}", "a written opinion")
         opinions[event.data.member] = event.data.marks
     return opinions
 
 
-def _effective_votes(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[str, b.Marks]:
+def _effective_votes(earlier: CycleEvents, chain: Explanation, ballot: str) -> dict[str, b.Marks]:
     """
     Return the votes that count, keyed by unit.
 
     If a unit voted more than once, the ``repeat`` setting of the ballot's question decides which vote counts.
     A vote that a unit signed itself overrides a vote that someone else recorded for it in a show of hands.
     """
-    rules = earlier.last(u.RulebookAdoptedV3)
-    opened = earlier.last(b.BallotOpened, lambda data: data.ballot == ballot)
+    rules = earlier.last_of_type(u.RulebookAdoptedV3)
+    opened = earlier.last_of_type(b.BallotOpened, lambda data: data.ballot == ballot)
     questions = rules.data.voting.questions if rules is not None else ()
     about = opened.data.about if opened is not None else ""
     first = any(question.repeat == "first" for question in questions if question.about == about)
@@ -174,17 +182,17 @@ def _effective_votes(earlier: CycleEvents, chain: Chain, ballot: str) -> dict[st
         if unit is None or getattr(data, "ballot", None) != ballot:
             continue
         if isinstance(data, b.VoteCast | b.VoteCorrected):
-            chain.add(event, f"phiếu của {unit}", f"vote of {unit}")
+            chain.add_event(event, f"phiếu của {unit}", f"vote of {unit}")
             if isinstance(data, b.VoteCorrected) or unit not in votes or not first:
                 votes[unit] = data.marks
         elif isinstance(data, b.HandsRecorded):
-            chain.add(event, f"biểu quyết giơ tay do {unit} ghi", f"hands recorded by {unit}")
+            chain.add_event(event, f"biểu quyết giơ tay do {unit} ghi", f"hands recorded by {unit}")
             hands = data.votes()
     return hands | votes
 
 
 def _find_signed_paper_count(
-    earlier: CycleEvents, chain: Chain, ballot: str
+    earlier: CycleEvents, chain: Explanation, ballot: str
 ) -> dict[str, b.Answers] | None:
     """Return the paper ballot count that the counting board signed, or ``None`` if there is none."""
     for kind, vi, en in (
@@ -193,8 +201,8 @@ def _find_signed_paper_count(
         (b.BoxOpened, "mở hòm phiếu", "the box was opened"),
     ):
         if (step := _last_box_event(earlier, kind, ballot)) is not None:
-            chain.add(step, vi, en)
-    signed = earlier.all(b.CountSigned, lambda data: data.ballot == ballot)
+            chain.add_event(step, vi, en)
+    signed = earlier.all_of_type(b.CountSigned, lambda data: data.ballot == ballot)
     if not signed:
         chain.add_finding(
             None, "thiếu: chữ ký của ban kiểm phiếu", "missing: signatures of the board"
@@ -202,10 +210,10 @@ def _find_signed_paper_count(
         return None
     number = signed[-1].data.count
     for signature in signed:
-        chain.add(signature, "chữ ký ban kiểm phiếu", "signature of the board")
-    counts = earlier.all(b.CountRecorded, lambda data: data.ballot == ballot)
+        chain.add_event(signature, "chữ ký ban kiểm phiếu", "signature of the board")
+    counts = earlier.all_of_type(b.CountRecorded, lambda data: data.ballot == ballot)
     for count in counts:
-        chain.add(count, f"lần kiểm {count.data.count}", f"count {count.data.count}")
+        chain.add_event(count, f"lần kiểm {count.data.count}", f"count {count.data.count}")
     signed_counts = [count for count in counts if count.data.count == number]
     if not signed_counts:
         chain.add_finding(
@@ -225,11 +233,11 @@ def _find_signed_paper_count(
 def _last_box_event(
     earlier: CycleEvents, kind: type[b.SlipsIssued | b.BoxSealed | b.BoxOpened], ballot: str
 ) -> RecordedEvent[Any] | None:
-    return earlier.last(kind, lambda data: data.ballot == ballot)
+    return earlier.last_of_type(kind, lambda data: data.ballot == ballot)
 
 
 def _count_participants(
-    facts: CycleEvents, opened: b.BallotOpened, roll: b.RollFrozen, chain: Chain
+    facts: CycleEvents, opened: b.BallotOpened, roll: b.RollFrozen, chain: Explanation
 ) -> int:
     """
     Count the units that took part in a ballot.
@@ -239,11 +247,13 @@ def _count_participants(
     members = set(roll.roll)
     if opened.conference is None:
         return len(members)
-    attendance = facts.last(b.AttendanceRecorded, lambda data: data.conference == opened.conference)
+    attendance = facts.last_of_type(
+        b.AttendanceRecorded, lambda data: data.conference == opened.conference
+    )
     listed = (
         {*attendance.data.present, *attendance.data.remote} if attendance is not None else set()
     )
-    slips = facts.last(b.SlipsIssued, lambda data: data.ballot == opened.ballot)
+    slips = facts.last_of_type(b.SlipsIssued, lambda data: data.ballot == opened.ballot)
     voted = {
         *_effective_votes(facts, chain, opened.ballot),
         *_written_opinions(facts, chain, opened),
@@ -254,18 +264,20 @@ def _count_participants(
 
 def _check_outcome(
     facts: CycleEvents,
-    chain: Chain,
+    chain: Explanation,
     outcome: RecordedEvent[b.OutcomeDecided],
     tally: RecordedEvent[b.TallyPublished],
     roll: RecordedEvent[b.RollFrozen] | None,
 ) -> None:
     data = outcome.data
-    chain.add(outcome, "kết quả theo quy tắc đã chốt", "the outcome under the frozen rules")
-    add_triggering_event(chain, outcome, facts.by_hash(outcome.event.cause))
-    rules = facts.before(outcome.position).last(
+    chain.add_event(outcome, "kết quả theo quy tắc đã chốt", "the outcome under the frozen rules")
+    add_triggering_event(chain, outcome, facts.find_by_hash(outcome.event.cause))
+    rules = facts.before_position(outcome.position).last_of_type(
         u.RulebookAdoptedV3, lambda item: item.version == data.rulebook
     )
-    if chain.require(rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"):
+    if chain.add_required_event(
+        rules, f"quy chế bản {data.rulebook}", f"rulebook version {data.rulebook}"
+    ):
         questions = [item for item in rules.data.voting.questions if item.about == data.about]
         if questions:
             rule = BilingualText("ngưỡng theo quy chế", "the rulebook's threshold")
@@ -278,8 +290,8 @@ def _check_outcome(
         members = BilingualText("số được biểu quyết", "on the roll")
         chain.check_equal(outcome, members, len(roll.data.roll), data.members)
         chain.check_equal(outcome, BilingualText("túc số", "quorum"), roll.data.quorum, data.quorum)
-        closed = facts.before(tally.position)
-        opened = closed.last(b.BallotOpened, lambda item: item.ballot == data.ballot)
+        closed = facts.before_position(tally.position)
+        opened = closed.last_of_type(b.BallotOpened, lambda item: item.ballot == data.ballot)
         present = (
             _count_participants(closed, opened.data, roll.data, chain) if opened is not None else 0
         )
@@ -312,7 +324,7 @@ def _check_outcome(
 
 def _check_winners(
     facts: CycleEvents,
-    chain: Chain,
+    chain: Explanation,
     outcome: RecordedEvent[b.OutcomeDecided],
     votes: dict[str, int],
 ) -> None:
@@ -346,7 +358,7 @@ def _is_tie_round(facts: CycleEvents, ballot: str) -> bool:
 
     In such a ballot, the nominees with the most votes win without having to reach a minimum number of votes.
     """
-    opened = facts.last(b.BallotOpened, lambda data: data.ballot == ballot)
+    opened = facts.last_of_type(b.BallotOpened, lambda data: data.ballot == ballot)
     previous = opened.data.previous if opened is not None else None
-    ordered = facts.last(b.RevoteOrdered, lambda data: data.ballot == previous)
+    ordered = facts.last_of_type(b.RevoteOrdered, lambda data: data.ballot == previous)
     return ordered is not None and ordered.data.reason == "tie"

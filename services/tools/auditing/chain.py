@@ -29,7 +29,7 @@ NO_TEXT: Final = BilingualText("", "")
 
 
 @dataclass(slots=True)
-class Link:
+class ExplanationEntry:
     """
     One log entry in the explanation of a result, with the reasons why it matters and the figures computed from it.
 
@@ -56,7 +56,7 @@ class Finding:
 
 
 @dataclass(slots=True)
-class Chain:
+class Explanation:
     """
     The explanation of a result: its conclusion, the log entries it depends on, and any inconsistencies.
 
@@ -67,15 +67,16 @@ class Chain:
     result: str
     conclusion: BilingualText = NO_TEXT
     concluded_by: int | None = None
-    links: dict[int, Link] = field(default_factory=dict)
+    links: dict[int, ExplanationEntry] = field(default_factory=dict)
     findings: list[Finding] = field(default_factory=list)
     outdated: list[Finding] = field(default_factory=list)
     """The results in the chain whose basis has changed since. They do not make the chain incomplete."""
 
-    def add(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> Link:
+    def add_event(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> ExplanationEntry:
         """Add an event to the explanation, with the reason why it matters in Vietnamese and English."""
         link = self.links.setdefault(
-            recorded_event.position, Link(recorded_event.position, recorded_event.event.hash)
+            recorded_event.position,
+            ExplanationEntry(recorded_event.position, recorded_event.event.hash),
         )
         if (why := BilingualText(vi, en)) not in link.why:
             link.why.append(why)
@@ -91,18 +92,18 @@ class Chain:
             Finding(recorded_event.position if recorded_event else None, BilingualText(vi, en))
         )
 
-    def add_outdated(self, position: int, vi: str, en: str) -> None:
+    def add_outdated_result(self, position: int, vi: str, en: str) -> None:
         """Note in the explanation that the result at the given log position is outdated, because its inputs have changed."""
         self.outdated.append(Finding(position, BilingualText(vi, en)))
 
-    def require(
+    def add_required_event(
         self, recorded_event: RecordedEvent[D] | None, vi: str, en: str
     ) -> TypeGuard[RecordedEvent[D]]:
         """Add a required event to the explanation and return true. If it is missing, record the problem and return false."""
         if recorded_event is None:
             self.add_finding(None, f"thiếu: {vi}", f"missing: {en}")
             return False
-        self.add(recorded_event, vi, en)
+        self.add_event(recorded_event, vi, en)
         return True
 
     def check_equal(
@@ -149,11 +150,11 @@ class Chain:
 
 
 def add_triggering_event(
-    chain: Chain, recorded_event: RecordedEvent[Any], cause: RecordedEvent[EventData] | None
+    chain: Explanation, recorded_event: RecordedEvent[Any], cause: RecordedEvent[EventData] | None
 ) -> None:
     """Add to the explanation whatever triggered a service-generated event: an earlier event or a deadline."""
     if recorded_event.event.cause:
-        chain.require(
+        chain.add_required_event(
             cause,
             f"dẫn đến mục {recorded_event.position}, theo lời sự kiện đó",
             f"entry {recorded_event.position} names this as its cause",
@@ -166,7 +167,7 @@ def add_triggering_event(
         )
 
 
-def points_text(value: Decimal, *, english: bool = False) -> str:
+def format_points_text(value: Decimal, *, english: bool = False) -> str:
     """Format points with a decimal comma, or with a decimal point if *english* is true."""
     plain = format_points(value)
     return plain if english else plain.replace(".", ",")

@@ -17,20 +17,20 @@ from typing import TYPE_CHECKING, Annotated, Any
 import typer
 from redis.exceptions import RedisError
 
-from services.reporting.fingerprint import fingerprints_of_snapshot, versions
+from services.reporting.fingerprint import fingerprints_of_snapshot, projection_versions
 from services.reporting.projections.timeline import find_timeline_entry
 from services.tools.auditing import output
 from services.tools.auditing.dossiers import write_dossiers
-from services.tools.auditing.duties import compute_duties, format_duties
+from services.tools.auditing.duties import compute_task_list, format_task_list
 from services.tools.auditing.explaining import RESULTS, NoSuchResultError, explain
 from services.tools.auditing.exporting import DEFAULT_FORMATS, export
 from services.tools.auditing.minutes import (
     format_minutes,
     generate_minutes,
-    minutes_document,
-    write_paper,
+    minutes_to_json_dict,
+    write_document,
 )
-from services.tools.auditing.papers import write_papers
+from services.tools.auditing.papers import write_documents
 from services.tools.auditing.replaying import (
     changed_rows_between,
     find_read_model,
@@ -138,19 +138,23 @@ def replay(
         archive, entries, position = _open_log(folder, policy, redis, at)
         checkpoint_id = archive.checkpoint.short if archive else None
 
-        def pages(after: int, limit: int) -> list[tuple[int, bytes]]:
+        def read_page(after: int, limit: int) -> list[tuple[int, bytes]]:
             return archive.pages(after, limit) if archive else entries[after : after + limit]
 
-        with replay_read_models(pages, position) as read:
+        with replay_read_models(read_page, position) as read:
             fingerprints = fingerprints_of_snapshot(read)
             published = published_fingerprints(archive, position) if archive else None
-            compared = compare_prints(published, fingerprints, versions()) if published else None
+            compared = (
+                compare_prints(published, fingerprints, projection_versions())
+                if published
+                else None
+            )
             document = {
                 "schema_version": 1,
                 "position": position,
                 "checkpoint": archive.checkpoint.note if archive else None,
                 "fingerprints": fingerprints,
-                "versions": versions(),
+                "versions": projection_versions(),
                 "published": dict(published.prints) if published else None,
                 "published_versions": dict(published.versions) if published else None,
             }
@@ -208,7 +212,9 @@ def diff(
                         "model": item.model,
                         "table": item.table,
                         "key": list(item.key),
-                        "columns": {name: list(pair) for name, pair in item.columns.items()},
+                        "columns": {
+                            name: list(pair) for name, pair in item.changed_columns.items()
+                        },
                     }
                     for item in row_changes
                 ],
@@ -236,7 +242,7 @@ def explain_result(
         archive = _open_archive(folder, policy)
         chain = explain(archive, result, archive.position(at))
     document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
-    _print_result(document, output.format_chain(chain, archive.checkpoint), as_json=as_json)
+    _print_result(document, output.format_explanation(chain, archive.checkpoint), as_json=as_json)
     if chain.findings:
         raise typer.Exit(EXIT_FAILS)
 
@@ -260,7 +266,7 @@ def duties(
         moment = None if at == NEWEST or Path(at).is_file() else read_moment(at)
         requested_time = moment if isinstance(moment, datetime) else None
         now = WallClock().now() if at == NEWEST else None
-        task_list = compute_duties(
+        task_list = compute_task_list(
             archive.entries(0, position) if archive else entries[:position],
             source,
             requested_time,
@@ -268,7 +274,7 @@ def duties(
         )
     _print_result(
         {**task_list.to_json_dict(), "position": position},
-        format_duties(task_list),
+        format_task_list(task_list),
         as_json=as_json,
     )
 
@@ -315,8 +321,8 @@ def minutes(
         archive = _open_archive(folder, policy)
         generated = generate_minutes(archive, cycle, ballot, archive.position(at))
         if docx is not None:
-            write_paper(docx, generated.paper)
-    document = {**minutes_document(generated.minutes), "checkpoint": archive.checkpoint.note}
+            write_document(docx, generated.paper)
+    document = {**minutes_to_json_dict(generated.minutes), "checkpoint": archive.checkpoint.note}
     text = format_minutes(generated.minutes)
     if docx is not None:
         digest = sha256(generated.paper).hexdigest()
@@ -351,7 +357,7 @@ def paper(
         position = archive.position(at)
         document: dict[str, Any] = {"schema_version": 1}
         if evidence is None:
-            written = [str(path) for path in write_papers(archive, cycle, kind, position, into)]
+            written = [str(path) for path in write_documents(archive, cycle, kind, position, into)]
             text = "\n".join(written)
         else:
             dossiers = write_dossiers(archive, cycle, position, evidence, into)

@@ -13,7 +13,7 @@ from thidua.words.codes import WORDS
 
 if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
-    from services.tools.auditing.chain import Chain
+    from services.tools.auditing.chain import Explanation
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
     from thidua.contracts import EventData
 
@@ -27,7 +27,7 @@ _SERVICES_BY_RESULT: Final = {
 
 
 def explain_corrections(
-    facts: CycleEvents, chain: Chain, kind: str, unit: str | None, title: str | None
+    facts: CycleEvents, chain: Explanation, kind: str, unit: str | None, title: str | None
 ) -> None:
     """
     Add to the explanation every correction and withdrawal that affects a result.
@@ -73,19 +73,19 @@ def explain_corrections(
         else:
             change, reason = "corrected", remedy.event.correction or ""
         does, done = WORDS["replaces"][change], WORDS["replaced"][change]
-        chain.add(
+        chain.add_event(
             remedy,
             f"{author} {does.vi} mục {original.position}, lý do: {reason}",
             f"{author} {does.en} entry {original.position}, reason: {reason}",
         )
-        chain.add(
+        chain.add_event(
             original,
             f"không còn hiệu lực: {done.vi} mục {remedy.position}",
             f"no longer in force: {done.en} entry {remedy.position}",
         )
 
 
-def flag_outdated(read: ReadSnapshot, facts: CycleEvents, chain: Chain) -> None:
+def flag_outdated(read: ReadSnapshot, facts: CycleEvents, chain: Explanation) -> None:
     """
     Mark the outdated results in an explanation.
 
@@ -99,8 +99,8 @@ def flag_outdated(read: ReadSnapshot, facts: CycleEvents, chain: Chain) -> None:
                 WORDS["outdated cause"][result.cause],
             )
             name = "".join(f" {part}" for part in (result.name, result.unit) if part)
-            chain.add(by_position[result.since], cause.vi, cause.en)
-            chain.add_outdated(
+            chain.add_event(by_position[result.since], cause.vi, cause.en)
+            chain.add_outdated_result(
                 result.position,
                 f"{what.vi}{name}: {cause.vi} (mục {result.since})",
                 f"{what.en}{name}: {cause.en} (entry {result.since})",

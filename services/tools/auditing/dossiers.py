@@ -7,10 +7,14 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.dossier import MAX_DOSSIER_BYTES, build_dossier, common_drafts
-from services.portal.documents.provenance import provenance_at
-from services.reporting.projections.awards import awards_of
-from services.tools.auditing.minutes import write_paper
+from services.portal.documents.dossier import (
+    MAX_DOSSIER_BYTES,
+    build_dossier,
+    render_cluster_wide_drafts,
+)
+from services.portal.documents.provenance import provenance_at_position
+from services.reporting.projections.awards import read_awards
+from services.tools.auditing.minutes import write_document
 from services.tools.auditing.replaying import replay_read_models
 from thidua.client.evidence import sha256_of
 from thidua.errors import RejectError
@@ -76,15 +80,17 @@ def write_dossiers(
     """Write the dossier of every proposed unit as a new file."""
     boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
     origin = archive.checkpoint.origin
-    footer = provenance_at(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    footer = provenance_at_position(
+        archive.files, origin, position, sandbox=origin.startswith("sandbox/")
+    )
     folder, written = EvidenceFolder(evidence), []
     with replay_read_models(archive.pages, position) as read:
-        units = dict.fromkeys(row.unit for row in awards_of(read, cycle).rows)
-        common = common_drafts(read, boxes, cycle, footer) if units else []
+        units = dict.fromkeys(row.unit for row in read_awards(read, cycle).rows)
+        common = render_cluster_wide_drafts(read, boxes, cycle, footer) if units else []
         for unit in units:
             dossier = build_dossier(read, boxes, cycle, unit, footer, common)
             if dossier is not None:
                 path = into / dossier.name
-                write_paper(path, dossier.archive(folder.read_files(unit, dossier.attached)))
+                write_document(path, dossier.to_zip(folder.read_files(unit, dossier.attached)))
                 written.append(GeneratedDossier(path, unit, dossier.missing))
     return written

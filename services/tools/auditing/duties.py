@@ -34,7 +34,7 @@ class UnknownSourceError(RejectError):
 
 
 @dataclass(frozen=True, slots=True)
-class Duties:
+class TaskList:
     """
     The tasks that a unit or an authority must do, and the optional actions that it may take, at one point in time.
 
@@ -62,12 +62,12 @@ class Duties:
         }
 
 
-def compute_duties(
+def compute_task_list(
     entries: Iterable[tuple[int, bytes]],
     code: str,
     requested_time: datetime | None,
     now: datetime | None,
-) -> Duties:
+) -> TaskList:
     """
     Replay log entries, and return the tasks and available actions of a unit or an authority.
 
@@ -90,7 +90,7 @@ def compute_duties(
         raise UnknownSourceError(code)
     offers = everything(folds, source, at)
     terms = {item.subject: _terms_for_subject(folds[0], item.subject) for item in offers}
-    return Duties(source, at, offers, terms)
+    return TaskList(source, at, offers, terms)
 
 
 def _terms_for_subject(fold: Folded[Any], subject: str) -> Terms:
@@ -98,7 +98,7 @@ def _terms_for_subject(fold: Folded[Any], subject: str) -> Terms:
     return fold.registry(authority).terms(cycle[0], int(cycle[1])) if cycle else CLUSTER
 
 
-def format_duties(duties: Duties) -> str:
+def format_task_list(duties: TaskList) -> str:
     """Format the tasks and the available actions as two lists with one line per item."""
     lines = [f"{duties.source} · {display_moment(duties.at)}"]
     for owed, title in ((True, "PHẢI LÀM / required"), (False, "CÓ THỂ LÀM / available")):
@@ -107,7 +107,7 @@ def format_duties(duties: Duties) -> str:
     return "\n".join(lines)
 
 
-def _format_action(offer: Offer, duties: Duties) -> str:
+def _format_action(offer: Offer, duties: TaskList) -> str:
     vi, en = (event_name(offer.data.TYPE, language) for language in ("vi", "en"))
     vi = duties.terms[offer.subject].say(vi)
     known = [str(value) for _, value in _known_fields(offer) if isinstance(value, str | int)]

@@ -6,11 +6,11 @@ import base64
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.projections.records import Record, open_disputes
-from services.reporting.projections.timeline import timeline_entries_at
+from services.reporting.projections.timeline import timeline_entries_at_positions
 from services.tools.auditing.awarding import explain_award
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import BilingualText, Chain
-from services.tools.auditing.classing import explain_classes
+from services.tools.auditing.chain import BilingualText, Explanation
+from services.tools.auditing.classing import explain_performance_classes
 from services.tools.auditing.corrections import explain_corrections, flag_outdated
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge, explain_unit
@@ -43,7 +43,7 @@ class NoSuchResultError(RejectError):
         super().__init__(f"{given}: cần / expected: {RESULTS}")
 
 
-def explain(archive: HeldFolder, words: list[str], position: int | None = None) -> Chain:
+def explain(archive: HeldFolder, words: list[str], position: int | None = None) -> Explanation:
     """
     Explain a result by listing the log entries that it depends on, up to the given log position.
 
@@ -52,15 +52,15 @@ def explain(archive: HeldFolder, words: list[str], position: int | None = None) 
     result.
     """
     until = archive.size if position is None else position
-    chain = Chain(" ".join(words))
+    chain = Explanation(" ".join(words))
     facts = collect_cycle_events(archive.entries(0, until), words[1] if len(words) > 1 else "")
     match words:
         case ["award", _, unit, title]:
             explain_award(facts, chain, unit, title)
         case ["ranking", _, *unit] if len(unit) <= 1:
-            _conclude_ranking(facts, chain, *unit)
+            _set_ranking_conclusion(facts, chain, *unit)
         case ["ballot", _, ballot]:
-            _conclude_ballot(facts, chain, ballot)
+            _set_ballot_conclusion(facts, chain, ballot)
         case ["pledge", _]:
             explain_pledge(facts, chain)
         case ["unit", _, unit]:
@@ -70,31 +70,36 @@ def explain(archive: HeldFolder, words: list[str], position: int | None = None) 
     kind, _, *about = words
     unit_code = about[0] if about and kind != "ballot" else None
     explain_corrections(facts, chain, kind, unit_code, about[1] if kind == "award" else None)
-    _annotate_links(archive, chain, facts, until)
+    _annotate_entries(archive, chain, facts, until)
     return chain
 
 
-def _conclude_ranking(facts: CycleEvents, chain: Chain, unit: str | None = None) -> None:
+def _set_ranking_conclusion(
+    facts: CycleEvents, chain: Explanation, unit: str | None = None
+) -> None:
     ranking = explain_ranking(facts, chain, unit=unit)
     if ranking is not None:
         rows = [row for row in ranking.data.rows if unit in (None, row.unit)]
-        classes = {unit: f" ({name})" for unit, name in explain_classes(facts, chain, rows).items()}
+        classes = {
+            unit: f" ({name})"
+            for unit, name in explain_performance_classes(facts, chain, rows).items()
+        }
         listed = "; ".join(
             f"{row.rank}. {row.unit} {row.total}{classes.get(row.unit, '')}" for row in rows
         )
         chain.conclusion = BilingualText(f"xếp hạng: {listed}", f"ranking: {listed}")
-        if facts.last(u.ScoringClosed) is None:
-            chain.add_outdated(
+        if facts.last_of_type(u.ScoringClosed) is None:
+            chain.add_outdated_result(
                 ranking.position,
                 "việc chấm điểm đã được mở lại, chưa có bảng xếp hạng mới",
                 "scoring was reopened, and there is no new ranking yet",
             )
 
 
-def _conclude_ballot(facts: CycleEvents, chain: Chain, ballot: str) -> None:
-    annulment = facts.annulment(ballot)
+def _set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) -> None:
+    annulment = facts.find_ballot_annulment(ballot)
     outcome = explain_ballot(
-        facts if annulment is None else facts.before(annulment.position), chain, ballot
+        facts if annulment is None else facts.before_position(annulment.position), chain, ballot
     )
     if annulment is not None:
         chain.conclusion = BilingualText(
@@ -105,25 +110,29 @@ def _conclude_ballot(facts: CycleEvents, chain: Chain, ballot: str) -> None:
         chain.conclusion = ballot_conclusion(facts, outcome.data)
 
 
-def _annotate_links(archive: HeldFolder, chain: Chain, facts: CycleEvents, until: int) -> None:
+def _annotate_entries(
+    archive: HeldFolder, chain: Explanation, facts: CycleEvents, until: int
+) -> None:
     """Add to each entry of an explanation its description, signer and Merkle inclusion proof, and verify its signature."""
     by_position = {recorded.position: recorded for recorded in facts.history}
     keys = keys_of(archive.folder, archive.size)
     with replay_read_models(archive.pages, until) as read:
         flag_outdated(read, facts, chain)
         for record in open_disputes(read, facts.cycle):
-            chain.add_outdated(
+            chain.add_outdated_result(
                 record.position,
                 f"{record.unit} kiến nghị về nội dung nhập thay ở mục {record.position}, chưa được trả lời",
                 f"{record.unit} disputes the record at entry {record.position}, and has no answer yet",
             )
-        sentences = timeline_entries_at(read, [link.position for link in chain.links.values()])
+        sentences = timeline_entries_at_positions(
+            read, [link.position for link in chain.links.values()]
+        )
         for link in chain.links.values():
             recorded = by_position[link.position]
             if (sentence := sentences.get(link.position)) is not None:
                 link.sentence = BilingualText(sentence.vi, sentence.en)
                 if sentence.record is not None:
-                    link.figures.append(_provenance(sentence.record))
+                    link.figures.append(_describe_paper_source(sentence.record))
             link.rx, link.signer = format_instant(recorded.event.rx), recorded.event.kid
             if link.position == chain.concluded_by:
                 chain.conclusion = link.sentence
@@ -137,7 +146,7 @@ def _annotate_links(archive: HeldFolder, chain: Chain, facts: CycleEvents, until
                 )
 
 
-def _provenance(record: Record) -> BilingualText:
+def _describe_paper_source(record: Record) -> BilingualText:
     """Describe the source of an event that was recorded from paper, and what its signature does not prove."""
     vi, en = f"văn bản gốc: {record.document}", f"source document: {record.document}"
     if record.unit:

@@ -6,9 +6,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar, cast
 
-from services.reporting.projections.corrections import TRACKED, is_self_superseding, item_name
+from services.reporting.projections.corrections import (
+    TRACKED,
+    recorded_item_key,
+    replaces_earlier_event_of_same_type,
+)
 from thidua.contracts import ballots as b
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.units import DatedName, RegulationIssuedV3, UnitReferenced, UnitRegisteredV2
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.log_index import recorded_event
@@ -50,15 +54,15 @@ class CycleEvents:
         pairs = []
         for recorded in self.history:
             is_withdrawal = isinstance(data := recorded.data, Withdrawal)
-            item = withdrawn(data) if isinstance(data, Withdrawal) else data
+            item = withdrawn_event_data(data) if isinstance(data, Withdrawal) else data
             if item is None or type(item) not in TRACKED:
                 continue
-            earlier = versions.setdefault((recorded.event.subject, item_name(item)), [])
+            earlier = versions.setdefault((recorded.event.subject, recorded_item_key(item)), [])
             if earlier and (is_withdrawal or recorded.event.correction is not None):
                 pairs.append((earlier.pop(), recorded))
             if not is_withdrawal:
                 earlier.append(recorded)
-            elif is_self_superseding(type(item)):
+            elif replaces_earlier_event_of_same_type(type(item)):
                 # A superseded version does not come back into force.
                 pairs += [(version, recorded) for version in earlier]
                 earlier.clear()
@@ -70,7 +74,7 @@ class CycleEvents:
         replaced = {original.position for original, _ in self.replacements}
         return [recorded for recorded in self.history if recorded.position not in replaced]
 
-    def all(
+    def all_of_type(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
     ) -> list[RecordedEvent[D]]:
         """Return, in log order, every event of the given type whose data satisfies the predicate *where*."""
@@ -80,11 +84,11 @@ class CycleEvents:
             if isinstance(recorded.data, kind) and where(recorded.data)
         ]
 
-    def last(
+    def last_of_type(
         self, kind: type[D], where: Callable[[D], bool] = lambda _: True
     ) -> RecordedEvent[D] | None:
         """Return the last event of the given type whose data satisfies the predicate *where*, or ``None`` if none does."""
-        matches = self.all(kind, where)
+        matches = self.all_of_type(kind, where)
         return matches[-1] if matches else None
 
     def regulation(self) -> RecordedEvent[RegulationIssuedV3] | None:
@@ -95,7 +99,7 @@ class CycleEvents:
         """
         _, cluster, year = self.cycle.split("/")
         of_year = [
-            item for item in self.in_force(RegulationIssuedV3) if item.data.year == int(year)
+            item for item in self.events_in_force(RegulationIssuedV3) if item.data.year == int(year)
         ]
         own = (item for item in of_year if cluster in item.data.clusters)
         general = (item for item in of_year if item.data.group is None)
@@ -103,28 +107,32 @@ class CycleEvents:
 
     def unit_name(self, unit: str) -> UnitRegisteredV2 | DatedName | None:
         """Return the names of a unit of this authority or of another, or ``None`` if the registry does not have it."""
-        if registered := self.last(UnitRegisteredV2, lambda data: data.unit == unit):
+        if registered := self.last_of_type(UnitRegisteredV2, lambda data: data.unit == unit):
             return registered.data
-        referenced = self.last(UnitReferenced, lambda data: data.unit == unit)
+        referenced = self.last_of_type(UnitReferenced, lambda data: data.unit == unit)
         return None if referenced is None else referenced.data.names[-1]
 
-    def by_hash(self, event_hash: str | None) -> RecordedEvent[EventData] | None:
+    def find_by_hash(self, event_hash: str | None) -> RecordedEvent[EventData] | None:
         """Return the event with the given hash, or ``None``."""
         return next(
             (recorded for recorded in self.history if recorded.event.hash == event_hash), None
         )
 
-    def in_force(self, kind: type[D]) -> list[RecordedEvent[D]]:
+    def events_in_force(self, kind: type[D]) -> list[RecordedEvent[D]]:
         """
         Return the events of the given type that are still in force.
 
         If several events describe the same item, only the latest is returned. Withdrawn items are left out.
         """
-        return list({item_name(recorded.data): recorded for recorded in self.all(kind)}.values())
+        return list(
+            {
+                recorded_item_key(recorded.data): recorded for recorded in self.all_of_type(kind)
+            }.values()
+        )
 
-    def annulment(self, ballot: str) -> RecordedEvent[EventData] | None:
+    def find_ballot_annulment(self, ballot: str) -> RecordedEvent[EventData] | None:
         """Return the withdrawal of a ballot, or ``None`` if the ballot is in force."""
-        if self.last(b.BallotOpened, lambda data: data.ballot == ballot) is not None:
+        if self.last_of_type(b.BallotOpened, lambda data: data.ballot == ballot) is not None:
             return None
         withdrawals = (
             remedy
@@ -150,7 +158,7 @@ class CycleEvents:
             for original, remedy in self.replacements
         )
 
-    def before(self, position: int) -> CycleEvents:
+    def before_position(self, position: int) -> CycleEvents:
         """Return the events that precede *position* in the log."""
         return CycleEvents(
             self.cycle, [recorded for recorded in self.history if recorded.position < position]

@@ -11,11 +11,11 @@ from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Any
 
 from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.counting_minutes import CountingMinutes, counting_minutes
+from services.portal.documents.counting_minutes import CountingMinutes, build_counting_minutes
 from services.portal.documents.papers import DOCUMENT_KINDS, build_document
-from services.portal.documents.provenance import provenance_at
+from services.portal.documents.provenance import provenance_at_position
 from services.portal.documents.word import to_word
-from services.reporting.projections.cycles import cycle_of
+from services.reporting.projections.cycles import find_cycle
 from services.tools.auditing.replaying import replay_read_models
 from thidua.errors import RejectError
 from thidua.words.codes import in_both
@@ -62,18 +62,20 @@ def generate_minutes(
     """Generate a ballot's counting minutes as of *position*; raise :class:`NoMinutesError` if it has no outcome."""
     with replay_read_models(archive.pages, position) as read:
         boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
-        cycle_exists = cycle_of(read, cycle) is not None
-        minutes = counting_minutes(read, boxes, cycle, ballot) if cycle_exists else None
+        cycle_exists = find_cycle(read, cycle) is not None
+        minutes = build_counting_minutes(read, boxes, cycle, ballot) if cycle_exists else None
         kind = DOCUMENT_KINDS["bien-ban-kiem-phieu"]
         paper = build_document(read, boxes, kind, cycle, ballot) if cycle_exists else None
         if minutes is None or paper is None:
             raise NoMinutesError(cycle, ballot, position)
     origin = archive.checkpoint.origin
-    footer = provenance_at(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    footer = provenance_at_position(
+        archive.files, origin, position, sandbox=origin.startswith("sandbox/")
+    )
     return GeneratedMinutes(minutes, to_word(paper, footer))
 
 
-def write_paper(path: Path, paper: bytes) -> None:
+def write_document(path: Path, paper: bytes) -> None:
     """Write a document to a new file; raise :class:`PaperNotWrittenError` instead of overwriting one."""
     try:
         with path.open("xb") as file:
@@ -88,7 +90,7 @@ def write_paper(path: Path, paper: bytes) -> None:
         raise PaperNotWrittenError(path, why) from None
 
 
-def minutes_document(minutes: CountingMinutes) -> dict[str, Any]:
+def minutes_to_json_dict(minutes: CountingMinutes) -> dict[str, Any]:
     """Return the minutes as JSON data, the same as ``data`` in ``/v1/cycles/…/ballots/…/minutes``."""
     return asdict(minutes)
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import BilingualText, Chain
+from services.tools.auditing.chain import BilingualText, Explanation
 from thidua.contracts import ballots as b
 from thidua.words.codes import WORDS
 
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from thidua.contracts.rulebook import Title
 
 
-def explain_no_award(facts: CycleEvents, chain: Chain, unit: str, title: str) -> None:
+def explain_no_award(facts: CycleEvents, chain: Explanation, unit: str, title: str) -> None:
     """
     Add to the explanation the log entries that show why a unit was not proposed for an award.
 
@@ -53,16 +53,18 @@ def _titles_by_code(facts: CycleEvents) -> dict[str, Title]:
 
 
 def _reason_for_losing_ballot(
-    facts: CycleEvents, chain: Chain, unit: str, title: str
+    facts: CycleEvents, chain: Explanation, unit: str, title: str
 ) -> BilingualText | None:
     """Return why a unit did not win the last ballot in which it was nominated, or ``None`` if it was never nominated."""
-    opened = facts.last(b.BallotOpened, lambda data: data.about == title and unit in data.nominees)
+    opened = facts.last_of_type(
+        b.BallotOpened, lambda data: data.about == title and unit in data.nominees
+    )
     if opened is None:
         return None
     ballot = opened.data.ballot
-    if facts.last(b.BallotClosed, lambda data: data.ballot == ballot) is None:
-        chain.add(opened, "mở cuộc biểu quyết", "the ballot was opened")
-        if facts.last(b.BallotVoided, lambda data: data.ballot == ballot) is None:
+    if facts.last_of_type(b.BallotClosed, lambda data: data.ballot == ballot) is None:
+        chain.add_event(opened, "mở cuộc biểu quyết", "the ballot was opened")
+        if facts.last_of_type(b.BallotVoided, lambda data: data.ballot == ballot) is None:
             return BilingualText("cuộc biểu quyết chưa kết thúc", "the ballot is still open")
     outcome = explain_ballot(facts, chain, ballot)
     if outcome is None:
@@ -71,7 +73,7 @@ def _reason_for_losing_ballot(
 
 
 def _vote_shortfall_reason(
-    chain: Chain, outcome: RecordedEvent[b.OutcomeDecided], unit: str
+    chain: Explanation, outcome: RecordedEvent[b.OutcomeDecided], unit: str
 ) -> BilingualText:
     data = outcome.data
     votes = data.votes.get(unit, 0)
@@ -91,22 +93,22 @@ def _vote_shortfall_reason(
 
 
 def _ineligibility_reason(
-    facts: CycleEvents, chain: Chain, unit: str, title: str
+    facts: CycleEvents, chain: Explanation, unit: str, title: str
 ) -> BilingualText | None:
     """Return the award conditions that the unit failed in its latest eligibility check, or ``None`` if it failed none."""
-    for determination in reversed(facts.all(b.EligibilityDeterminedV2)):
+    for determination in reversed(facts.all_of_type(b.EligibilityDeterminedV2)):
         row = next(
             (item for item in determination.data.rows if (item.unit, item.title) == (unit, title)),
             None,
         )
         if row is None:
             continue
-        chain.add(determination, "xác định điều kiện xét", "the determination of eligibility")
+        chain.add_event(determination, "xác định điều kiện xét", "the determination of eligibility")
         unmet = [item for item in row.findings if not item.holds]
         for finding in unmet:
-            basis = facts.before(determination.position).by_hash(finding.event)
+            basis = facts.before_position(determination.position).find_by_hash(finding.event)
             if basis is not None:
-                chain.add(basis, "căn cứ của điều kiện", "basis of the condition")
+                chain.add_event(basis, "căn cứ của điều kiện", "basis of the condition")
         if row.eligible:
             return None
         rules = [(WORDS["rule"][item.rule], item.fact) for item in unmet]
@@ -118,23 +120,23 @@ def _ineligibility_reason(
 
 
 def _exclusion_reason(
-    facts: CycleEvents, chain: Chain, unit: str, title: Title, titles: dict[str, Title]
+    facts: CycleEvents, chain: Explanation, unit: str, title: Title, titles: dict[str, Title]
 ) -> BilingualText | None:
     """
     Return a message if the unit was already proposed for another award that cannot be combined with this one.
 
     Otherwise return ``None``.
     """
-    ballot = facts.last(b.BallotOpened, lambda data: data.about == title.code)
-    earlier = facts if ballot is None else facts.before(ballot.position)
-    for proposal in earlier.all(b.ProposalRecorded, lambda data: data.unit == unit):
+    ballot = facts.last_of_type(b.BallotOpened, lambda data: data.about == title.code)
+    earlier = facts if ballot is None else facts.before_position(ballot.position)
+    for proposal in earlier.all_of_type(b.ProposalRecorded, lambda data: data.unit == unit):
         other = titles.get(proposal.data.title)
         if (
             other
             and not facts.has_lapsed(proposal)
             and (other.code in title.excludes or title.code in other.excludes)
         ):
-            chain.add(proposal, "được đề nghị hình thức khác", "proposed for another title")
+            chain.add_event(proposal, "được đề nghị hình thức khác", "proposed for another title")
             return BilingualText(
                 f"đã được đề nghị tặng {other.name_vi}, không nhận cả hai trong một năm",
                 f"it was proposed for {other.name_en}, and one unit does not get both in a year",
@@ -142,15 +144,17 @@ def _exclusion_reason(
     return None
 
 
-def _nomination_reason(facts: CycleEvents, chain: Chain, unit: str, title: str) -> BilingualText:
-    nomination = facts.last(
+def _nomination_reason(
+    facts: CycleEvents, chain: Explanation, unit: str, title: str
+) -> BilingualText:
+    nomination = facts.last_of_type(
         b.NominationSubmitted, lambda data: (data.about, data.nominee) == (title, unit)
     )
-    ballot = facts.last(b.BallotOpened, lambda data: data.about == title)
+    ballot = facts.last_of_type(b.BallotOpened, lambda data: data.about == title)
     if nomination is not None:
-        chain.add(nomination, "đề cử", "the nomination")
+        chain.add_event(nomination, "đề cử", "the nomination")
     if ballot is not None:
-        chain.add(ballot, "danh sách biểu quyết", "the nominees of the ballot")
+        chain.add_event(ballot, "danh sách biểu quyết", "the nominees of the ballot")
         return BilingualText(
             "không có trong danh sách biểu quyết", "it was not a nominee of the ballot"
         )

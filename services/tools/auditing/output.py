@@ -14,10 +14,10 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
     from pathlib import Path
 
-    from services.tools.auditing.chain import BilingualText, Chain
+    from services.tools.auditing.chain import BilingualText, Explanation
     from services.tools.auditing.dossiers import GeneratedDossier
     from services.tools.auditing.exporting import ExportResult
-    from services.tools.auditing.replaying import Change
+    from services.tools.auditing.replaying import RowChange
     from thidua.audit.comparing import Compared
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.prints import Compared as Prints
@@ -78,7 +78,7 @@ def format_rows(
     return "\n".join(lines)
 
 
-def format_changes(first: int, second: int, changes: Sequence[Change]) -> str:
+def format_changes(first: int, second: int, changes: Sequence[RowChange]) -> str:
     """Format the rows that were added, removed or changed between two log positions."""
     lines = [f"Từ vị trí {first} đến {second} / from position {first} to {second}"]
     counted = Counter(change.model for change in changes)
@@ -93,7 +93,7 @@ def format_changes(first: int, second: int, changes: Sequence[Change]) -> str:
         else:
             pairs = (
                 f"{name}: {_format_cell(a)} → {_format_cell(b)}"
-                for name, (a, b) in change.columns.items()
+                for name, (a, b) in change.changed_columns.items()
             )
             lines.append(f"~ {change.table} {key}: {'; '.join(pairs)}")
     if len(changes) > MAX_CHANGES_SHOWN:
@@ -130,7 +130,7 @@ def format_comparison(comparison: Compared, sentences: Sequence[str]) -> str:
     return "\n".join([*lines, "", comparison.first.note, comparison.second.note])
 
 
-def format_chain(chain: Chain, checkpoint: Checkpoint) -> str:
+def format_explanation(chain: Explanation, checkpoint: Checkpoint) -> str:
     """Format the explanation of a result: each supporting log entry, then the conclusion and any problems found."""
     lines = [f"{chain.result}", ""]
     for _, link in sorted(chain.links.items()):

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING
 from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.files import render_files
 from services.portal.documents.papers import DOCUMENT_KINDS
-from services.portal.documents.provenance import provenance_at
-from services.reporting.projections.cycles import cycle_of
-from services.tools.auditing.minutes import write_paper
+from services.portal.documents.provenance import provenance_at_position
+from services.reporting.projections.cycles import find_cycle
+from services.tools.auditing.minutes import write_document
 from services.tools.auditing.replaying import replay_read_models
 from thidua.errors import RejectError
 
@@ -33,17 +33,21 @@ class NoPaperError(RejectError):
         )
 
 
-def write_papers(
+def write_documents(
     archive: HeldFolder, cycle: str, kind: str | None, position: int, into: Path
 ) -> list[Path]:
     """Write all documents of *cycle*, or those of one *kind*, as new files; raise :class:`NoPaperError` if there are none."""
     boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
     origin = archive.checkpoint.origin
-    footer = provenance_at(archive.files, origin, position, sandbox=origin.startswith("sandbox/"))
+    footer = provenance_at_position(
+        archive.files, origin, position, sandbox=origin.startswith("sandbox/")
+    )
     written = []
     with replay_read_models(archive.pages, position) as read:
-        for file in render_files(read, boxes, cycle, footer, kind) if cycle_of(read, cycle) else ():
-            write_paper(into / file.name, file.content)
+        for file in (
+            render_files(read, boxes, cycle, footer, kind) if find_cycle(read, cycle) else ()
+        ):
+            write_document(into / file.name, file.content)
             written.append(into / file.name)
     if not written:
         raise NoPaperError(" ".join(filter(None, (cycle, kind))), position)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, TypeVar
 
-from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event
+from services.tools.auditing.chain import BilingualText, Explanation, add_triggering_event
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.words.events import event_name
@@ -15,44 +15,46 @@ if TYPE_CHECKING:
 _Answer = TypeVar("_Answer", p.PledgeSigned, p.PledgeDeclined)
 
 
-def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
+def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
     """
     Add to the explanation the log entries about a cluster's pledge for one year.
 
     They cover the draft, the opening for signature, the units' responses, the conclusion, the sending and any
     revised versions.
     """
-    continued = facts.last(p.PledgeContinued)
-    opened = facts.last(p.PledgeOpened)
+    continued = facts.last_of_type(p.PledgeContinued)
+    opened = facts.last_of_type(p.PledgeOpened)
     if continued is not None and opened is None:
         _explain_continued_pledge(facts, chain, continued)
         return
-    if not chain.require(opened, "mở ký giao ước", "the pledge was opened"):
+    if not chain.add_required_event(opened, "mở ký giao ước", "the pledge was opened"):
         return
-    add_triggering_event(chain, opened, facts.by_hash(opened.event.cause))
-    draft = facts.before(opened.position).by_hash(opened.data.draft)
-    chain.require(
+    add_triggering_event(chain, opened, facts.find_by_hash(opened.event.cause))
+    draft = facts.before_position(opened.position).find_by_hash(opened.data.draft)
+    chain.add_required_event(
         draft, "dự thảo được mở ký, theo mã băm", "the draft that was opened, by its hash"
     )
     signed = _pledge_responses(facts, p.PledgeSigned, opened.data.version)
     declined = _pledge_responses(facts, p.PledgeDeclined, opened.data.version)
     for signature in signed:
-        chain.add(
+        chain.add_event(
             signature, f"chữ ký của {signature.data.unit}", f"signature of {signature.data.unit}"
         )
     for refusal in declined:
         unit = refusal.data.unit
-        chain.add(refusal, f"{unit} không ký", f"{unit} declined")
-    concluded = facts.last(p.PledgeConcluded, lambda data: data.version == opened.data.version)
+        chain.add_event(refusal, f"{unit} không ký", f"{unit} declined")
+    concluded = facts.last_of_type(
+        p.PledgeConcluded, lambda data: data.version == opened.data.version
+    )
     if concluded is None:
         count = f"{len(signed)}/{len(opened.data.members)}"
         chain.conclusion = BilingualText(
             f"chưa ký kết xong, mới {count}", f"not concluded, {count} signed"
         )
         return
-    chain.add(concluded, "giao ước được ký kết", "the pledge was concluded")
-    add_triggering_event(chain, concluded, facts.by_hash(concluded.event.cause))
-    earlier, version = facts.before(concluded.position), opened.data.version
+    chain.add_event(concluded, "giao ước được ký kết", "the pledge was concluded")
+    add_triggering_event(chain, concluded, facts.find_by_hash(concluded.event.cause))
+    earlier, version = facts.before_position(concluded.position), opened.data.version
     for words, computed, recorded in (
         (
             BilingualText("đã ký", "signed"),
@@ -69,7 +71,7 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
     # A unit that joined the cluster after the opening may sign, although it is not on the roll.
     joined = {
         event.data.unit
-        for event in earlier.all(u.MembershipStarted)
+        for event in earlier.all_of_type(u.MembershipStarted)
         if event.data.cluster == facts.cycle.split("/")[1]
         and (event.position > opened.position or event.data.valid_from > opened.event.day)
     }
@@ -79,10 +81,10 @@ def explain_pledge(facts: CycleEvents, chain: Chain) -> None:
         chain.add_finding(
             concluded, f"người ký ngoài danh sách: {listed}", f"not on the roll: {listed}"
         )
-    for sent in facts.all(p.PledgeSent):
-        chain.add(sent, "gửi cơ quan chủ trì", "sent to the authority")
-    for revised in facts.all(p.TargetRevisedV2):
-        chain.add(revised, "điều chỉnh chỉ tiêu", "a target was revised")
+    for sent in facts.all_of_type(p.PledgeSent):
+        chain.add_event(sent, "gửi cơ quan chủ trì", "sent to the authority")
+    for revised in facts.all_of_type(p.TargetRevisedV2):
+        chain.add_event(revised, "điều chỉnh chỉ tiêu", "a target was revised")
     units = {*opened.data.members, *(signature.data.unit for signature in signed)}
     count = f"{len(signed)}/{len(units)}"
     chain.conclusion = BilingualText(f"ký kết: {count} chữ ký", f"concluded: {count} signatures")
@@ -96,11 +98,11 @@ def _pledge_responses(
 
     Responses that were withdrawn are left out.
     """
-    return [answer for answer in facts.in_force(kind) if answer.data.version == version]
+    return [answer for answer in facts.events_in_force(kind) if answer.data.version == version]
 
 
 def _explain_continued_pledge(
-    facts: CycleEvents, chain: Chain, continued: RecordedEvent[p.PledgeContinued]
+    facts: CycleEvents, chain: Explanation, continued: RecordedEvent[p.PledgeContinued]
 ) -> None:
     """
     Explain a multi-year pledge in one of its later years.
@@ -108,14 +110,14 @@ def _explain_continued_pledge(
     Its text and first signatures are part of the explanation for the year in which it was signed.
     """
     pledge = continued.data
-    chain.add(
+    chain.add_event(
         continued,
         f"giao ước ký năm {pledge.first} có hiệu lực đến hết năm {pledge.until}",
         f"the pledge signed in {pledge.first} is in force until the end of {pledge.until}",
     )
-    signed = facts.in_force(p.PledgeSigned)
+    signed = facts.events_in_force(p.PledgeSigned)
     for signature in signed:
-        chain.add(
+        chain.add_event(
             signature, f"chữ ký của {signature.data.unit}", f"signature of {signature.data.unit}"
         )
     count = f"{len({*pledge.signed, *(signature.data.unit for signature in signed)})}/{len(pledge.members)}"
@@ -125,16 +127,16 @@ def _explain_continued_pledge(
     )
 
 
-def explain_unit(facts: CycleEvents, chain: Chain, unit: str) -> None:
+def explain_unit(facts: CycleEvents, chain: Explanation, unit: str) -> None:
     """Add to the explanation the events about a unit: its registration, names, mergers, memberships and keys."""
     if facts.unit_name(unit) is None:
         chain.add_finding(None, f"không có đơn vị {unit}", f"there is no unit {unit}")
         return
-    for event in facts.all(u.RegistryEvent, lambda data: _mentions_unit(data, unit)):
+    for event in facts.all_of_type(u.RegistryEvent, lambda data: _mentions_unit(data, unit)):
         wire_type = event.data.TYPE
-        chain.add(event, event_name(wire_type, "vi"), event_name(wire_type, "en"))
+        chain.add_event(event, event_name(wire_type, "vi"), event_name(wire_type, "en"))
     memberships = [
-        event for event in facts.in_force(u.MembershipStarted) if event.data.unit == unit
+        event for event in facts.events_in_force(u.MembershipStarted) if event.data.unit == unit
     ]
     clusters = ", ".join(sorted({event.data.cluster for event in memberships})) or "–"
     chain.conclusion = BilingualText(

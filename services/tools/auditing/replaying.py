@@ -37,7 +37,7 @@ class NoSuchModelError(RejectError):
 
 
 @dataclass(frozen=True, slots=True)
-class Change:
+class RowChange:
     """
     A read-model row that differs between two log positions.
 
@@ -51,7 +51,7 @@ class Change:
     after: Mapping[str, Any] | None
 
     @property
-    def columns(self) -> dict[str, tuple[Any, Any]]:
+    def changed_columns(self) -> dict[str, tuple[Any, Any]]:
         """The columns that differ, each with its earlier and its later value."""
         before, after = self.before or {}, self.after or {}
         names = [*before, *(name for name in after if name not in before)]
@@ -101,7 +101,7 @@ def published_fingerprints(archive: HeldFolder, position: int) -> PublishedPrint
     return read_prints(note, archive.policy.log)
 
 
-def changed_rows_between(pages: PageReader, first: int, second: int) -> list[Change]:
+def changed_rows_between(pages: PageReader, first: int, second: int) -> list[RowChange]:
     """Return every read-model row that differs between the log positions *first* and *second*."""
     with replay_read_models(pages, first) as read:
         before = {
@@ -109,13 +109,13 @@ def changed_rows_between(pages: PageReader, first: int, second: int) -> list[Cha
             for projection in ALL
             for table in projection.tables
         }
-    row_changes: list[Change] = []
+    row_changes: list[RowChange] = []
     with replay_read_models(pages, second) as read:
         for model in ALL:
             for table in model.tables:
                 old, new = before[table.name], rows_by_primary_key(read, table)
                 row_changes += [
-                    Change(model.name, table.name, key, old.get(key), new.get(key))
+                    RowChange(model.name, table.name, key, old.get(key), new.get(key))
                     for key in sorted({*old, *new}, key=canonical_json)
                     if old.get(key) != new.get(key)
                 ]

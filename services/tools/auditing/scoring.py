@@ -6,7 +6,12 @@ from decimal import Decimal
 from itertools import pairwise
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.auditing.chain import BilingualText, Chain, add_triggering_event, points_text
+from services.tools.auditing.chain import (
+    BilingualText,
+    Explanation,
+    add_triggering_event,
+    format_points_text,
+)
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import proportional_points
@@ -19,7 +24,7 @@ ZERO: Final = Decimal(0)
 
 
 def explain_ranking(
-    facts: CycleEvents, chain: Chain, *, version: int | None = None, unit: str | None = None
+    facts: CycleEvents, chain: Explanation, *, version: int | None = None, unit: str | None = None
 ) -> RecordedEvent[u.RankingConsolidatedV2] | None:
     """
     Add to the explanation the log entries that a ranking depends on, and return the ranking.
@@ -27,21 +32,23 @@ def explain_ranking(
     By default, the latest version of the ranking is explained for all units. The arguments *version* and
     *unit* select another version or a single unit.
     """
-    ranking = facts.last(
+    ranking = facts.last_of_type(
         u.RankingConsolidatedV2, lambda data: version is None or data.version == version
     )
     if ranking is None:
         chain.add_finding(None, "chưa có bảng xếp hạng như vậy", "there is no such ranking")
         return None
-    chain.add(
+    chain.add_event(
         ranking,
         f"bảng xếp hạng, bản {ranking.data.version}",
         f"ranking, version {ranking.data.version}",
     )
-    earlier = facts.before(ranking.position)
-    add_triggering_event(chain, ranking, facts.by_hash(ranking.event.cause))
-    rules = earlier.last(u.RulebookAdoptedV3, lambda data: data.version == ranking.data.rulebook)
-    if not chain.require(
+    earlier = facts.before_position(ranking.position)
+    add_triggering_event(chain, ranking, facts.find_by_hash(ranking.event.cause))
+    rules = earlier.last_of_type(
+        u.RulebookAdoptedV3, lambda data: data.version == ranking.data.rulebook
+    )
+    if not chain.add_required_event(
         rules,
         f"quy chế bản {ranking.data.rulebook}: bảng điểm và cách xếp khi bằng điểm",
         f"rulebook version {ranking.data.rulebook}: scoring table and ties",
@@ -52,10 +59,10 @@ def explain_ranking(
         if unit in (None, row.unit):
             _check_ranking_row(earlier, chain, ranking, rules.data, row)
     _check_ranking_order(chain, ranking)
-    for reopening in facts.all(
+    for reopening in facts.all_of_type(
         u.CycleEventWithdrawn, lambda data: data.event == u.ScoringClosed.word()
     ):
-        chain.add(
+        chain.add_event(
             reopening, "cơ quan chủ trì mở lại việc chấm điểm", "the authority reopened scoring"
         )
     if unit is not None and unit not in {row.unit for row in ranking.data.rows}:
@@ -67,7 +74,7 @@ def explain_ranking(
 
 def _check_ranking_row(
     earlier: CycleEvents,
-    chain: Chain,
+    chain: Explanation,
     ranking: RecordedEvent[u.RankingConsolidatedV2],
     rules: u.RulebookAdoptedV3,
     row: u.Standing,
@@ -85,9 +92,14 @@ def _check_ranking_row(
     cap = rules.scoring.bonus_cap
     counted = bonus if cap is None else min(bonus, cap)
     earned = sum(groups.values(), ZERO)
-    base, self_score = table.scaled(unit, earned), table.scaled(unit, self_score)
-    if (maximum := table.maximum_of(unit)) != table.total:
-        exempt = ", ".join(code for code in table.lines if code not in table.lines_of(unit))
+    base, self_score = (
+        table.scale_to_table_total(unit, earned),
+        table.scale_to_table_total(unit, self_score),
+    )
+    if (maximum := table.maximum_points_for_unit(unit)) != table.total:
+        exempt = ", ".join(
+            code for code in table.lines if code not in table.criteria_for_unit(unit)
+        )
         vi, en = _format_formula(earned, table.total, maximum, base)
         chain.add_figure(
             ranking,
@@ -113,9 +125,9 @@ def _check_ranking_row(
     )
     chain.add_figure(
         ranking,
-        f"{unit}: {points_text(base)} + {points_text(counted)} − {points_text(minus)} = {points_text(total)}, hạng {row.rank}",
-        f"{unit}: {points_text(base, english=True)} + {points_text(counted, english=True)} − "
-        f"{points_text(minus, english=True)} = {points_text(total, english=True)}, rank {row.rank}",
+        f"{unit}: {format_points_text(base)} + {format_points_text(counted)} − {format_points_text(minus)} = {format_points_text(total)}, hạng {row.rank}",
+        f"{unit}: {format_points_text(base, english=True)} + {format_points_text(counted, english=True)} − "
+        f"{format_points_text(minus, english=True)} = {format_points_text(total, english=True)}, rank {row.rank}",
     )
 
 
@@ -125,7 +137,10 @@ def _format_formula(
     """Format the calculation ``first × factor ÷ divisor → result`` in Vietnamese and in English number format."""
     vi, en = (
         "{} × {} ÷ {} → {}".format(
-            *(points_text(number, english=english) for number in (first, factor, divisor, result))
+            *(
+                format_points_text(number, english=english)
+                for number in (first, factor, divisor, result)
+            )
         )
         for english in (False, True)
     )
@@ -137,37 +152,40 @@ def _events_about_unit(
 ) -> list[RecordedEvent[Any]]:
     """Return the events of the given types about *unit* that were not replaced or withdrawn, in log order."""
     events = (
-        event for kind in kinds for event in earlier.in_force(kind) if event.data.unit == unit
+        event
+        for kind in kinds
+        for event in earlier.events_in_force(kind)
+        if event.data.unit == unit
     )
     return sorted(events, key=lambda event: event.position)
 
 
 def _verified_points(
-    earlier: CycleEvents, chain: Chain, table: ScoringTableV3, unit: str
+    earlier: CycleEvents, chain: Explanation, table: ScoringTableV3, unit: str
 ) -> tuple[Decimal, dict[str, Decimal]] | None:
     """Recompute a unit's self-score total and its verified points per criterion from the log entries."""
     check = next(iter(_events_about_unit(earlier, unit, u.CrossCheckRecordedV3)), None)
-    if not chain.require(check, f"chấm điểm chéo của {unit}", f"cross-check of {unit}"):
+    if not chain.add_required_event(check, f"chấm điểm chéo của {unit}", f"cross-check of {unit}"):
         return None
     scores: list[u.Mark | u.Finding] = []
     for sheet in _events_about_unit(earlier, unit, u.ScoreSheetSubmittedV3):
-        chain.add(sheet, f"tự chấm điểm của {unit}", f"self-score of {unit}")
+        chain.add_event(sheet, f"tự chấm điểm của {unit}", f"self-score of {unit}")
         scores += sheet.data.marks
     marks = {mark.criterion: mark.points for mark in scores}
     self_score = sum(marks.values(), ZERO)
     for finding in check.data.findings:
         before = marks.get(finding.criterion)
         if before != finding.points:
-            shown = "–" if before is None else points_text(before)
+            shown = "–" if before is None else format_points_text(before)
             chain.add_figure(
                 check,
-                f"{finding.criterion}: {shown} → {points_text(finding.points)} ({finding.reason or '–'})",
-                f"{finding.criterion}: {shown} → {points_text(finding.points, english=True)}",
+                f"{finding.criterion}: {shown} → {format_points_text(finding.points)} ({finding.reason or '–'})",
+                f"{finding.criterion}: {shown} → {format_points_text(finding.points, english=True)}",
             )
         marks[finding.criterion] = finding.points
     scores += check.data.findings
     values = {score.criterion: score.value for score in scores if score.value is not None}
-    for code, line in table.lines_of(unit).items():
+    for code, line in table.criteria_for_unit(unit).items():
         if line.target is not None and code in values:
             share = proportional_points(
                 line.maximum, line.target, values[code], table.step, table.rounding
@@ -182,7 +200,7 @@ def _verified_points(
     for change in _events_about_unit(earlier, unit, u.ProtestResolved, u.ScoreCorrectedV3):
         _apply_score_change(earlier, chain, change, unit, marks)
     for review in _events_about_unit(earlier, unit, s.ScoreReviewed):
-        chain.add(
+        chain.add_event(
             review,
             f"cơ quan chủ trì thẩm định điểm của {unit}",
             f"the authority's review of {unit}",
@@ -193,35 +211,39 @@ def _verified_points(
 
 def _apply_score_change(
     earlier: CycleEvents,
-    chain: Chain,
+    chain: Explanation,
     change: RecordedEvent[Any],
     unit: str,
     marks: dict[str, Decimal],
 ) -> None:
     data = change.data
     if isinstance(data, u.ScoreCorrectedV3):
-        chain.add(change, f"đính chính điểm của {unit}", f"correction of {unit}")
+        chain.add_event(change, f"đính chính điểm của {unit}", f"correction of {unit}")
         marks[data.criterion] = data.points
         return
-    protest = _protest_answered_by(earlier, data)
-    if chain.require(protest, f"kiến nghị {data.protest} của {unit}", f"protest {data.protest}"):
-        chain.add(change, f"trả lời kiến nghị của {unit}", f"answer to the protest of {unit}")
+    protest = _find_protest_for_resolution(earlier, data)
+    if chain.add_required_event(
+        protest, f"kiến nghị {data.protest} của {unit}", f"protest {data.protest}"
+    ):
+        chain.add_event(change, f"trả lời kiến nghị của {unit}", f"answer to the protest of {unit}")
         if data.points is not None and isinstance(protest.data, u.ScoreProtestedV3):
             marks[protest.data.criterion] = data.points
 
 
-def _protest_answered_by(
+def _find_protest_for_resolution(
     earlier: CycleEvents, answer: u.ProtestResolved
 ) -> RecordedEvent[Any] | None:
     protests = _events_about_unit(earlier, answer.unit, u.ScoreProtestedV3, s.AdjustmentProtested)
     return next((protest for protest in protests if protest.data.protest == answer.protest), None)
 
 
-def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Decimal, Decimal]:
+def _sum_adjustments(
+    earlier: CycleEvents, chain: Explanation, unit: str
+) -> tuple[Decimal, Decimal]:
     """Return a unit's total bonus and penalty points, including successful appeals and the authority's deductions."""
     upheld: dict[str, Decimal] = {}
     for answer in _events_about_unit(earlier, unit, u.ProtestResolved):
-        protest = _protest_answered_by(earlier, answer.data)
+        protest = _find_protest_for_resolution(earlier, answer.data)
         if (
             protest
             and isinstance(protest.data, s.AdjustmentProtested)
@@ -230,7 +252,7 @@ def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Dec
             upheld[protest.data.adjustment] = answer.data.points
     sums, given_at = {"bonus": ZERO, "minus": ZERO}, {}
     for adjustment in _events_about_unit(earlier, unit, u.PointsAdjusted):
-        chain.add(
+        chain.add_event(
             adjustment, f"điểm thưởng, điểm trừ của {unit}", f"bonus or minus points of {unit}"
         )
         name = adjustment.data.adjustment
@@ -238,9 +260,11 @@ def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Dec
         given_at[name] = adjustment.position
     for approval in _events_about_unit(earlier, unit, s.BonusApproved):
         if approval.position > given_at.get(approval.data.adjustment, approval.position):
-            chain.add(approval, f"duyệt điểm thưởng của {unit}", f"approval of a bonus of {unit}")
+            chain.add_event(
+                approval, f"duyệt điểm thưởng của {unit}", f"approval of a bonus of {unit}"
+            )
     for deduction in _events_about_unit(earlier, unit, s.PointsDeducted):
-        chain.add(
+        chain.add_event(
             deduction,
             f"cơ quan chủ trì trừ điểm của {unit}",
             f"the authority's deduction for {unit}",
@@ -249,7 +273,9 @@ def _sum_adjustments(earlier: CycleEvents, chain: Chain, unit: str) -> tuple[Dec
     return sums["bonus"], sums["minus"]
 
 
-def _check_ranking_order(chain: Chain, ranking: RecordedEvent[u.RankingConsolidatedV2]) -> None:
+def _check_ranking_order(
+    chain: Explanation, ranking: RecordedEvent[u.RankingConsolidatedV2]
+) -> None:
     """Check that the ranking is ordered by total points and that equal ranks have equal totals."""
     for place, (first, second) in enumerate(pairwise(ranking.data.rows), 2):
         fits = first.total >= second.total and first.rank <= second.rank

@@ -10,37 +10,39 @@ from thidua.contracts import secret_ballots as s
 from thidua.voting.setup import answers_of
 
 if TYPE_CHECKING:
-    from services.tools.auditing.chain import Chain
+    from services.tools.auditing.chain import Explanation
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
 def explain_secret_ballot(
-    facts: CycleEvents, chain: Chain, ballot: str, tally: RecordedEvent[b.TallyPublished]
+    facts: CycleEvents, chain: Explanation, ballot: str, tally: RecordedEvent[b.TallyPublished]
 ) -> None:
     """
     Add to the explanation the log entries that a secret ballot's tally depends on.
 
     Their cryptographic proofs are verified by ``thidua verify`` (check V16).
     """
-    draft = facts.last(s.ElectionDrafted, lambda data: data.ballot == ballot)
-    fixed = facts.last(s.ElectionFixed, lambda data: data.ballot == ballot)
-    opened = facts.last(s.ElectionOpened, lambda data: data.ballot == ballot)
-    encrypted_tally = facts.last(s.TallyEncrypted, lambda data: data.ballot == ballot)
-    result = facts.last(s.ResultPublished, lambda data: data.ballot == ballot)
-    chain.require(
+    draft = facts.last_of_type(s.ElectionDrafted, lambda data: data.ballot == ballot)
+    fixed = facts.last_of_type(s.ElectionFixed, lambda data: data.ballot == ballot)
+    opened = facts.last_of_type(s.ElectionOpened, lambda data: data.ballot == ballot)
+    encrypted_tally = facts.last_of_type(s.TallyEncrypted, lambda data: data.ballot == ballot)
+    result = facts.last_of_type(s.ResultPublished, lambda data: data.ballot == ballot)
+    chain.add_required_event(
         fixed, "nội dung phiếu được chốt, có mã băm", "the election fixed, by fingerprint"
     )
-    chain.require(opened, "hòm phiếu mở cho thẻ đã đăng ký", "the box opened for credentials")
+    chain.add_required_event(
+        opened, "hòm phiếu mở cho thẻ đã đăng ký", "the box opened for credentials"
+    )
     voters = secret_ballot_voters(facts, chain, ballot)
-    chain.require(encrypted_tally, "tổng đã mã hóa", "the encrypted sum")
-    for decryption in facts.all(s.PartiallyDecrypted, lambda data: data.ballot == ballot):
+    chain.add_required_event(encrypted_tally, "tổng đã mã hóa", "the encrypted sum")
+    for decryption in facts.all_of_type(s.PartiallyDecrypted, lambda data: data.ballot == ballot):
         owner = decryption.data.owner
-        chain.add(
+        chain.add_event(
             decryption,
             f"khóa số {owner} giải mã một phần",
             f"key {owner} contributed a partial decryption",
         )
-    if not chain.require(result, "các tổng đã mở", "the decrypted totals"):
+    if not chain.add_required_event(result, "các tổng đã mở", "the decrypted totals"):
         return
     if draft is None:
         chain.add_finding(None, "thiếu: chuẩn bị phiếu kín", "missing: the draft")
@@ -59,11 +61,13 @@ def explain_secret_ballot(
     chain.check_equal(tally, words, computed, recorded)
 
 
-def secret_ballot_voters(facts: CycleEvents, chain: Chain, ballot: str) -> set[str]:
+def secret_ballot_voters(facts: CycleEvents, chain: Explanation, ballot: str) -> set[str]:
     """Return the units that voted in a secret ballot, and add each vote and its tracking code to the explanation."""
     voters: set[str] = set()
-    for vote in facts.all(s.SecretVoteCast, lambda data: data.ballot == ballot):
+    for vote in facts.all_of_type(s.SecretVoteCast, lambda data: data.ballot == ballot):
         unit, tracker = vote.event.unit or "", vote.data.tracker
-        chain.add(vote, f"{unit} bỏ phiếu kín, mã {tracker}", f"{unit} voted, tracker {tracker}")
+        chain.add_event(
+            vote, f"{unit} bỏ phiếu kín, mã {tracker}", f"{unit} voted, tracker {tracker}"
+        )
         voters.add(unit)
     return voters

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.auditing.chain import BilingualText, Chain
+from services.tools.auditing.chain import BilingualText, Explanation
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 
@@ -12,7 +12,9 @@ if TYPE_CHECKING:
     from services.tools.auditing.facts import CycleEvents, RecordedEvent
 
 
-def explain_tie(facts: CycleEvents, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]) -> None:
+def explain_tie(
+    facts: CycleEvents, chain: Explanation, outcome: RecordedEvent[b.OutcomeDecided]
+) -> None:
     """
     Add to the explanation the log entries that broke a tie in votes.
 
@@ -20,12 +22,12 @@ def explain_tie(facts: CycleEvents, chain: Chain, outcome: RecordedEvent[b.Outco
     """
     data = outcome.data
     if data.tie_by == "ranking":
-        _explain_tie_break_by_rank(facts.before(outcome.position), chain, outcome)
-    open_tie = facts.last(b.TieLeftOpen, lambda event: event.ballot == data.ballot)
+        _explain_tie_break_by_rank(facts.before_position(outcome.position), chain, outcome)
+    open_tie = facts.last_of_type(b.TieLeftOpen, lambda event: event.ballot == data.ballot)
     if open_tie is None:
         return
-    ranks = _ranks_by_unit(facts.before(open_tie.position))
-    chain.add(
+    ranks = _ranks_by_unit(facts.before_position(open_tie.position))
+    chain.add_event(
         open_tie, "bằng phiếu và đồng hạng, chưa phân định", "equal in votes and rank, undecided"
     )
     votes = {data.votes[unit] for unit in open_tie.data.among}
@@ -40,17 +42,17 @@ def explain_tie(facts: CycleEvents, chain: Chain, outcome: RecordedEvent[b.Outco
         by = BilingualText("các đơn vị điều hành quyết định", "chair and deputy decided")
         if decided.data.conference is not None:
             by = BilingualText("hội nghị quyết định", "the conference decided")
-        chain.add(decided, by.vi, by.en)
+        chain.add_event(decided, by.vi, by.en)
 
 
 def find_tie_decision(facts: CycleEvents, ballot: str) -> RecordedEvent[b.TieDecided] | None:
     """Return the event that decided a ballot's tie, or ``None`` if there is none."""
-    return facts.last(b.TieDecided, lambda event: event.ballot == ballot)
+    return facts.last_of_type(b.TieDecided, lambda event: event.ballot == ballot)
 
 
 def ballot_conclusion(facts: CycleEvents, outcome: b.OutcomeDecided) -> BilingualText:
     """Return a sentence that names a ballot's winners and any units that are still tied."""
-    open_tie = facts.last(b.TieLeftOpen, lambda event: event.ballot == outcome.ballot)
+    open_tie = facts.last_of_type(b.TieLeftOpen, lambda event: event.ballot == outcome.ballot)
     decided = find_tie_decision(facts, outcome.ballot)
     passed = ", ".join((*outcome.passed, *(decided.data.chosen if decided else ()))) or "–"
     words = BilingualText(
@@ -66,7 +68,7 @@ def ballot_conclusion(facts: CycleEvents, outcome: b.OutcomeDecided) -> Bilingua
 
 
 def _explain_tie_break_by_rank(
-    earlier: CycleEvents, chain: Chain, outcome: RecordedEvent[b.OutcomeDecided]
+    earlier: CycleEvents, chain: Explanation, outcome: RecordedEvent[b.OutcomeDecided]
 ) -> None:
     data, ranks = outcome.data, _ranks_by_unit(earlier)
     ranked = ", ".join(f"{unit} {ranks.get(unit, '–')}" for unit in data.reached)
@@ -85,5 +87,5 @@ def _explain_tie_break_by_rank(
 
 
 def _ranks_by_unit(earlier: CycleEvents) -> dict[str, int]:
-    ranking = earlier.last(u.RankingConsolidatedV2)
+    ranking = earlier.last_of_type(u.RankingConsolidatedV2)
     return {} if ranking is None else {row.unit: row.rank for row in ranking.data.rows}

@@ -63,7 +63,7 @@ class ReadBackError(StopError):
         super().__init__(f"{path}: đĩa trả về byte khác / differs from what was written")
 
 
-class Draft:
+class AtomicFolderWriter:
     """
     A context manager that writes the folder *target* under a temporary name, readable only by its owner.
 
@@ -122,7 +122,7 @@ class Draft:
         self._record_file(path, relative, size, digest.hexdigest())
         return digest.hexdigest()
 
-    def drop(self, relative: str) -> None:
+    def remove_file(self, relative: str) -> None:
         """Remove a previously copied file from the temporary folder."""
         (self.folder / relative).unlink()
         self.files = [entry for entry in self.files if entry.path != relative]

@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import islice
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.temporary_rebuilds import fingerprints_at
+from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.backup.create import ARCHIVE, EVIDENCE, read_model_schemas
 from services.tools.backup.manifest import (
     MANIFEST,
@@ -70,12 +70,15 @@ def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> Veri
     manifest = read_manifest(folder)
     check_files(folder, manifest.files)
     restoration = verify_for_restore(folder / ARCHIVE, policy)
-    if (manifest.origin, manifest.log.sealed) != (restoration.origin, restoration.sealed):
+    if (manifest.origin, manifest.log.sealed) != (
+        restoration.origin,
+        restoration.archived_entry_count,
+    ):
         actual = f"{manifest.origin} {manifest.log.sealed}"
-        expected = f"{restoration.origin} {restoration.sealed}"
+        expected = f"{restoration.origin} {restoration.archived_entry_count}"
         raise InvalidBackupError(MANIFEST, expected, actual)
     beyond = parse_snapshot(read_inside(folder, REDIS, MAX_FILE_BYTES))
-    for position, raw in enumerate(beyond.entries, restoration.sealed + 1):
+    for position, raw in enumerate(beyond.entries, restoration.archived_entry_count + 1):
         try:
             restoration.add(raw)
         except EntryError as error:
@@ -106,7 +109,9 @@ def _compare_read_models(
         actual = str(figures.position)
         raise InvalidBackupError("figures", f"at most position {restoration.kept.position}", actual)
     current_shapes = read_model_schemas()
-    built = fingerprints_at(lambda *page: read_log_page(restoration, *page), figures.position)
+    built = fingerprints_at_position(
+        lambda *page: read_log_page(restoration, *page), figures.position
+    )
     unlike = sorted(
         name for name, shape in figures.shapes.items() if current_shapes.get(name) != shape
     )

@@ -81,11 +81,11 @@ class BackupSettings(Settings):
         return cls.model_validate({name: value for name, value in overrides.items() if value})
 
     @property
-    def evidence(self) -> Path | None:
+    def local_evidence_folder(self) -> Path | None:
         """The folder of evidence files, or ``None`` if they are stored in a bucket."""
         return None if self.evidence_bucket else self.evidence_folder
 
-    def engine(self) -> Engine | None:
+    def open_database(self) -> Engine | None:
         """Open the read-model database, or return ``None`` if it is an SQLite file that does not exist."""
         url = make_url(self.database_url.get_secret_value())
         is_file = url.get_backend_name() == "sqlite"
@@ -152,7 +152,7 @@ def backup(
         public_files = [
             path for path in (home / RECORD, policy) if path is not None and path.exists()
         ]
-        engine = settings.engine()
+        engine = settings.open_database()
         files = (*public_files, *(configuration or ()))
         try:
             manifest, sha256 = asyncio.run(
@@ -189,7 +189,7 @@ async def back_up_from_settings(
             archive=settings.archive_dir,
             policy=policy,
             engine=engine,
-            evidence=settings.evidence,
+            evidence=settings.local_evidence_folder,
             bucket=settings.evidence_bucket,
             vault=settings.vault_url is not None,
             configuration=configuration,
@@ -266,6 +266,6 @@ def _format_contents(manifest: Manifest) -> Iterator[str]:
         yield f"số liệu / read models       {len(figures.fingerprints)} @ {figures.position}"
     if manifest.evidence is not None:
         yield f"tệp kiểm chứng / evidence   {manifest.evidence}"
-    yield f"tệp / files                 {len(manifest.files)}, {manifest.bytes / MIB:.1f} MiB"
+    yield f"tệp / files                 {len(manifest.files)}, {manifest.total_bytes / MIB:.1f} MiB"
     for what in manifest.absent:
         yield f"  – {what}"

@@ -32,7 +32,7 @@ from services.reporting.fingerprint import fingerprints_of_snapshot, is_built_by
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
-from services.tools.backup.atomic_folder import Draft
+from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.manifest import (
     MANIFEST,
     SUM,
@@ -44,7 +44,7 @@ from services.tools.backup.manifest import (
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
 from services.tools.operations.doctor import redact_secrets
-from services.tools.operations.restore_log import archive_folder, check_tree
+from services.tools.operations.restore_log import archive_folder, check_merkle_tree
 from services.tools.operations.secret_mounts import MOUNTS
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
@@ -165,7 +165,7 @@ async def create_backup(
     if origin != sources.policy.log.name:
         raise LogMismatchError(sources.policy.log.name, origin)
     await _wait_for_checkpoint(sources.archive, on_wait)
-    with Draft(target) as draft:
+    with AtomicFolderWriter(target) as draft:
         public = archive_folder(sources.archive)
         checkpoint, final = await asyncio.to_thread(_latest_checkpoint, public, sources.policy)
         figures = await asyncio.to_thread(_read_fingerprints, sources.engine)
@@ -188,7 +188,7 @@ async def _wait_for_checkpoint(archive: Path, on_wait: Callable[[Path], None]) -
 
 
 def _write_backup(
-    draft: Draft,
+    draft: AtomicFolderWriter,
     sources: BackupSources,
     sealed: tuple[Checkpoint, bool],
     figures: ManifestFingerprints | None,
@@ -202,7 +202,7 @@ def _write_backup(
     draft.check_space(sum(map(_file_size, (*(public / member for member in members), *stored))))
     copy_archive_files(draft, public, members)
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
-    check_tree(draft.folder / ARCHIVE, checkpoint)
+    check_merkle_tree(draft.folder / ARCHIVE, checkpoint)
     draft.write(REDIS, beyond.model_dump_json().encode())
     absent = list(_describe_omissions(sources, figures))
     evidence = 0
@@ -210,7 +210,7 @@ def _write_backup(
         relative = f"{EVIDENCE}/{path.relative_to(sources.evidence or path).as_posix()}"
         is_file = relative.startswith(f"{EVIDENCE}/files/")
         if draft.copy(path, relative) != path.name and is_file:
-            draft.drop(relative)
+            draft.remove_file(relative)
             absent.append(f"{relative}: hỏng trong kho / damaged in the store")
         else:
             evidence += is_file
@@ -252,7 +252,7 @@ def archive_paths(public: Path, size: int) -> Iterator[str]:
         yield from KeptNotes(public, folder).addresses(size)
 
 
-def copy_archive_files(draft: Draft, public: Path, members: Iterable[str]) -> None:
+def copy_archive_files(draft: AtomicFolderWriter, public: Path, members: Iterable[str]) -> None:
     """Copy archive files into the backup. If compaction moves a file in the meantime, read it from its new location."""
     for relative in members:
         try:
@@ -268,7 +268,7 @@ def back_up_keys(source: Path, target: Path, origin: str) -> KeysManifest:
     The log's initialisation record is copied too. Backups are verified against that record, so it must not be
     stored with them. Raises the same errors as :func:`create_backup`.
     """
-    with Draft(target) as draft:
+    with AtomicFolderWriter(target) as draft:
         for path in sorted(source.rglob("*")):
             # Secrets that were restored by copying such a folder still contain its manifest.
             is_derived = path in (source / MANIFEST, source / SUM) or path.is_relative_to(

@@ -149,7 +149,7 @@ async def _count_contents(log: RedisLog, settings: BackupSettings) -> LogContent
         await log.client.xlen(name)
         async for name in log.client.scan_iter(match=log.names.incoming("*"), count=PAGE)
     ]
-    files = settings.evidence / "files" if settings.evidence else None
+    files = settings.local_evidence_folder / "files" if settings.local_evidence_folder else None
     return LogContents(
         entries=await log.tail(),
         sealed=SealedLog(settings.archive_dir).position,
@@ -160,14 +160,14 @@ async def _count_contents(log: RedisLog, settings: BackupSettings) -> LogContent
 
 def _delete_stored_data(settings: BackupSettings) -> None:
     """Delete the read models, the archive and the evidence files, keeping their folders."""
-    if (engine := settings.engine()) is not None:
+    if (engine := settings.open_database()) is not None:
         try:
             tables = MetaData()
             tables.reflect(engine)
             tables.drop_all(engine)
         finally:
             engine.dispose()
-    for folder in (settings.archive_dir, settings.evidence):
+    for folder in (settings.archive_dir, settings.local_evidence_folder):
         for path in folder.iterdir() if folder and folder.is_dir() else ():
             if path.is_dir():
                 shutil.rmtree(path)

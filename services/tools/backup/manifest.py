@@ -92,7 +92,7 @@ class Manifest(_StrictModel):
     files: list[ManifestFile]
 
     @property
-    def bytes(self) -> int:
+    def total_bytes(self) -> int:
         """The total size of all files."""
         return sum(file.bytes for file in self.files)
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.tools.operations.backup_marker import FILE, Marker, Proof, read_marker
+from services.tools.operations.backup_marker import FILE, BackupMarker, Proof, read_marker
 from thidua.clock import format_instant
 from thidua.tlog.writing import write_whole
 
@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 def record_backup(target: Path, manifest: Manifest, sha256: str) -> None:
     """Record *target* as the latest backup."""
-    marker = Marker(
+    marker = BackupMarker(
         folder=target.name,
         made=manifest.made,
         position=manifest.log.position,
@@ -38,5 +38,5 @@ def record_verification(target: Path, proof: Proof, now: datetime) -> None:
         _write_marker(path, last.model_copy(update=proven))
 
 
-def _write_marker(path: Path, marker: Marker) -> None:
+def _write_marker(path: Path, marker: BackupMarker) -> None:
     write_whole(path, marker.model_dump_json(indent=1).encode())

@@ -153,7 +153,11 @@ class _RestorePlan:
             await wait_for_redis(client, seconds=ANSWER_SECONDS)
             log = RedisLog(client, Names(self.settings.partition))
             target = RestoreTarget(
-                log, self.settings.archive_dir, engine, self.settings.evidence, self.home
+                log,
+                self.settings.archive_dir,
+                engine,
+                self.settings.local_evidence_folder,
+                self.home,
             )
             await check_empty(target)
             answers = await self._check_witnesses()

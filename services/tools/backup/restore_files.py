@@ -18,9 +18,9 @@ from sqlalchemy import inspect
 from services.archive.store import PUBLIC
 from services.reporting.database import all_generations, read_transaction
 from services.reporting.database import generations as generations_table
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.rebuild import rebuild
-from services.reporting.temporary_rebuilds import fingerprints_at
+from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.backup.checking import read_log_page
 from services.tools.backup.create import ARCHIVE, EVIDENCE
 from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
@@ -189,13 +189,16 @@ async def restore_backup(
 def _build_read_models(engine: Engine, checked: VerifiedBackup, *, verify: bool) -> tuple[str, ...]:
     restoration = checked.restoration
 
-    def pages(after: int, most: int) -> list[tuple[int, bytes]]:
+    def read_page(after: int, most: int) -> list[tuple[int, bytes]]:
         return read_log_page(restoration, after, most)
 
-    rebuild(engine, pages)
+    rebuild(engine, read_page)
     if not verify:
         return ()
-    served, expected = fingerprints(engine), fingerprints_at(pages, restoration.kept.position)
+    served, expected = (
+        compute_fingerprints(engine),
+        fingerprints_at_position(read_page, restoration.kept.position),
+    )
     for name, actual in served.items():
         if actual != expected[name]:
             raise InvalidBackupError(f"read model {name}", expected[name], actual)

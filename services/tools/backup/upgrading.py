@@ -119,7 +119,7 @@ def upgrade(
             database_url=database_url,
             redis_url=redis_url,
         )
-        engine = settings.engine()
+        engine = settings.open_database()
         if engine is None:
             raise NothingToUpgradeError
         try:
@@ -158,7 +158,7 @@ def _build_read_models(
         return BuildResult(changed=False)
     # A running reporting process of the old release would rebuild its own read models and switch back.
     live = not _is_reporting_running(settings) and switch_if_caught_up(engine, built)
-    return BuildResult(True, built.position, built.per_second, live)
+    return BuildResult(True, built.position, built.entries_per_second, live)
 
 
 def _check_space(engine: Engine) -> None:
@@ -177,7 +177,7 @@ def _roll_back_read_models(settings: BackupSettings, engine: Engine) -> int:
 
 
 def _is_reporting_running(settings: BackupSettings) -> bool:
-    async def query() -> bool:
+    async def query_redis() -> bool:
         client = new_client(settings.redis_url.get_secret_value())
         try:
             await wait_for_redis(client, seconds=ANSWER_SECONDS)
@@ -185,7 +185,7 @@ def _is_reporting_running(settings: BackupSettings) -> bool:
         finally:
             await client.aclose()
 
-    return asyncio.run(query())
+    return asyncio.run(query_redis())
 
 
 def _upgrade_report(result: dict[str, Any]) -> Iterator[str]:

@@ -17,7 +17,7 @@ Proof = Literal["tree", "whole", "fails"]
 """The level of verification: Merkle tree recomputed from the copy (``tree``), full check passed (``whole``) or failed."""
 
 
-class Marker(BaseModel):
+class BackupMarker(BaseModel):
     """The latest backup: its folder name, creation time, extent of the log, and latest verification result."""
 
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
@@ -31,9 +31,9 @@ class Marker(BaseModel):
     proved: str
 
 
-def read_marker(path: Path) -> Marker | None:
+def read_marker(path: Path) -> BackupMarker | None:
     """Read the marker file, or return ``None`` if it is missing, empty or invalid."""
     try:
-        return Marker.model_validate_json(path.read_bytes())
+        return BackupMarker.model_validate_json(path.read_bytes())
     except (OSError, ValidationError):
         return None

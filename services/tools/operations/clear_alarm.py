@@ -46,10 +46,10 @@ async def clear_archive_alarm(
     if len(reason.strip()) < MIN_REASON_LENGTH:
         raise AlarmNotClearedError("cần nêu lý do", "a reason is needed")
     with archive.lock_out_writers():
-        alarm = archive.gate().alarm
+        alarm = archive.read_gate_state().alarm
         if alarm is None:
             raise AlarmNotClearedError("không có cảnh báo nào", "there is no alarm")
-        if (fault := await find_remaining_fault(archive, event_log, policy)) is not None:
+        if (fault := await find_remaining_archive_error(archive, event_log, policy)) is not None:
             raise AlarmNotClearedError(f"lỗi vẫn còn: {fault}", f"the fault persists: {fault}")
         lifted: dict[str, object] = {
             "alarm": alarm,
@@ -61,7 +61,7 @@ async def clear_archive_alarm(
     return lifted
 
 
-async def find_remaining_fault(
+async def find_remaining_archive_error(
     archive: SealedLog, event_log: EventLog, policy: Policy
 ) -> str | None:
     """Describe why the log differs from the archive or its new entries cannot be archived. Return ``None`` if all is well."""
@@ -77,7 +77,7 @@ async def find_remaining_fault(
         return fault
     authentic = Authenticity(policy.log.name, policy.root_spki)
     try:
-        for position, raw in archive.files().entries():
+        for position, raw in archive.tile_folder().entries():
             authentic.take(read_entry(position, raw), signatures=False)
         while page := await event_log.read(authentic.position, PAGE):
             for entry in page:

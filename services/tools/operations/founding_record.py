@@ -87,7 +87,7 @@ class GenesisRecord:
         )
 
 
-def new_origin() -> str:
+def generate_log_name() -> str:
     """Return a random log name. Signed events name their log, so two installations must not share a default."""
     return f"thidua/{secrets.token_hex(6)}/p0"
 

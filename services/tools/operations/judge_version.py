@@ -66,7 +66,7 @@ def judge_version(
     Without --yes, only the changes are listed. Notify auditors first: an older release cannot replay entries
     written after the switch. The switch cannot be undone.
     """
-    publisher = root_publisher(home, root_key)
+    publisher = publisher_with_root_key(home, root_key)
     with closing(DoorClient(url)) as door:
         door.sign_in(publisher)
         publisher.heads[UNITS] = door.head(publisher.kid, UNITS)
@@ -88,7 +88,7 @@ def judge_version(
     typer.echo(json.dumps({"activated": done}))
 
 
-def root_publisher(home: Path, root_key: Path | None) -> Publisher:
+def publisher_with_root_key(home: Path, root_key: Path | None) -> Publisher:
     """Return an event publisher that signs with the root key, on behalf of the authority that owns the log."""
     record = GenesisRecord.read(home)
     key = read_key(root_key or home / "keys" / "root.pem")

@@ -112,14 +112,14 @@ def restore_log(
         if key is not None:
             restoration.add_restore_event(reason, key, now_ms)
 
-        async def run(log: RedisLog) -> dict[str, Any]:
+        async def restore_and_report(log: RedisLog) -> dict[str, Any]:
             found = await inspect_redis(log, restoration)
             written = 0
-            if found.ends < restoration.sealed:
+            if found.ends < restoration.archived_entry_count:
                 written = await restore(log, restoration, found, now_ms)
             return {
                 "origin": restoration.origin,
-                "sealed": restoration.sealed,
+                "sealed": restoration.archived_entry_count,
                 "found": found.ends,
                 "written": written,
                 "position": max(found.ends, restoration.kept.position) if written else found.ends,
@@ -127,7 +127,7 @@ def restore_log(
                 "unjudged": found.unjudged,
             }
 
-        result = asyncio.run(run_with_log(redis_url, restoration.origin, run))
+        result = asyncio.run(run_with_log(redis_url, restoration.origin, restore_and_report))
     typer.echo(json.dumps(result, ensure_ascii=False))
     if not result["written"]:
         typer.echo("Sổ đã đủ, không ghi gì. / The log is complete, nothing was written.", err=True)
@@ -169,7 +169,7 @@ def trim_log(
             raise NotTrimmedError("cần --to hoặc --sealed", "give either --to or --sealed")
         trust_policy = load_trust_policy(policy, home, archive)
 
-        async def run(log: RedisLog) -> dict[str, Any]:
+        async def trim_and_report(log: RedisLog) -> dict[str, Any]:
             files, limits = await verify_and_get_trim_limits(
                 log, archive, trust_policy, copy=backup, backup_position=backup_position
             )
@@ -182,7 +182,7 @@ def trim_log(
             end = strictest.position if to is None else to
             return {"trimmed": await trim_log_to(log, files, end), "to": end}
 
-        result = asyncio.run(run_with_log(redis_url, trust_policy.log.name, run))
+        result = asyncio.run(run_with_log(redis_url, trust_policy.log.name, trim_and_report))
     typer.echo(json.dumps(result))
 
 
@@ -209,12 +209,12 @@ def lift_alarm(
         trust_policy = load_trust_policy(policy, home, archive)
         moment = format_ms(WallClock().now_ms())
 
-        async def run(log: RedisLog) -> dict[str, Any]:
+        async def clear_alarm_and_report(log: RedisLog) -> dict[str, Any]:
             return await clear_archive_alarm(
                 SealedLog(archive), log, trust_policy, reason=reason, moment=moment
             )
 
-        result = asyncio.run(run_with_log(redis_url, trust_policy.log.name, run))
+        result = asyncio.run(run_with_log(redis_url, trust_policy.log.name, clear_alarm_and_report))
     typer.echo(json.dumps(result, ensure_ascii=False))
 
 

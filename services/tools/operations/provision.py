@@ -16,7 +16,11 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
-from services.tools.operations.founding_record import GenesisRecord, has_example_domain, new_origin
+from services.tools.operations.founding_record import (
+    GenesisRecord,
+    generate_log_name,
+    has_example_domain,
+)
 from services.tools.operations.init import (
     CHECKPOINT_KEY,
     RECORD,
@@ -118,7 +122,7 @@ _PUBLISHER_LINE: Final = re.compile(
 )
 
 
-def publisher_rule(publisher: str, digest: str) -> str:
+def publisher_acl_rule(publisher: str, digest: str) -> str:
     """
     Return the Redis ACL rule for a publisher, which may only append to its own stream and read its own receipts.
 
@@ -138,7 +142,7 @@ def parse_acl_publishers(access: str) -> dict[str, str]:
     return dict(_PUBLISHER_LINE.findall(access))
 
 
-def access_list(passwords: dict[str, str], operator: str, publishers: dict[str, str]) -> str:
+def render_redis_acl(passwords: dict[str, str], operator: str, publishers: dict[str, str]) -> str:
     """
     Return the Redis ACL file: a user for each role and publisher, one for health checks, and an unrestricted operator.
 
@@ -159,7 +163,7 @@ def access_list(passwords: dict[str, str], operator: str, publishers: dict[str, 
         head = f"user {role} on #{password_digest(password)} resetchannels -@all"
         lines.append(f"{head} {CONNECT} {READ_COMMANDS} {readable_keys} {changes}")
     for publisher, digest in sorted(publishers.items()):
-        lines.append(f"user {PUBLISHER}{publisher} {publisher_rule(publisher, digest)}")
+        lines.append(f"user {PUBLISHER}{publisher} {publisher_acl_rule(publisher, digest)}")
     return "\n".join(lines) + "\n"
 
 
@@ -212,7 +216,7 @@ def check_log_name(folder: Path, origin: str) -> None:
 
 
 @dataclass(frozen=True, slots=True)
-class Provision:
+class SecretsFolder:
     """
     A deployment's folder of secrets.
 
@@ -236,13 +240,15 @@ class Provision:
         publishers_folder = self.folder / PUBLISHERS
         publishers_folder.mkdir(mode=0o700, exist_ok=True)
         self._chown(publishers_folder, STORE_UID)
-        operator_url = self.redis.of("operator", operator)
+        operator_url = self.redis.url_with_credentials("operator", operator)
         stored_url = self._read_or_create("redis_url_operator", STORE_UID, lambda: operator_url)
         if self.redis.is_given or urlsplit(stored_url).password != operator:
             self._write_if_changed("redis_url_operator", STORE_UID, operator_url)
         acl_file = self.folder / ACCESS_LIST
         publishers = parse_acl_publishers(acl_file.read_text("utf-8")) if acl_file.exists() else {}
-        self._write_if_changed(ACCESS_LIST, STORE_UID, access_list(passwords, operator, publishers))
+        self._write_if_changed(
+            ACCESS_LIST, STORE_UID, render_redis_acl(passwords, operator, publishers)
+        )
         self._read_or_create("publisher_tokens", APPLICATION_UID, lambda: TOKENS)
         self._read_or_create("witnesses", APPLICATION_UID, lambda: WITNESSES)
         self._read_or_create("postgres_password", STORE_UID, new_password)
@@ -260,7 +266,7 @@ class Provision:
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
-    def fill_mounts(self, origin: str | None, access: str | None = None) -> None:
+    def populate_container_folders(self, origin: str | None, access: str | None = None) -> None:
         """
         Store the log's name and the access mode, and fill each container's folder.
 
@@ -273,7 +279,7 @@ class Provision:
             # A set-up in progress keeps its name, but a discarded sandbox must not pass its own on.
             earlier = stored.read_text(encoding="utf-8")
             origin = None if earlier.startswith("sandbox/") else earlier
-        self._write_if_changed(ORIGIN_FILE, APPLICATION_UID, origin or new_origin())
+        self._write_if_changed(ORIGIN_FILE, APPLICATION_UID, origin or generate_log_name())
         access_file = f"{FOUNDING}/{ACCESS_FILE}"
         stored_access = self._read_or_create(access_file, APPLICATION_UID, lambda: "public")
         self._write_if_changed(access_file, APPLICATION_UID, access or stored_access)
@@ -305,10 +311,14 @@ class Provision:
 
         The password is kept even if the server's address has changed.
         """
-        url = self._read_or_create(name, APPLICATION_UID, lambda: store.of(role, new_password()))
+        url = self._read_or_create(
+            name, APPLICATION_UID, lambda: store.url_with_credentials(role, new_password())
+        )
         password = urlsplit(url).password or ""
         if store.is_given:
-            self._write_if_changed(name, APPLICATION_UID, store.of(role, password))
+            self._write_if_changed(
+                name, APPLICATION_UID, store.url_with_credentials(role, password)
+            )
         return password
 
     def _read_or_create(
@@ -329,7 +339,7 @@ class Provision:
         self._chown(path, owner)
 
     def _write_secret(self, path: Path, content: str) -> None:
-        write_private(path, content)
+        write_private_file(path, content)
 
     def _chown(self, path: Path, owner: int) -> None:
         if self.owned:
@@ -343,7 +353,7 @@ class Provision:
         }
 
 
-def write_private(path: Path, content: str) -> None:
+def write_private_file(path: Path, content: str) -> None:
     """Write a file that only its owner can read, keeping the inode of an existing file."""
     # Write in place: a running container's bind mount would not see a replacement file.
     flags = os.O_WRONLY | os.O_CREAT | os.O_TRUNC

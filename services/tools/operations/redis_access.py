@@ -16,8 +16,8 @@ from services.tools.operations.provision import (
     new_password,
     parse_acl_publishers,
     password_digest,
-    publisher_rule,
-    write_private,
+    publisher_acl_rule,
+    write_private_file,
 )
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from thidua.errors import RejectError, StopError
@@ -52,7 +52,7 @@ class AclNotSavedError(StopError):
 
 
 @dataclass(frozen=True, slots=True)
-class Access:
+class RedisAccessManager:
     """
     A manager of the publishers' users and permissions in one Redis server.
 
@@ -70,7 +70,7 @@ class Access:
         while page := await event_log.read(receipts.position, PAGE):
             for entry in page:
                 receipts.apply_entry(entry)
-        return receipts.direct_publishers()
+        return receipts.publishers_with_redis_access()
 
     async def grant(self, publisher: str, digest: str) -> None:
         """
@@ -82,7 +82,7 @@ class Access:
         """
         if publisher not in await self.granted_publishers():
             raise AccessNotGrantedError(publisher)
-        rule = publisher_rule(publisher, digest)
+        rule = publisher_acl_rule(publisher, digest)
         await self.client.execute_command(
             "ACL", "SETUSER", PUBLISHER + publisher, "reset", *rule.split()
         )
@@ -143,8 +143,8 @@ class Access:
                 or _publisher_in_acl_line(line) in others
             ]
             if digest is not None:
-                lines.append(f"user {PUBLISHER}{publisher} {publisher_rule(publisher, digest)}")
-            write_private(path, "\n".join(lines) + "\n")
+                lines.append(f"user {PUBLISHER}{publisher} {publisher_acl_rule(publisher, digest)}")
+            write_private_file(path, "\n".join(lines) + "\n")
         except OSError as error:
             raise AclNotSavedError(f"{path}: {error.strerror}") from None
 
@@ -200,14 +200,14 @@ def grant(
     """
     path = password_file or Path(f"redis_password_{publisher}")
 
-    async def work(access: Access) -> None:
+    async def grant_access(access: RedisAccessManager) -> None:
         if publisher not in await access.granted_publishers():
             raise AccessNotGrantedError(publisher)
         if not path.exists():
-            write_private(path, new_password())
+            write_private_file(path, new_password())
         await access.grant(publisher, password_digest(path.read_text(encoding="utf-8").strip()))
 
-    _run_with_access(redis_url_file, access_list, work)
+    _run_with_access(redis_url_file, access_list, grant_access)
     names = Names()
     typer.echo(
         f"{publisher}: được ghi vào {names.incoming(publisher)}, đọc {names.receipts(publisher)} / may append to the "
@@ -221,7 +221,7 @@ def revoke(
 ) -> None:
     """Cắt quyền gửi thẳng ngay lập tức. / Revoke a unit's Redis access immediately, regardless of the log."""
 
-    async def work(access: Access) -> None:
+    async def revoke_access(access: RedisAccessManager) -> None:
         if await access.revoke(publisher):
             typer.echo(
                 f"{publisher}: trong sổ quyền vẫn còn; cơ quan chủ trì cần gửi access-revoked / "
@@ -229,7 +229,7 @@ def revoke(
                 err=True,
             )
 
-    _run_with_access(redis_url_file, access_list, work)
+    _run_with_access(redis_url_file, access_list, revoke_access)
     typer.echo(f"{publisher}: đã cắt quyền / access revoked")
 
 
@@ -237,7 +237,7 @@ def revoke(
 def list_access(redis_url_file: _UrlFile) -> None:
     """Ai có quyền trong sổ, ai vào được Redis. / List the units that have access according to the log and in Redis."""
 
-    async def work(access: Access) -> None:
+    async def print_access(access: RedisAccessManager) -> None:
         granted, let_in = (
             await access.granted_publishers(),
             await access.publishers_with_redis_user(),
@@ -247,10 +247,10 @@ def list_access(redis_url_file: _UrlFile) -> None:
             in_redis = "có / yes" if publisher in let_in else "không / no"
             typer.echo(f"{publisher}: sổ / log {by_log}; Redis {in_redis}")
 
-    _run_with_access(redis_url_file, None, work)
+    _run_with_access(redis_url_file, None, print_access)
 
 
 def _run_with_access(
-    url_file: Path, access_list: Path | None, work: Callable[[Access], Awaitable[None]]
+    url_file: Path, access_list: Path | None, work: Callable[[RedisAccessManager], Awaitable[None]]
 ) -> None:
-    run_with_redis(url_file, lambda client: work(Access(client, access_list)))
+    run_with_redis(url_file, lambda client: work(RedisAccessManager(client, access_list)))

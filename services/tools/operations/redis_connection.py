@@ -68,7 +68,7 @@ def run_with_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> 
     respond or the URL is invalid.
     """
 
-    async def connected(url: str) -> Answer:
+    async def run_with_client(url: str) -> Answer:
         client = new_client(url)
         try:
             return await work(client)
@@ -80,7 +80,7 @@ def run_with_redis(url_file: Path, work: Callable[[Any], Awaitable[Answer]]) -> 
     except (OSError, UnicodeDecodeError) as error:
         raise UrlFileUnreadableError(url_file, str(error)) from None
     try:
-        return asyncio.run(connected(url))
+        return asyncio.run(run_with_client(url))
     except (RedisError, OSError, ValueError) as error:
         # The error message for an invalid URL may contain the password.
         raise RedisUnavailableError(fault_of(error), type(error).__name__) from None

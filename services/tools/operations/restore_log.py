@@ -90,7 +90,7 @@ def final_checkpoint(folder: Path, policy: Policy) -> Checkpoint:
     return checkpoint
 
 
-def check_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
+def check_merkle_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
     """Verify the archive's files against a checkpoint and return them; raise :class:`ArchiveFaultError` on a mismatch."""
     files = TileFolder(folder, checkpoint.size)
     check_levels(files)
@@ -119,7 +119,7 @@ class Restoration:
     _root: tuple[str, str] = ("", "")
 
     @property
-    def sealed(self) -> int:
+    def archived_entry_count(self) -> int:
         """The number of entries in the archive."""
         return self.files.size
 
@@ -154,7 +154,9 @@ class Restoration:
             data.TYPE,
             authority,
             data.model_dump(mode="json", exclude_none=True),
-            event_id=str(derived_id(f"{self.origin}\0restored\0{self.sealed}\0{now_ms}")),
+            event_id=str(
+                derived_id(f"{self.origin}\0restored\0{self.archived_entry_count}\0{now_ms}")
+            ),
             time=from_ms(rx_ms),
         )
         self.add(
@@ -166,7 +168,7 @@ class Restoration:
     def entries(self, after: int) -> Iterator[tuple[int, bytes]]:
         """Yield the restored log's entries that follow position *after*."""
         yield from self.files.entries(after)
-        for position, raw in enumerate(self.added, self.sealed + 1):
+        for position, raw in enumerate(self.added, self.archived_entry_count + 1):
             if position > after:
                 yield position, raw
 
@@ -200,7 +202,7 @@ def verify_for_restore(folder: Path, policy: Policy) -> Restoration:
     """
     folder = archive_folder(folder)
     checkpoint = final_checkpoint(folder, policy)
-    files = check_tree(folder, checkpoint)
+    files = check_merkle_tree(folder, checkpoint)
     if not files.size:
         raise NotRestoredError("kho lưu trống", "the archive is empty")
     origin = checkpoint.origin
@@ -229,7 +231,7 @@ async def inspect_redis(log: RedisLog, restoration: Restoration) -> RedisContent
         origin = meta.get("origin")
         raise NotRestoredError(f"Redis giữ sổ khác: {origin}", f"Redis holds another log: {origin}")
     found = await _compare_with_archive(log, restoration)
-    if found.ends >= restoration.sealed:
+    if found.ends >= restoration.archived_entry_count:
         return found
     if running := sorted(
         {
@@ -313,7 +315,7 @@ async def restore(
     """Write the entries that Redis lacks and return their number."""
     names, client = log.names, log.client
     missing = restoration.entries(found.ends)
-    written, last = found.ends, restoration.sealed - 1
+    written, last = found.ends, restoration.archived_entry_count - 1
     while written < last:
         page = list(islice(missing, min(PAGE, last - written)))
         async with client.pipeline(transaction=True) as pipe:

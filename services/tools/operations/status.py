@@ -32,7 +32,7 @@ from thidua.service.embedded_redis import LOOPBACK
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.operations.backup_marker import Marker
+    from services.tools.operations.backup_marker import BackupMarker
     from services.tools.operations.health import Figures
 
 PORTS: Final = {
@@ -273,7 +273,7 @@ parked = typer.Typer(
 
 
 @parked.callback()
-def _parked() -> None:
+def _describe_parked_commands() -> None:
     """Mục mà số liệu để xem phải để riêng. / Entries that the read models had to leave out."""
 
 
@@ -318,7 +318,7 @@ def _get_json(http: httpx.Client, url: str | None, path: str) -> dict[str, Any] 
     return dict(answer.json()) if answer is not None and answer.is_success else None
 
 
-def _backup_age_hours(marker: Path | None, last: Marker | None, now: float) -> float | None:
+def _backup_age_hours(marker: Path | None, last: BackupMarker | None, now: float) -> float | None:
     if marker is None or not marker.exists():
         return None
     created = marker.stat().st_mtime if last is None else to_ms(parse_instant(last.made)) / 1000

@@ -38,7 +38,7 @@ class StoreAddress:
     address: str
     is_given: bool = False
 
-    def of(self, user: str, password: str) -> str:
+    def url_with_credentials(self, user: str, password: str) -> str:
         """Return the URL with the given credentials."""
         scheme, _, rest = self.address.partition("://")
         return f"{scheme}://{user}:{password}@{rest}"

@@ -10,7 +10,7 @@ from services.archive.trimming import (
     latest_final_checkpoint,
     trim_limits,
 )
-from services.tools.operations.restore_log import archive_folder, check_tree
+from services.tools.operations.restore_log import archive_folder, check_merkle_tree
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
@@ -32,7 +32,7 @@ def count_backed_up_entries(copy: Path, files: TileFolder, policy: Policy) -> in
         copy = archive_folder(copy)
         checkpoint = read_checkpoint(read_inside(copy, CHECKPOINT, MOST_NOTE_BYTES))
         policy.check(checkpoint)
-        check_tree(copy, checkpoint)
+        check_merkle_tree(copy, checkpoint)
         size = min(checkpoint.size, files.size)
         same = TileFolder(copy, checkpoint.size).root(size) == files.root(size)
     except (ArchiveFaultError, ArchiveUnreadableError) as error:
@@ -55,7 +55,7 @@ async def verify_and_get_trim_limits(
     """
     folder = archive_folder(folder)
     final = latest_final_checkpoint(folder, policy)
-    files = check_tree(folder, final)
+    files = check_merkle_tree(folder, final)
     if copy is not None:
         backup = TrimLimit(
             count_backed_up_entries(copy, files, policy), "có trong bản sao", "in the backup"

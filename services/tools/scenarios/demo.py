@@ -115,11 +115,11 @@ def _run(
     year, remaining = (scenario, ()) if until is None else split_scenario_before(scenario, until)
     ensure_server(progress.print_message)
     with sandbox(year, folder, port=port, say=progress.print_message) as box:
-        box.play(progress.play)
+        box.play(progress.report_lines_played)
         progress.print_message(
             "Kiểm tra lại sổ và số liệu / checking the log and the figures once more"
         )
-        outcome = box.outcome(scenario.cycle)
+        outcome = box.outcome(scenario.first_cycle)
         if as_json:
             typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
         elif until is None:

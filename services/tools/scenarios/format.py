@@ -43,7 +43,7 @@ class InvalidUntilOptionError(RejectError):
     remedy = "Ví dụ / for example: --until 2020-03-10, --until 46"
 
     def __init__(self, until: str, scenario: Scenario) -> None:
-        days = [f"{line.arrival.astimezone(LOCAL):%Y-%m-%d}" for line in scenario.lines]
+        days = [f"{line.arrival_time.astimezone(LOCAL):%Y-%m-%d}" for line in scenario.lines]
         first, last = scenario.numbers[1], scenario.numbers[-1]
         super().__init__(
             f"--until {until[:40]}: cần ngày sau {days[0]} đến {days[-1]}, hoặc dòng {first}–{last} / "
@@ -97,7 +97,7 @@ class Line(_ScenarioModel):
     note: str | None = None
 
     @property
-    def arrival(self) -> datetime:
+    def arrival_time(self) -> datetime:
         """The time at which the log receives the event."""
         return self.arrives or self.time
 
@@ -111,7 +111,7 @@ class Scenario:
     numbers: tuple[int, ...]
 
     @property
-    def cycle(self) -> str:
+    def first_cycle(self) -> str:
         """The identifier of the first cycle (one year of a cluster) in the scenario, or an empty string if there is none."""
         return next((line.subject for line in self.lines if "/" in line.subject), "")
 
@@ -132,7 +132,7 @@ def split_scenario_before(scenario: Scenario, until: str) -> tuple[Scenario, tup
             midnight = datetime.combine(date.fromisoformat(until), datetime.min.time(), LOCAL)
         except ValueError:
             raise InvalidUntilOptionError(until, scenario) from None
-        count = bisect_left(scenario.lines, midnight, key=lambda line: line.arrival)
+        count = bisect_left(scenario.lines, midnight, key=lambda line: line.arrival_time)
         authority = scenario.setup.authority.code
         closing_lines = (
             Line(
@@ -212,7 +212,7 @@ def _check_line(line: Line, setup: Setup, earlier: list[Line], number: int) -> N
         raise ScenarioError(
             number, f"publisher {line.publisher}: không có trong setup / is not in the set-up"
         )
-    if line.arrival < line.time:
+    if line.arrival_time < line.time:
         raise ScenarioError(number, "arrives: sớm hơn time / is earlier than time")
-    if earlier and line.arrival < earlier[-1].arrival:
+    if earlier and line.arrival_time < earlier[-1].arrival_time:
         raise ScenarioError(number, "chưa sắp theo giờ đến / lines are not sorted by arrival")

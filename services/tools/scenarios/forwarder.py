@@ -89,7 +89,7 @@ def create_proxy_app(
         (subject_header or "").lower().encode(),
     }
 
-    async def answer(request: Request) -> Response:
+    async def forward_request(request: Request) -> Response:
         process = process_for_path(request.url.path)
         # The client library resolves dot segments, which would lead past the routing table.
         if process is None or {".", ".."} & set(request.url.path.split("/")):
@@ -114,7 +114,7 @@ def create_proxy_app(
         return streamed
 
     async def app(scope: Scope, receive: Receive, send: Send) -> None:
-        response = await answer(Request(scope, receive))
+        response = await forward_request(Request(scope, receive))
         await response(scope, receive, send)
 
     return app
@@ -188,11 +188,11 @@ def serve_proxy(
     )
     server = uvicorn.Server(config)
 
-    async def serve() -> None:
+    async def run_server() -> None:
         async with client:
             await server.serve([listening])
 
-    serving = threading.Thread(target=asyncio.run, args=(serve(),), name="one-site")
+    serving = threading.Thread(target=asyncio.run, args=(run_server(),), name="one-site")
     serving.start()
     try:
         yield f"{'https' if tls else 'http'}://{host}:{listening.getsockname()[1]}"

@@ -112,10 +112,10 @@ class Player:
             if line.type in UNIT_REGISTERED and outcome is None and line.correction is None:
                 self._register_key(line)
             self.on_progress(done, total, line.type)
-        self.settle()
+        self.wait_until_caught_up()
         return self.played
 
-    def settle(self, followers: Collection[str] = EVERYBODY) -> None:
+    def wait_until_caught_up(self, followers: Collection[str] = EVERYBODY) -> None:
         """Wait until the given processes have read the whole log and no event is awaiting a decision."""
         deadline = time.monotonic() + self.patience
         pause = 0.004
@@ -154,12 +154,12 @@ class Player:
             document=line.document,
             stated=line.stated,
         )
-        reply = self.deliver(jws, line.arrival)
+        reply = self.send_until_accepted(jws, line.arrival_time)
         if reply.in_log:
             publisher.entered(line.type, jws)
         return reply
 
-    def deliver(self, jws: str, arrival: datetime) -> Reply:
+    def send_until_accepted(self, jws: str, arrival: datetime) -> Reply:
         """
         Send an event once the services have read the whole log, and resend it until it is accepted or refused.
 
@@ -169,7 +169,7 @@ class Player:
         while True:
             try:
                 # Do not wait for the projector or the archive: no verdict depends on them.
-                self.settle(SERVICES)
+                self.wait_until_caught_up(SERVICES)
                 reply = self.door.send(jws, arrival=arrival)
             except DoorUnreachableError:
                 if time.monotonic() > deadline:
@@ -233,4 +233,4 @@ class Player:
 
 def first_arrival_ms(scenario: Scenario) -> int:
     """Return the arrival time of the scenario's first line in milliseconds."""
-    return to_ms(scenario.lines[0].arrival) if scenario.lines else 0
+    return to_ms(scenario.lines[0].arrival_time) if scenario.lines else 0

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 EVENT: Final = "delegate.json"
 
 
-def practice_folder(box: Sandbox, folder: Path) -> Path | None:
+def create_practice_folder(box: Sandbox, folder: Path) -> Path | None:
     """
     Create a folder with settings and a sample event, from which a user can publish to the demo by hand.
 

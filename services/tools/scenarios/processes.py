@@ -65,7 +65,7 @@ class System:
         """Return the base URL of a process."""
         return f"http://{LOOPBACK}:{self.ports[name]}"
 
-    def address(self, process: Process) -> str:
+    def upstream_url(self, process: Process) -> str:
         """Return the URL to which the site forwards the requests for *process*."""
         return self.url("reporting" if process == "web" else process)
 

@@ -31,7 +31,7 @@ class Progress:
         self._write("\n" if self._line_is_open else "", text, "\n")
         self._line_is_open = False
 
-    def play(self, done: int, total: int, _what: str = "") -> None:
+    def report_lines_played(self, done: int, total: int, _what: str = "") -> None:
         """Report how many of the scenario's lines have been played, out of the total."""
         text = f"Đang phát dòng / playing line {done}/{total}"
         if self.to.isatty():

@@ -12,7 +12,7 @@ from rich.table import Table
 
 from services.archive.store import PUBLIC
 from services.tools.operations.init import CHECKPOINT_KEY
-from services.tools.scenarios.practice import EVENT, practice_folder
+from services.tools.scenarios.practice import EVENT, create_practice_folder
 from thidua.client.identity import read_key
 from thidua.clock import LOCAL
 from thidua.tlog.notes import NoteSigner
@@ -112,7 +112,7 @@ def describe_next_steps(box: Sandbox, folder: Path) -> str:
     audit = (
         f"{program} verify {folder / 'archive' / PUBLIC} --policy {write_trust_policy(box, folder)}"
     )
-    unit_folder = practice_folder(box, folder)
+    unit_folder = create_practice_folder(box, folder)
     authority = box.scenario.setup.authority.code
     practice = f"cd {unit_folder} && {program} event send {EVENT}" if unit_folder else "–"
     return f"""

@@ -17,7 +17,10 @@ from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.scenarios.forwarder import serve_proxy
 from services.tools.scenarios.player import Player, first_arrival_ms
 from services.tools.scenarios.processes import System
-from services.tools.scenarios.secret_ballots import Desk, voting_questions_by_topic
+from services.tools.scenarios.secret_ballots import (
+    SimulatedVotingClients,
+    voting_questions_by_topic,
+)
 from services.units.domain import JUDGE as UNITS
 from thidua.audit.rejudging import Rejudged, Rejudging
 from thidua.client.client_proof import ClientProof
@@ -62,7 +65,7 @@ class Sandbox:
     """The site's URL, or an empty string if no port was requested."""
 
     @property
-    def operator(self) -> Publisher:
+    def root_publisher(self) -> Publisher:
         """The holder of the root key, as whom the tools read a members-only sandbox."""
         founding = self.founding
         source = f"/authorities/{founding.authority}"
@@ -72,25 +75,27 @@ class Sandbox:
         """Submit all of the scenario's events through the ingestion gateway."""
         door = DoorClient(self.system.url("door"))
         try:
-            self.player(door, on_progress).play()
+            self.create_player(door, on_progress).play()
         finally:
             door.close()
 
-    def player(
+    def create_player(
         self, door: DoorClient, on_progress: Callable[[int, int, str], None] = lambda *_: None
     ) -> Player:
         """Return a player that submits the scenario's events through the given client of the ingestion gateway."""
         player = Player(
             self.scenario, door, self.founding.root, self.founding.root_kid, on_progress
         )
-        door.sign_in(self.operator)
+        door.sign_in(self.root_publisher)
         player.keys = self.system.folder / "keys"
 
         def fetch_setup(cycle: str, ballot: str) -> dict[str, Any]:
-            player.settle((*SERVICES, "projector"))
+            player.wait_until_caught_up((*SERVICES, "projector"))
             return self.fetch_election_setup(cycle, ballot)
 
-        player.words = Desk(fetch_setup, voting_questions_by_topic(self.scenario)).words
+        player.words = SimulatedVotingClients(
+            fetch_setup, voting_questions_by_topic(self.scenario)
+        ).event_data_for_line
         return player
 
     def fetch_election_setup(self, cycle: str, ballot: str) -> dict[str, Any]:
@@ -106,7 +111,7 @@ class Sandbox:
         models rebuilt from the log match those being served. ``verified`` is true if every entry is signed
         and replaying the log gives the same decisions.
         """
-        outcome = self._get_json("/v1/outcome", cycle=cycle or self.scenario.cycle)
+        outcome = self._get_json("/v1/outcome", cycle=cycle or self.scenario.first_cycle)
         served = self._get_json("/v1/fingerprints")["fingerprints"]
         entries = self.entries()
         rejudged = self.replay_decisions(entries)
@@ -120,7 +125,7 @@ class Sandbox:
         try:
             url, auth = (
                 self.system.url("reporting") + path,
-                ClientProof(access=self.operator.session).auth,
+                ClientProof(access=self.root_publisher.session).auth,
             )
             answer = httpx.get(url, params=params, timeout=60, auth=auth)
             return dict(answer.raise_for_status().json())
@@ -165,7 +170,10 @@ def sandbox(
         "THIDUA_EVIDENCE_FOLDER": str(folder / "evidence"),
     }
     system = System(folder, environment, valkey, say=say)
-    with system, nullcontext("") if port is None else serve_proxy(port, system.address) as site:
+    with (
+        system,
+        nullcontext("") if port is None else serve_proxy(port, system.upstream_url) as site,
+    ):
         asyncio.run(write_genesis_entries(founding, valkey.url))
         system.start()
         yield Sandbox(scenario, system, founding, site)

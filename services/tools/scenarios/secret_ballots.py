@@ -2,7 +2,7 @@
 Conversion of a scenario's ballots to secret electronic ballots with the same nominees, voters and totals.
 
 The messages of trustees and voters depend on keys and on the log, so their lines contain only the publisher
-and the event type. :class:`Desk` computes the data when each line is played.
+and the event type. :class:`SimulatedVotingClients` computes the data when each line is played.
 """
 
 from __future__ import annotations
@@ -75,7 +75,7 @@ def with_secret_ballots(scenario: Scenario) -> Scenario:
     The trustees, who share the decryption key, are two offices of the authority and three member units.
     """
     conversion = _SecretBallotConverter(scenario)
-    lines = sorted(conversion.lines(), key=lambda line: line.arrival)
+    lines = sorted(conversion.lines(), key=lambda line: line.arrival_time)
     return Scenario(scenario.setup, tuple(lines), tuple(range(2, len(lines) + 2)))
 
 
@@ -100,7 +100,7 @@ class _SecretBallotConverter:
                 votes = list(self._voting_lines(opening))
                 yield from votes
                 yield from self._counting_lines(opening, votes, silent)
-            yield from self._destruction_lines(openings[0])
+            yield from self._key_destruction_lines(openings[0])
 
     def _preparation_lines(self, openings: list[Line]) -> Iterator[Line]:
         """
@@ -114,7 +114,7 @@ class _SecretBallotConverter:
         seats = places(groups)
         for opening in openings:
             keys_of = None if opening is first else first.data["ballot"]
-            yield clock.line(
+            yield clock.create_line(
                 opening.publisher, s.ElectionDrafted, self._election_draft_data(opening, keys_of)
             )
             kinds = (
@@ -130,9 +130,11 @@ class _SecretBallotConverter:
             for kind in (*kinds, s.TrusteeDrillPassed):
                 for seat in seats:
                     data = {"ballot": opening.data["ballot"], "owner": seat.owner}
-                    yield clock.line(seat.source.rsplit("/", 1)[-1], kind, data)
+                    yield clock.create_line(seat.source.rsplit("/", 1)[-1], kind, data)
             for unit in self.scenario.setup.publishers:
-                yield clock.line(unit, s.CredentialRegistered, {"ballot": opening.data["ballot"]})
+                yield clock.create_line(
+                    unit, s.CredentialRegistered, {"ballot": opening.data["ballot"]}
+                )
 
     def _election_draft_data(self, opening: Line, keys_of: str | None) -> dict[str, Any]:
         names = ("ballot", "conference", "about", "nominees", "for_year", "previous")
@@ -187,7 +189,7 @@ class _SecretBallotConverter:
             yield line.model_copy(update=update)
         clock = _TimedLineFactory(opening, opening.time + timedelta(minutes=1))
         for unit, marks in self._marks_matching_paper_count(name).items():
-            yield clock.line(unit, s.SecretVoteCast, {"ballot": name, "marks": marks})
+            yield clock.create_line(unit, s.SecretVoteCast, {"ballot": name, "marks": marks})
 
     def _counting_lines(self, opening: Line, votes: list[Line], silent: int) -> Iterator[Line]:
         """
@@ -197,7 +199,7 @@ class _SecretBallotConverter:
         the number of voters who do not confirm.
         """
         name = opening.data["ballot"]
-        last = max([_closing_time(opening), *(line.arrival for line in votes)])
+        last = max([_closing_time(opening), *(line.arrival_time for line in votes)])
         # Trustees cannot decrypt the tally until the sandbox clock has passed the closing time.
         closed = last + timedelta(seconds=9)
         yield Line(
@@ -210,12 +212,14 @@ class _SecretBallotConverter:
         clock = _TimedLineFactory(opening, closed)
         for seat in places(self._trustee_groups())[::2]:
             publisher = seat.source.rsplit("/", 1)[-1]
-            yield clock.line(publisher, s.PartiallyDecrypted, {"ballot": name, "owner": seat.owner})
+            yield clock.create_line(
+                publisher, s.PartiallyDecrypted, {"ballot": name, "owner": seat.owner}
+            )
         accepted = [
             line for line in votes if event_of(line.type) is s.SecretVoteCast and not line.expect
         ]
         for unit in list(dict.fromkeys(line.publisher for line in accepted))[silent:]:
-            yield clock.line(unit, s.TrackerChecked, {"ballot": name})
+            yield clock.create_line(unit, s.TrackerChecked, {"ballot": name})
 
     def _marks_matching_paper_count(self, name: str) -> dict[str, dict[str, str]]:
         """Return made-up choices for each voter, such that their totals equal the recorded count of the paper ballot."""
@@ -235,14 +239,16 @@ class _SecretBallotConverter:
                     marks[unit][nominee] = "no"
         return marks
 
-    def _destruction_lines(self, opening: Line) -> Iterator[Line]:
+    def _key_destruction_lines(self, opening: Line) -> Iterator[Line]:
         """
         Yield the scenario lines in which the trustees destroy their shares of the decryption key.
 
         They come after the minutes of the count and after the period for complaints.
         """
         minuted = max(
-            line.arrival for line in self.scenario.lines if event_of(line.type) is b.MinutesIssued
+            line.arrival_time
+            for line in self.scenario.lines
+            if event_of(line.type) is b.MinutesIssued
         )
         clock = _TimedLineFactory(opening, minuted + timedelta(days=_COMPLAINTS, hours=1))
         for seat in places(self._trustee_groups()):
@@ -251,7 +257,7 @@ class _SecretBallotConverter:
                 "owner": seat.owner,
                 "statement": "Đã xóa mảnh khóa và bản dự phòng trước hai người chứng kiến",
             }
-            yield clock.line(seat.source.rsplit("/", 1)[-1], s.KeyShareDestroyed, data)
+            yield clock.create_line(seat.source.rsplit("/", 1)[-1], s.KeyShareDestroyed, data)
 
 
 def _closing_time(opening: Line) -> datetime:
@@ -267,7 +273,7 @@ class _TimedLineFactory:
     like: Line
     now: datetime
 
-    def line(self, publisher: str, kind: type[EventData], data: dict[str, Any]) -> Line:
+    def create_line(self, publisher: str, kind: type[EventData], data: dict[str, Any]) -> Line:
         self.now += _STEP
         return Line(
             publisher=publisher,
@@ -279,7 +285,7 @@ class _TimedLineFactory:
 
 
 @dataclass(slots=True)
-class Desk:
+class SimulatedVotingClients:
     """
     The simulated clients of all voters and trustees (holders of the decryption key) in a test run of secret ballots.
 
@@ -299,7 +305,7 @@ class Desk:
     _trackers: dict[tuple[str, str], str] = field(default_factory=dict)
     """The tracker of each unit's latest vote that is expected to be recorded, keyed by ballot and unit."""
 
-    def words(self, line: Line) -> dict[str, Any]:
+    def event_data_for_line(self, line: Line) -> dict[str, Any]:
         """Return the event data for *line*, including the cryptographic fields that its publisher's client computes."""
         event = self._compute_event(line)
         return line.data if event is None else event.model_dump(mode="json", exclude_none=True)
@@ -323,7 +329,9 @@ class Desk:
             case s.TrusteeDrillPassed:
                 election = self._verified_election(line.subject, name)
                 custody = self.custody[name]
-                return custody.drill(name, election.uuid, election.fingerprint, owner)
+                return custody.prove_test_decryption(
+                    name, election.uuid, election.fingerprint, owner
+                )
             case s.CredentialRegistered:
                 return self.voters[name].register(line.publisher)
             case s.SecretVoteCast:
@@ -352,7 +360,7 @@ class Desk:
             self.custody[draft.ballot] = self.custody[draft.keys_of]
             return
         custody = self.custody[draft.ballot] = SimulatedTrustees(draft, self.chance)
-        for message in custody.key_generation():
+        for message in custody.key_generation_events():
             self._key_messages[draft.ballot, type(message), message.owner] = message
 
     def _wait_for_setup(self, subject: str, name: str, field_name: str) -> dict[str, Any]:
@@ -368,7 +376,7 @@ class Desk:
         """Return the published election after checking that it matches the draft and the keys generated here."""
         draft = self._drafts[name]
         election = read_election(str(self._wait_for_setup(subject, name, "election")["election"]))
-        if election.uuid != draft.uuid or election.key != self.custody[name].key:
+        if election.uuid != draft.uuid or election.key != self.custody[name].election_public_key:
             raise ElectionMismatchError(name)
         return election
 

@@ -51,16 +51,16 @@ class SimulatedTrustees:
             for seat in self.seats
         }
 
-    def source(self, owner: int) -> str:
+    def trustee_source_uri(self, owner: int) -> str:
         """Return the unit or authority that publishes a trustee's events, as a CloudEvents ``source``."""
         return self.seats[owner - 1].source
 
     @property
-    def key(self) -> int:
+    def election_public_key(self) -> int:
         """The election's public key."""
         return self._ensure_trustees().election_key(GROUP)
 
-    def key_generation(self) -> Iterator[s.TrusteeEvent]:
+    def key_generation_events(self) -> Iterator[s.TrusteeEvent]:
         """Yield every message of the four key-generation rounds, in a valid order."""
         name = self.draft.ballot
         messages = [
@@ -88,7 +88,9 @@ class SimulatedTrustees:
         by_owner = {message.owner: message for message in messages}
         self.trustees = rounds.trustees_of(GROUP, self.seats, by_owner, sealed, confirmed)
 
-    def drill(self, name: str, uuid: str, fingerprint: str, owner: int) -> s.TrusteeDrillPassed:
+    def prove_test_decryption(
+        self, name: str, uuid: str, fingerprint: str, owner: int
+    ) -> s.TrusteeDrillPassed:
         """Return a trustee's proof that its share of the decryption key works for the named ballot."""
         passed = pass_drill(GROUP, uuid, self._ensure_trustees(), self.secrets[owner], self.chance)
         return s.TrusteeDrillPassed(
@@ -108,7 +110,7 @@ class SimulatedTrustees:
 
     def _ensure_trustees(self) -> Trustees:
         if self.trustees is None:
-            for _ in self.key_generation():
+            for _ in self.key_generation_events():
                 pass
         trustees = self.trustees
         if trustees is None:

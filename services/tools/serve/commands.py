@@ -100,27 +100,29 @@ def serve(
     _interrupt_on_signals()
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
         if access is not None:
-            set_key(folder.settings, ACCESS, access)
+            set_key(folder.settings_file, ACCESS, access)
         address = site_address(read_settings(folder) | network, port)
         _print_status(f"Đang khởi động / starting: {folder.path}")
         system = stack.enter_context(deployment(folder, _print_status))
         subject_header = (os.environ | read_settings(folder)).get("THIDUA_CLIENT_SUBJECT_HEADER")
         local_url = stack.enter_context(
-            serve_proxy(address.port, system.address, address.host, address.tls, subject_header)
+            serve_proxy(
+                address.port, system.upstream_url, address.host, address.tls, subject_header
+            )
         )
         site = address.public_url or local_url
 
-        def ask(link: InvitationLink, given: Mapping[str, str]) -> dict[str, str]:
+        def ask_for_identity(link: InvitationLink, given: Mapping[str, str]) -> dict[str, str]:
             message = "\n".join(setup_link_lines(site, link))
             # The form borrows the port of the pages, which are not running yet.
             pages = (LOOPBACK, system.ports["reporting"])
             return ask_in_browser(pages, link, given, lambda: typer.echo(message))
 
-        link = ensure_log(folder, system.redis_url, identity, ask)
+        link = ensure_log(folder, system.redis_url, identity, ask_for_identity)
         system.environment = service_environment(folder)
-        write_whole(folder.public_url, site.encode())
-        write_whole(folder.addresses, json.dumps(_process_urls(system)).encode())
-        stack.callback(folder.addresses.unlink, missing_ok=True)
+        write_whole(folder.public_url_file, site.encode())
+        write_whole(folder.addresses_file, json.dumps(_process_urls(system)).encode())
+        stack.callback(folder.addresses_file.unlink, missing_ok=True)
         Supervisor(system, _print_status).run(
             lambda: typer.echo("\n".join(_welcome_lines(folder, site, link)))
         )
@@ -135,7 +137,7 @@ admin = typer.Typer(
 
 
 @admin.callback(invoke_without_command=True)
-def _admin(
+def _run_operator_command(
     command: Annotated[
         list[str], typer.Argument(help="A thidua command with its arguments, such as: status.")
     ],
@@ -148,16 +150,18 @@ def _admin(
         raise typer.BadParameter(f"{command[0]}: không dùng được ở đây / is not available here")
     if "--help" in command:
         raise typer.Exit(_run_thidua_command(command, {}))
-    if command[0] != "restore" and not (folder.lock.exists() or folder.record.exists()):
+    if command[0] != "restore" and not (
+        folder.lock_file.exists() or folder.genesis_record_file.exists()
+    ):
         raise FolderError(folder.path, "chưa có dữ liệu / has no data yet (thidua serve)")
     _interrupt_on_signals()
     with ExitStack() as stack:
         try:
             stack.enter_context(folder.lock_exclusively())
         except FolderInUseError:
-            if not folder.addresses.exists():
+            if not folder.addresses_file.exists():
                 raise
-            addresses = json.loads(folder.addresses.read_bytes())
+            addresses = json.loads(folder.addresses_file.read_bytes())
         else:
             _print_status(
                 "thidua serve không chạy; chỉ bật Redis / is not running; starting only Redis"
@@ -201,7 +205,7 @@ def _without_none(settings: Mapping[str, str | None]) -> dict[str, str]:
 
 
 def _welcome_lines(folder: DataFolder, site: str, link: InvitationLink | None) -> Iterator[str]:
-    record = GenesisRecord.read(folder.home)
+    record = GenesisRecord.read(folder.keys_dir)
     command = f"thidua admin --data {shlex.quote(str(folder.path))}"
     yield f"Đang chạy / running: {site}/"
     yield f"  sổ / log:                 {record.origin}"

@@ -55,60 +55,60 @@ class DataFolder:
     path: Path
 
     @property
-    def settings(self) -> Path:
+    def settings_file(self) -> Path:
         return self.path / "settings.env"
 
     @property
-    def secrets(self) -> Path:
+    def secrets_dir(self) -> Path:
         return self.path / "secrets"
 
     @property
-    def home(self) -> Path:
+    def keys_dir(self) -> Path:
         """The folder of the log's keys and of its genesis record."""
-        return self.secrets / FOUNDING
+        return self.secrets_dir / FOUNDING
 
     @property
-    def record(self) -> Path:
-        return self.home / RECORD
+    def genesis_record_file(self) -> Path:
+        return self.keys_dir / RECORD
 
     @property
-    def redis(self) -> Path:
+    def redis_dir(self) -> Path:
         return self.path / "redis"
 
     @property
-    def archive(self) -> Path:
+    def archive_dir(self) -> Path:
         return self.path / "archive"
 
     @property
-    def evidence(self) -> Path:
+    def evidence_dir(self) -> Path:
         return self.path / "evidence"
 
     @property
-    def logs(self) -> Path:
+    def logs_dir(self) -> Path:
         return self.path / "logs"
 
     @property
-    def run(self) -> Path:
+    def runtime_dir(self) -> Path:
         """The folder for lock files, process ids and addresses, which are valid only until the system stops."""
         return self.path / "run"
 
     @property
-    def redis_url(self) -> Path:
-        return self.run / "redis_url"
+    def redis_url_file(self) -> Path:
+        return self.runtime_dir / "redis_url"
 
     @property
-    def addresses(self) -> Path:
+    def addresses_file(self) -> Path:
         """The file in which a running ``thidua serve`` lists the addresses of its processes."""
-        return self.run / "addresses.json"
+        return self.runtime_dir / "addresses.json"
 
     @property
-    def public_url(self) -> Path:
+    def public_url_file(self) -> Path:
         """The file with the address that people open, for the links that operator commands print."""
-        return self.run / "public_url"
+        return self.runtime_dir / "public_url"
 
     @property
-    def lock(self) -> Path:
-        return self.run / "thidua.lock"
+    def lock_file(self) -> Path:
+        return self.runtime_dir / "thidua.lock"
 
     @contextmanager
     def lock_exclusively(self) -> Iterator[None]:
@@ -117,11 +117,17 @@ class DataFolder:
             try:
                 self._check_folder_is_usable()
                 self.path.mkdir(mode=PRIVATE, parents=True, exist_ok=True)
-                stack.enter_context(locked(self.lock, wait=False))
+                stack.enter_context(locked(self.lock_file, wait=False))
                 self.path.chmod(PRIVATE)
-                for folder in (self.secrets, self.redis, self.archive, self.evidence, self.logs):
+                for folder in (
+                    self.secrets_dir,
+                    self.redis_dir,
+                    self.archive_dir,
+                    self.evidence_dir,
+                    self.logs_dir,
+                ):
                     folder.mkdir(mode=PRIVATE, exist_ok=True)
-                self.addresses.unlink(missing_ok=True)
+                self.addresses_file.unlink(missing_ok=True)
                 # A synced file is still lost in a power cut if the folders above it are not.
                 sync_folder(self.path)
                 if os.access(self.path.parent, os.R_OK):
@@ -141,6 +147,6 @@ class DataFolder:
         # Files that root wrote here would lock the owner out.
         if self.path.stat().st_uid != os.geteuid():
             raise FolderError(self.path, "thuộc người dùng khác / belongs to another user")
-        prepared = {self.settings.name, self.secrets.name, self.run.name}
-        if names - prepared and not (self.lock.exists() or self.record.exists()):
+        prepared = {self.settings_file.name, self.secrets_dir.name, self.runtime_dir.name}
+        if names - prepared and not (self.lock_file.exists() or self.genesis_record_file.exists()):
             raise FolderError(self.path, "đang chứa các tệp khác / contains other files")

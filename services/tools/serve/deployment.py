@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from typing import IO, TYPE_CHECKING, Any
 
-from services.tools.operations.provision import new_password, password_digest, write_private
+from services.tools.operations.provision import new_password, password_digest, write_private_file
 from services.tools.scenarios.processes import System
 from services.tools.serve.children import kill_orphans, spawn
 from services.tools.servers.installer import ensure_server
@@ -45,18 +45,18 @@ def deployment(folder: DataFolder, report: Callable[[str], None]) -> Iterator[Sy
     """
 
     def spawn_process(name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
-        return spawn(folder.run / f"{name}.pid", command, **options)
+        return spawn(folder.runtime_dir / f"{name}.pid", command, **options)
 
-    kill_orphans(folder.run)
+    kill_orphans(folder.runtime_dir)
     redis = _configure_redis(folder, ensure_server(report))
-    system = System(folder.logs, {}, redis, keys=folder.home / "keys", spawn=spawn_process)
+    system = System(folder.logs_dir, {}, redis, keys=folder.keys_dir / "keys", spawn=spawn_process)
     try:
         with system:
             redis.start()
             yield system
     finally:
         # A signal may have arrived between starting a process and recording it.
-        kill_orphans(folder.run)
+        kill_orphans(folder.runtime_dir)
 
 
 def _configure_redis(folder: DataFolder, binary: Path) -> PrivateRedis:
@@ -65,15 +65,15 @@ def _configure_redis(folder: DataFolder, binary: Path) -> PrivateRedis:
 
     The password is passed in files, because other users can read command lines.
     """
-    password, users = new_password(), folder.run / "redis_users.acl"
-    write_private(users, f"user default on #{password_digest(password)} ~* &* +@all\n")
+    password, users = new_password(), folder.runtime_dir / "redis_users.acl"
+    write_private_file(users, f"user default on #{password_digest(password)} ~* &* +@all\n")
     server = PrivateRedis(
-        folder.redis,
+        folder.redis_dir,
         binary,
         # Snapshots differ between Redis and Valkey versions, and the machine's server may change.
         settings={"aclfile": str(users), "aof-use-rdb-preamble": "no"},
-        pid_file=folder.run / "redis.pid",
+        pid_file=folder.runtime_dir / "redis.pid",
         password=password,
     )
-    write_private(folder.redis_url, server.url)
+    write_private_file(folder.redis_url_file, server.url)
     return server

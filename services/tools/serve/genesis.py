@@ -57,29 +57,29 @@ def ensure_log(
     created in its place.
     """
     saved = read_settings(folder)
-    if not folder.record.exists() and asyncio.run(existing_log_name(redis_url)):
+    if not folder.genesis_record_file.exists() and asyncio.run(existing_log_name(redis_url)):
         # The first start was killed between writing the log and writing its record.
-        asyncio.run(recreate_genesis_record(folder.home, redis_url))
-    if folder.record.exists():
-        record = GenesisRecord.read(folder.home)
+        asyncio.run(recreate_genesis_record(folder.keys_dir, redis_url))
+    if folder.genesis_record_file.exists():
+        record = GenesisRecord.read(folder.keys_dir)
         recorded = saved | {ORIGIN: record.origin, AUTHORITY: record.authority}
         for setting, value in (saved | dict(options)).items():
             if normalize("NFC", value.strip()) != normalize(
                 "NFC", recorded.get(setting, value).strip()
             ):
                 raise IdentityChangedError(value, recorded[setting])
-        is_log_initialised(record.origin, redis_url, folder.record)
+        is_log_initialised(record.origin, redis_url, folder.genesis_record_file)
         return None
-    if any(folder.archive.iterdir()):
-        raise LogLostError(saved.get(ORIGIN, str(folder.path)), folder.archive)
+    if any(folder.archive_dir.iterdir()):
+        raise LogLostError(saved.get(ORIGIN, str(folder.path)), folder.archive_dir)
 
     given, link = saved | dict(options), InvitationLink()
     check_identity(given)
     answers = given if NAME in given else ask(link, given)
     identity = complete_identity(answers)
     if ACCESS in answers:
-        set_key(folder.settings, ACCESS, answers[ACCESS])
+        set_key(folder.settings_file, ACCESS, answers[ACCESS])
     for setting, value in identity.items():
-        set_key(folder.settings, setting, value)
-    initialise_log(folder.home, redis_url, given | identity, link)
+        set_key(folder.settings_file, setting, value)
+    initialise_log(folder.keys_dir, redis_url, given | identity, link)
     return link

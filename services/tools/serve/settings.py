@@ -28,45 +28,51 @@ OPTIONAL_SECRETS: Final = {
 def read_settings(folder: DataFolder) -> dict[str, str]:
     """Return the ``THIDUA_*`` settings that have a value in ``settings.env``."""
     try:
-        values = dotenv_values(folder.settings, interpolate=False, encoding="utf-8-sig")
+        values = dotenv_values(folder.settings_file, interpolate=False, encoding="utf-8-sig")
     except UnicodeDecodeError:
-        raise FolderError(folder.settings, "phải lưu dạng UTF-8 / must be saved as UTF-8") from None
+        raise FolderError(
+            folder.settings_file, "phải lưu dạng UTF-8 / must be saved as UTF-8"
+        ) from None
     return {name: value for name, value in values.items() if value and name.startswith("THIDUA_")}
 
 
 def service_environment(folder: DataFolder) -> dict[str, str]:
     """Return the environment variables to add for a service process that uses the data *folder*."""
     files = {
-        name: str(folder.secrets / file)
+        name: str(folder.secrets_dir / file)
         for name, file in OPTIONAL_SECRETS.items()
-        if (folder.secrets / file).exists()
+        if (folder.secrets_dir / file).exists()
     }
     defaults = {name: value for name, value in DEFAULTS.items() if name not in os.environ}
     fixed = {
         "THIDUA_DATABASE_URL": _sqlite_url(folder, "reporting.sqlite3"),
         "THIDUA_VAULT_URL": _sqlite_url(folder, "vault.sqlite3"),
-        "THIDUA_ARCHIVE_DIR": str(folder.archive),
-        "THIDUA_EVIDENCE_FOLDER": str(folder.evidence),
-        "THIDUA_REDIS_FOLDER": str(folder.redis),
+        "THIDUA_ARCHIVE_DIR": str(folder.archive_dir),
+        "THIDUA_EVIDENCE_FOLDER": str(folder.evidence_dir),
+        "THIDUA_REDIS_FOLDER": str(folder.redis_dir),
     }
-    if folder.record.exists():
-        record = GenesisRecord.read(folder.home)
+    if folder.genesis_record_file.exists():
+        record = GenesisRecord.read(folder.keys_dir)
         fixed |= {"THIDUA_ORIGIN": record.origin, "THIDUA_ROOT_SPKI": record.root_spki}
     # NAME_FILE takes precedence over NAME: one left in the shell would lead to another deployment.
     unset = {f"{name}_FILE": "" for name in fixed}
-    redis = {"THIDUA_REDIS_URL_FILE": str(folder.redis_url)}
+    redis = {"THIDUA_REDIS_URL_FILE": str(folder.redis_url_file)}
     return defaults | files | read_settings(folder) | unset | fixed | redis
 
 
 def operator_environment(folder: DataFolder, addresses: Mapping[str, str]) -> dict[str, str]:
     """Return the variables that point every operator command at *folder* and its processes."""
-    site = folder.public_url.read_text(encoding="utf-8") if folder.public_url.exists() else ""
+    site = (
+        folder.public_url_file.read_text(encoding="utf-8")
+        if folder.public_url_file.exists()
+        else ""
+    )
     return service_environment(folder) | {
         "THIDUA_PUBLIC_URL": site,
-        "THIDUA_HOME": str(folder.home),
-        "THIDUA_SECRETS_DIR": str(folder.secrets),
-        "THIDUA_CONFIGURATION": str(folder.settings) if folder.settings.exists() else "",
-        "THIDUA_OPERATOR_URL_FILE": str(folder.redis_url),
+        "THIDUA_HOME": str(folder.keys_dir),
+        "THIDUA_SECRETS_DIR": str(folder.secrets_dir),
+        "THIDUA_CONFIGURATION": str(folder.settings_file) if folder.settings_file.exists() else "",
+        "THIDUA_OPERATOR_URL_FILE": str(folder.redis_url_file),
         "THIDUA_URL": addresses["door"],
         "THIDUA_PAGES_URL": addresses["reporting"],
         "THIDUA_PROCESS_URLS": " ".join(f"{name}={url}" for name, url in addresses.items()),

@@ -42,7 +42,7 @@ class SiteAddress:
 def site_address(settings: Mapping[str, str], port: int | None) -> SiteAddress:
     """Validate the settings of the site's address; raise :class:`SiteAddressError`."""
     public_url = settings.get(PUBLIC_URL, "").rstrip("/") or None
-    public_port = None if public_url is None else _port_of(public_url)
+    public_port = None if public_url is None else _parse_port(public_url)
     if CERTIFICATE not in settings and KEY not in settings:
         if settings.get(LISTEN, LOOPBACK) != LOOPBACK:
             message = "--listen: cần chứng thư TLS / needs a TLS certificate"
@@ -65,7 +65,7 @@ def site_address(settings: Mapping[str, str], port: int | None) -> SiteAddress:
     return SiteAddress(host, public_port if port is None else port, tls, public_url)
 
 
-def _port_of(public_url: str) -> int:
+def _parse_port(public_url: str) -> int:
     message = f"--public-url {public_url!r}: cần dạng / must look like https://HOST[:PORT]"
     try:
         parts = urlsplit(public_url)

@@ -13,8 +13,8 @@ import typer
 
 from services.access.settings import ACCESS
 from services.tools.operations.init import RECORD, existing_log_name, init
-from services.tools.operations.judge_version import root_publisher
-from services.tools.operations.provision import write_private
+from services.tools.operations.judge_version import publisher_with_root_key
+from services.tools.operations.provision import write_private_file
 from services.tools.operations.secret_mounts import ACCESS_FILE
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import (
@@ -132,7 +132,7 @@ def set_up(
     message = "\n".join(setup_link_lines(public_url, link))
     identity = ask_in_browser((host, port), link, given, lambda: typer.echo(message))
     home.mkdir(parents=True, exist_ok=True)
-    write_private(home / ACCESS_FILE, identity[ACCESS])
+    write_private_file(home / ACCESS_FILE, identity[ACCESS])
     initialise_log(home, redis_url, given | identity, link)
     typer.echo(f"{settings.origin}: đã khởi tạo / initialised")
 
@@ -161,7 +161,7 @@ def invite(
     The operator's earlier links stop working. If the authority already has a key, the new one needs
     confirmation: by that key's holder in the browser, or with --confirm.
     """
-    publisher = root_publisher(home, root_key)
+    publisher = publisher_with_root_key(home, root_key)
     authority = publisher.source.rpartition("/")[2]
     invitations = _read_invitations(
         f"{pages_url.rstrip('/')}/ban-lam-viec/{authority}/moi.json", publisher
@@ -178,7 +178,7 @@ def invite(
             if (invitation["status"], invitation["issued_with"]) == ("open", publisher.kid):
                 _publish(door, publisher, InvitationRevoked(invitation=invitation["kid"]))
         link = InvitationLink()
-        _publish(door, publisher, link.invitation(publisher.origin, authority))
+        _publish(door, publisher, link.to_invitation_event(publisher.origin, authority))
     note("Dùng một lần, trong 7 ngày. / It works once, within 7 days.")
     typer.echo(link.url(public_url))
 

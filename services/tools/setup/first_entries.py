@@ -31,7 +31,7 @@ def initialise_log(
     )
     # The keys must outlive a power cut that the log survives.
     sync_folders([home / "keys", home, *home.parents[:2]])
-    invitation = link.invitation(genesis.origin, genesis.authority)
+    invitation = link.to_invitation_event(genesis.origin, genesis.authority)
     entries = asyncio.run(write_genesis_entries(genesis, redis_url, invitation))
     root_spki = genesis.root.verifying_key.spki
     write_genesis_record(home, genesis.origin, entries, genesis.root_kid, root_spki)

@@ -100,7 +100,7 @@ def setup_app(
     async def submit(request: Request) -> Response:
         # The reference proves possession of the link until the invitation is published.
         bearer = request.headers.get("authorization", "").encode()
-        if not secrets.compare_digest(bearer, f"Bearer {link.reference}".encode()):
+        if not secrets.compare_digest(bearer, f"Bearer {link.public_reference}".encode()):
             return JSONResponse({"error": "link"}, HTTPStatus.FORBIDDEN)
         body = await request.body()
         try:
@@ -117,7 +117,7 @@ def setup_app(
             return JSONResponse({"error": error.setting}, HTTPStatus.UNPROCESSABLE_ENTITY)
         if not identity.done():
             identity.set_result({**chosen, ACCESS: given.get(ACCESS, answers.access)})
-        return JSONResponse({"invitation": f"{JOIN_PATH}/{link.reference}.json"})
+        return JSONResponse({"invitation": f"{JOIN_PATH}/{link.public_reference}.json"})
 
     return Starlette(
         routes=[

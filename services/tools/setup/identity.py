@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from services.tools.operations.founding_record import has_example_domain, new_origin
+from services.tools.operations.founding_record import generate_log_name, has_example_domain
 from thidua.contracts.base import Code, Name
 from thidua.errors import RejectError
 from thidua.service.settings import Settings
@@ -66,7 +66,7 @@ def complete_identity(given: Mapping[str, str]) -> dict[str, str]:
     return {
         NAME: name,
         AUTHORITY: given.get(AUTHORITY) or code_from_name(name),
-        ORIGIN: given.get(ORIGIN) or new_origin(),
+        ORIGIN: given.get(ORIGIN) or generate_log_name(),
     }
 
 

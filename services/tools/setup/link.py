@@ -38,7 +38,7 @@ class InvitationLink:
         )
 
     @property
-    def reference(self) -> str:
+    def public_reference(self) -> str:
         """The public value by which the link's holder finds the invitation."""
         return sha256(f"thidua-invitation\n{self.secret}".encode()).hexdigest()[:_REFERENCE_DIGITS]
 
@@ -46,9 +46,12 @@ class InvitationLink:
         """Return the link under the address *site*."""
         return f"{site.rstrip('/')}{path}#{self.secret}"
 
-    def invitation(self, origin: str, authority: str) -> InvitationIssued:
+    def to_invitation_event(self, origin: str, authority: str) -> InvitationIssued:
         """Return the event data that invites a member of *authority*'s staff."""
-        key, kid = SigningKey(Algorithm.ES256, self._private), f"{authority}/moi-{self.reference}"
+        key, kid = (
+            SigningKey(Algorithm.ES256, self._private),
+            f"{authority}/moi-{self.public_reference}",
+        )
         return InvitationIssued(
             kid=kid,
             owner=f"/authorities/{authority}",

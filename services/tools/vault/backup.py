@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import typer
 from pydantic import BaseModel, ConfigDict, ValidationError
 
-from services.tools.backup.atomic_folder import Draft
+from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.manifest import (
     MAX_FILE_BYTES,
     InvalidBackupError,
@@ -55,7 +55,7 @@ def backup(
         copy = VaultBackup(rows=store.stored_rows(), erased=store.erasure_records())
     finally:
         store.close()
-    with Draft(folder) as draft:
+    with AtomicFolderWriter(folder) as draft:
         draft.write(FILE, copy.model_dump_json().encode())
         created = format_instant(WallClock().now())
         draft.finish(KeysManifest(origin="vault", made=created, files=draft.files))

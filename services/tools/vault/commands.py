@@ -13,7 +13,7 @@ import typer
 from pydantic import ValidationError
 
 from services.door.recent_events import RecentEvents
-from services.tools.operations.provision import write_private
+from services.tools.operations.provision import write_private_file
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
 from services.tools.vault.store import Erasure, Vault
@@ -141,7 +141,7 @@ def read_verified_disclosure(path: Path, receipts: RecentEvents, origin: str) ->
 def _verify_signer(
     path: Path, disclosure: Disclosure, parsed: ParsedJws, receipts: RecentEvents
 ) -> None:
-    key = receipts.key(parsed.kid)
+    key = receipts.find_key(parsed.kid)
     if key is None or key.status != "active" or key.owner != disclosure.by:
         raise DisclosureRejectedError(
             path,
@@ -162,7 +162,7 @@ def publish_erasure(erasure: Erasure, settings: Identity, *, wait: int) -> Item:
     item = client.queue(
         PersonalDataErased.TYPE,
         erasure.subject.split("/")[0],
-        erasure.data(),
+        erasure.to_event_data(),
         event_id=str(derived_id(seed)),
         again=True,
     )
@@ -222,7 +222,9 @@ def list_rows(vault: _VaultUrl, as_json: AsJson = False) -> None:
     with _open_vault(vault) as store:
         rows, erased = store.stored_rows(), store.erasure_records()
     stored_rows = [row.model_dump(mode="json", exclude={"salt", "value"}) for row in rows]
-    erased_rows = [{**row.data(), "ref": row.ref, "position": row.position} for row in erased]
+    erased_rows = [
+        {**row.to_event_data(), "ref": row.ref, "position": row.position} for row in erased
+    ]
     lines = [
         f"{row.ref}\t{row.unit}\t{row.subject}\t{row.field}\tđến / until {row.keep_until}"
         + ("\tQUÁ HẠN / OVER" if row.keep_until < today else "")
@@ -275,7 +277,7 @@ def disclose(
         raise misformed(error) from None
     if out.exists():
         raise DisclosureError(str(out), "đã có, không ghi đè / exists and is not overwritten")
-    write_private(out, disclosure.signed(key, settings.need("kid")) + "\n")
+    write_private_file(out, disclosure.signed(key, settings.need("kid")) + "\n")
     typer.echo(f"{out}: {len(rows)}")
 
 
@@ -355,7 +357,7 @@ def _erase_and_publish(
         raise NotAuthorisedError(by, allowed)
     planned = Erasure(ref, row.unit, row.subject, row.commitment, ground, basis)
     # Validate the event first, so that nothing is deleted if the log would reject it as malformed.
-    checked_form(PersonalDataErased.TYPE, row.subject.split("/")[0], planned.data())
+    checked_form(PersonalDataErased.TYPE, row.subject.split("/")[0], planned.to_event_data())
     erasure = store.erase(ref, ground=ground, basis=basis, today=local_day(WallClock().now()))
     published = publish_erasure(erasure, settings, wait=wait)
     if published.state is State.RECORDED and published.answer is not None:

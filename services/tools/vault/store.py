@@ -133,7 +133,7 @@ class Erasure:
     basis: str
     position: int | None = None
 
-    def data(self) -> dict[str, Any]:
+    def to_event_data(self) -> dict[str, Any]:
         """Return the data of the ``thidua.units.personal-data-erased.v1`` event for this erasure."""
         fields = {name: getattr(self, name) for name in ("unit", "commitment", "ground", "basis")}
         return {**fields, "cycle": self.subject} if "/" in self.subject else fields

@@ -28,18 +28,20 @@ if TYPE_CHECKING:
 _DECIDING_ROLES: Final = {"cluster": (Role.CHAIR, Role.DEPUTY), "authority": (Role.AUTHORITY,)}
 
 
-def judge_classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
+def judge_performance_classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
     """
     Validate the adoption of a year's performance classes (the rating categories for units).
 
     Existing classes can be replaced only by the role that decides on them, which is the cluster's officers or
     the authority.
     """
-    if refusal := check_publisher(context, data) or check_deciding_role(context):
+    if refusal := check_publisher(context, data) or check_role_may_classify_units(context):
         return refusal
     current = context.cycle.classes
     if current == data:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CLASSES_OF_YEAR(context.frame.year)})
+        return Refused(
+            Code.ALREADY_DONE, {"what": Fact.CLASSES_OF_YEAR(context.shared_cycle_state.year)}
+        )
     if _point_thresholds(current) != _point_thresholds(data) and (
         refusal := _check_thresholds_changeable(context)
     ):
@@ -57,7 +59,7 @@ def _check_thresholds_changeable(context: CycleContext) -> Refused | None:
     """
     if not context.cycle.sheets:
         return None
-    if not context.has_remedies:
+    if not context.supports_corrections:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
     if not _point_thresholds(context.cycle.classes):
         return None
@@ -73,18 +75,18 @@ def check_classes_withdrawable(context: CycleContext) -> Refused | None:
     They are in use if a unit was assigned to one, or if their point thresholds apply to the published
     ranking.
     """
-    if refusal := check_deciding_role(context):
+    if refusal := check_role_may_classify_units(context):
         return refusal
     if unit := min(context.cycle.classed, default=None):
         return state_fault(Fact.CLASS_OF(unit), Fact.CLASS_WITHDRAWN_FIRST(unit))
     return check_scoring_open(context) if _point_thresholds(context.cycle.classes) else None
 
 
-def judge_unit_classed(data: c.UnitClassed, context: CycleContext) -> Judgement:
+def judge_unit_classification(data: c.UnitClassed, context: CycleContext) -> Judgement:
     """Validate a unit's assignment to one of the year's performance classes; no unit may classify itself."""
     if (
         refusal := check_publisher(context, data, data.unit)
-        or check_deciding_role(context)
+        or check_role_may_classify_units(context)
         or check_membership(context, data.unit)
         or check_not_own_unit(context, data.unit)
     ):
@@ -96,13 +98,17 @@ def judge_unit_classed(data: c.UnitClassed, context: CycleContext) -> Judgement:
     return Recorded()
 
 
-def class_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
+def available_class_actions(context: CycleContext, chair: str | None) -> Iterator[Offer]:
     """
     Yield the actions that define the performance classes or assign a unit to one.
 
     Assigning a class is a required task for each ranked unit that has none.
     """
-    subject, adopted, publisher = context.frame.subject, context.cycle.classes, context.event.unit
+    subject, adopted, publisher = (
+        context.shared_cycle_state.subject,
+        context.cycle.classes,
+        context.event.unit,
+    )
     initial = c.ClassesAdopted(basis=TEXT, classes=(c.UnitClass(name_vi=TEXT),))
     proposed = initial if adopted is None else adopted.model_copy(update={"basis": TEXT})
     yield Offer(proposed, subject, frozenset(c.ClassesAdopted.model_fields))
@@ -123,7 +129,7 @@ def class_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
                 break
 
 
-def check_deciding_role(context: CycleContext) -> Refused | None:
+def check_role_may_classify_units(context: CycleContext) -> Refused | None:
     """
     Refuse a publisher that is not entitled to decide on the units' performance classes.
 

@@ -22,7 +22,9 @@ def judge_cluster_formed(data: u.ClusterFormed, context: RegistryContext) -> Jud
     return Recorded()
 
 
-def judge_cluster_organised(data: u.ClusterOrganised, context: RegistryContext) -> Judgement:
+def judge_cluster_organisation_settings(
+    data: u.ClusterOrganised, context: RegistryContext
+) -> Judgement:
     """Validate a cluster's organisational settings for a year; a later event for the same year replaces them."""
     if data.cluster not in context.registry.clusters:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": data.cluster})

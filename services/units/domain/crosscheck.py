@@ -17,7 +17,7 @@ from services.units.domain.score_checks import (
     check_not_own_unit,
     check_prescribed_points,
     check_scorable,
-    unscored_criterion,
+    unscored_criterion_refusal,
 )
 from services.units.domain.scoring_table import check_points_range
 from thidua.contracts import units as u
@@ -36,7 +36,7 @@ def judge_cross_check_planned(data: u.CrossCheckPlanned, context: CycleContext) 
     """
     if refusal := check_publisher(context, data):
         return refusal
-    if context.frame.rulebook is None:
+    if context.shared_cycle_state.rulebook is None:
         return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
     if data.ends < data.starts:
         return Refused(
@@ -126,19 +126,19 @@ def _check_team_is_assigned_to_unit(
 
 
 def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refused | None:
-    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(data.unit)
+    rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(data.unit)
     if rulebook is None or sheet is None:
         needed = Fact.SCORE_SHEET_OF(data.unit)
         return state_fault(Fact.NO_SCORE_SHEET_OF(data.unit), needed)
     if twice := first_duplicate(tuple(finding.criterion for finding in data.findings)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_FINDING, "given": twice})
-    table = rulebook.scoring.lines_of(data.unit)
+    table = rulebook.scoring.criteria_for_unit(data.unit)
     points: dict[str, Decimal] = {code: mark.points for code, mark in sheet.items()}
     values: dict[str, Decimal | None] = {code: mark.value for code, mark in sheet.items()}
     for finding in data.findings:
         criterion = table.get(finding.criterion)
         if criterion is None:
-            return unscored_criterion(rulebook.scoring, data.unit, finding.criterion)
+            return unscored_criterion_refusal(rulebook.scoring, data.unit, finding.criterion)
         if refusal := check_points_range(criterion, finding.points, rulebook.scoring.step):
             return refusal
         if finding.points != points.get(finding.criterion) and finding.reason is None:

@@ -18,8 +18,8 @@ from services.units.domain.event_context import (
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, role_fault, stale_fault, state_fault
-from thidua.deciding.deadlines import late_fault
-from thidua.deciding.registry import regulation_of, year_members
+from thidua.deciding.deadlines import missed_deadline_refusal
+from thidua.deciding.registry import regulation_in_force, year_members
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -28,22 +28,28 @@ _FULL_PERCENT: Final = Decimal(100)
 
 def judge_cycle_opened(context: CycleContext) -> Judgement:
     """Validate the opening of a cycle: the authority opens it once, for an existing cluster."""
-    if context.frame.opened and context.event.correction is None:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CYCLE_NAMED(context.frame.subject)})
-    if context.frame.cluster not in context.registry.clusters:
+    if context.shared_cycle_state.opened and context.event.correction is None:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": context.frame.cluster}
+            Code.ALREADY_DONE, {"what": Fact.CYCLE_NAMED(context.shared_cycle_state.subject)}
         )
-    return role_fault(context.event, publisher_roles(context), context.frame.year) or Recorded()
+    if context.shared_cycle_state.cluster not in context.registry.clusters:
+        return Refused(
+            Code.REFERENCE_UNKNOWN,
+            {"what": Fact.CLUSTER, "given": context.shared_cycle_state.cluster},
+        )
+    return (
+        role_fault(context.event, publisher_roles(context), context.shared_cycle_state.year)
+        or Recorded()
+    )
 
 
 def judge_cycle_closed(context: CycleContext) -> Judgement:
     """Validate the closing of a cycle: the authority closes it once."""
-    if context.frame.closed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF(context.frame.subject)})
+    if context.shared_cycle_state.closed:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF(context.shared_cycle_state.subject)})
     return (
         check_cycle_open(context)
-        or role_fault(context.event, publisher_roles(context), context.frame.year)
+        or role_fault(context.event, publisher_roles(context), context.shared_cycle_state.year)
         or Recorded()
     )
 
@@ -58,10 +64,11 @@ def judge_participation_registered(
     """
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
-    regulation = regulation_of(context.registry, context.frame)
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
     if regulation is None:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": Fact.REGULATION, "given": str(context.frame.year)}
+            Code.REFERENCE_UNKNOWN,
+            {"what": Fact.REGULATION, "given": str(context.shared_cycle_state.year)},
         )
     original = context.cycle.participations.get(data.unit)
     if original is not None and context.event.correction is None:
@@ -75,7 +82,9 @@ def judge_participation_registered(
         return refusal
     excepted = original is not None or (data.unit, "registration") in context.cycle.exceptions
     received = format_local_time(context.rx)
-    if not excepted and (refusal := late_fault(regulation, "registration", context.day, received)):
+    if not excepted and (
+        refusal := missed_deadline_refusal(regulation, "registration", context.day, received)
+    ):
         return refusal
     if twice := first_duplicate(tuple((aim.title, aim.who) for aim in data.aims)):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_AIM, "given": " ".join(twice)})
@@ -132,18 +141,26 @@ def judge_mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext)
     if refusal := check_publisher(context, data):
         return refusal
     if context.cycle.reviewed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.MID_YEAR_REVIEW(context.frame.year)})
+        return Refused(
+            Code.ALREADY_DONE, {"what": Fact.MID_YEAR_REVIEW(context.shared_cycle_state.year)}
+        )
     if data.held_on > context.day:
         return Refused(
             Code.DATE_INVALID, {"given": str(data.held_on), "expected": Fact.UNTIL_DAY(context.day)}
         )
-    if refusal := stale_fault(data.held_on, context.frame.year, context.version):
+    if refusal := stale_fault(data.held_on, context.shared_cycle_state.year, context.version):
         return refusal
     if twice := first_duplicate(data.present):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_PRESENT_UNIT, "given": twice})
-    members = year_members(context.registry, context.frame, data.held_on, context.version)
+    members = year_members(
+        context.registry, context.shared_cycle_state, data.held_on, context.version
+    )
     for unit in data.present:
         if unit not in members:
-            facts = {"unit": unit, "cycle": context.frame.subject, "year": context.frame.year}
+            facts = {
+                "unit": unit,
+                "cycle": context.shared_cycle_state.subject,
+                "year": context.shared_cycle_state.year,
+            }
             return Refused(Code.NOT_MEMBER, facts)
     return Recorded()

@@ -35,7 +35,7 @@ def judge_unit_renamed(data: u.UnitRenamedV2, context: RegistryContext) -> Judge
     return Recorded()
 
 
-def judge_letterhead_set(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
+def judge_letterhead_change(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
     """Validate a letterhead: the unit must exist, and only the unit itself or the authority may set it."""
     if refusal := check_unit_exists(context.registry, data.unit, context.day):
         return refusal

@@ -29,7 +29,9 @@ def judge_personal_data_erased(
     delegates = {(unit, committed) for (unit, _), committed in context.registry.delegates.items()}
     delegates |= context.registry.former_delegates
     commitments = (
-        delegates if data.cycle is None else view.cycle(data.cycle).persons(context.version)
+        delegates
+        if data.cycle is None
+        else view.cycle(data.cycle).personal_name_commitments(context.version)
     )
     if erased not in commitments:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.COMMITMENT, "given": data.commitment})

@@ -35,7 +35,7 @@ class RegistryContext(NamedTuple):
     version: int
 
     @property
-    def by_genesis(self) -> bool:
+    def is_from_root_authority(self) -> bool:
         """Whether the event's subject is the authority that initialised the log."""
         return self.registry.authority == self.root.authority
 
@@ -57,19 +57,19 @@ class CycleContext(NamedTuple):
     version: int
 
     @property
-    def has_remedies(self) -> bool:
+    def supports_corrections(self) -> bool:
         """Whether the version of the decision rules in force accepts corrections and withdrawals."""
         return self.version >= Withdrawal.SINCE
 
     @property
-    def frame(self) -> Frame:
+    def shared_cycle_state(self) -> Frame:
         """The cycle state that all services share: status, rulebook and officers."""
         return self.cycle.frame
 
     @property
     def members(self) -> tuple[str, ...]:
         """The codes of the cluster's members in the cycle's year, as known on the day the event was received."""
-        return year_members(self.registry, self.frame, self.day, self.version)
+        return year_members(self.registry, self.shared_cycle_state, self.day, self.version)
 
     @property
     def scored_members(self) -> tuple[str, ...]:
@@ -126,9 +126,9 @@ def check_registry_publisher(context: RegistryContext) -> Refused | None:
     )
 
 
-def check_genesis_authority(context: RegistryContext) -> Refused | None:
+def check_root_authority(context: RegistryContext) -> Refused | None:
     """Refuse the event unless it belongs to the authority that initialised the log."""
-    if context.by_genesis:
+    if context.is_from_root_authority:
         return None
     roles = [str(Role.AUTHORITY)]
     return Refused(
@@ -139,7 +139,7 @@ def check_genesis_authority(context: RegistryContext) -> Refused | None:
 
 def check_cycle_open(context: CycleContext) -> Refused | None:
     """Refuse the event unless its cycle has been opened and is not closed."""
-    frame = context.frame
+    frame = context.shared_cycle_state
     subject = frame.subject
     if not frame.opened:
         return Refused(Code.CYCLE_UNKNOWN, {"given": subject, "subject": subject})
@@ -156,7 +156,7 @@ def check_scoring_open(context: CycleContext) -> Refused | None:
     """
     if not context.cycle.scoring_closed:
         return None
-    needed = Fact.SCORING_REOPENED_FIRST if context.has_remedies else Fact.SCORING_OPEN
+    needed = Fact.SCORING_REOPENED_FIRST if context.supports_corrections else Fact.SCORING_OPEN
     return state_fault(Fact.SCORING_CLOSED, needed)
 
 
@@ -179,7 +179,9 @@ def check_publisher(context: CycleContext, data: EventData, *units: str) -> Refu
     # For a member, skip the lookup of the acting chair and deputy.
     acts_as_member = Role.MEMBER in data.ROLES and publisher in context.members
     if not acts_as_member and (
-        refusal := role_fault(context.event, publisher_roles(context), context.frame.year)
+        refusal := role_fault(
+            context.event, publisher_roles(context), context.shared_cycle_state.year
+        )
     ):
         return refusal
     if data.ROLES == (Role.MEMBER,) and units != source:
@@ -209,7 +211,7 @@ def publisher_roles(context: CycleContext) -> frozenset[Role]:
     roles = roles_held(
         context.event.source,
         context.registry,
-        context.frame,
+        context.shared_cycle_state,
         context.before,
         context.day,
         context.version,
@@ -228,14 +230,20 @@ def check_membership(context: CycleContext, unit: str) -> Refused | None:
     """Refuse a unit that is not a member of the cycle's year."""
     if unit in context.members:
         return None
-    facts = {"unit": unit, "cycle": context.frame.subject, "year": context.frame.year}
+    facts = {
+        "unit": unit,
+        "cycle": context.shared_cycle_state.subject,
+        "year": context.shared_cycle_state.year,
+    }
     return Refused(Code.NOT_MEMBER, facts)
 
 
 def check_participation(context: CycleContext, unit: str) -> Refused | None:
     """Refuse a unit that has not registered for the year, unless it was exempted from registering."""
     return (
-        None if context.cycle.is_considered(unit) else Refused(Code.NOT_REGISTERED, {"unit": unit})
+        None
+        if context.cycle.takes_part_in_scoring(unit)
+        else Refused(Code.NOT_REGISTERED, {"unit": unit})
     )
 
 

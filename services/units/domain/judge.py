@@ -37,8 +37,8 @@ from services.units.domain.event_context import (
     cycle_context,
     registry_context,
 )
-from services.units.domain.offers import offers
-from services.units.domain.state import TRACKED_EVENTS, Cycle, evolve, start
+from services.units.domain.offers import available_actions
+from services.units.domain.state import TRACKED_EVENTS, Cycle, evolve_cycle_state, initial_cycle
 from thidua.contracts import classes as c
 from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
@@ -56,7 +56,7 @@ from thidua.deciding import (
     role_required,
 )
 from thidua.deciding._recording import with_recording
-from thidua.deciding.corrections import check_remedy
+from thidua.deciding.corrections import check_correction_allowed
 from thidua.deciding.judge_versions import NEWEST
 
 if TYPE_CHECKING:
@@ -65,20 +65,20 @@ if TYPE_CHECKING:
     from thidua.contracts import Event
 
 
-def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
+def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     """
     Decide whether to record or refuse *event*.
 
     Every event gets one of these two results, whatever the current state.
     """
-    if refusal := check_remedy(event):
+    if refusal := check_correction_allowed(event):
         return refusal
     data = cast("u.UnitsEvent", event.data)
     if isinstance(data, u.RegistryEvent):
         context = registry_context(event, view, rx)
         decision = (
             check_registry_publisher(context)
-            or shared_units.check_foreign_units(context)
+            or shared_units.check_other_authorities_units(context)
             or _judge_registry_change(data, context, view)
         )
         if isinstance(decision, Refused):
@@ -96,7 +96,7 @@ def judge(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     return naming_officers(
         judgement,
         year_context.registry,
-        year_context.frame,
+        year_context.shared_cycle_state,
         year_context.before,
         year_context.day,
         view.version,
@@ -117,7 +117,9 @@ def _judge_registry_change(
     judgement = _judge_registry_event(data, context, view)
     is_amendment = type(data) in {u.RegulationIssuedV3, u.ClusterOrganised}
     if is_amendment and isinstance(judgement, Recorded) and context.version >= Withdrawal.SINCE:
-        return registry_remedies.check_rankings_kept(data, context, view) or judgement
+        return (
+            registry_remedies.check_published_rankings_unaffected(data, context, view) or judgement
+        )
     return judgement
 
 
@@ -140,11 +142,11 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.CalendarPublishedV2():
             return regulation.judge_calendar_published(data, context)
         case u.BaseSalarySet():
-            return regulation.judge_base_salary_set(data, context)
+            return regulation.judge_base_salary_change(data, context)
         case u.RegulationIssuedV3():
             return regulation.judge_regulation_issued(data, context, view)
         case u.DossierRequirementsSet():
-            return regulation.judge_dossier_requirements_set(data, context)
+            return regulation.judge_dossier_requirements_change(data, context)
         case u.UnitRegisteredV2():
             return departments.judge_unit_registered(data, context)
         case u.UnitRenamedV2():
@@ -152,7 +154,7 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.AwardImported():
             return departments.judge_award_imported(data, context)
         case u.LetterheadSet():
-            return departments.judge_letterhead_set(data, context)
+            return departments.judge_letterhead_change(data, context)
         case u.UnitMerged():
             return departments.judge_unit_merged(data, context)
         case u.UnitSplit():
@@ -190,7 +192,7 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.ClusterFormed():
             return clusters.judge_cluster_formed(data, context)
         case u.ClusterOrganised():
-            return clusters.judge_cluster_organised(data, context)
+            return clusters.judge_cluster_organisation_settings(data, context)
         case u.UnitShared():
             return shared_units.judge_unit_shared(data, context)
         case u.UnitReferenced() | u.UnitReferenceEnded():
@@ -230,7 +232,7 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.ReportWithdrawn():
             return reports.judge_report_withdrawn(data, context)
         case u.PeriodReportedV2():
-            return periods.judge_period_reported(data, context)
+            return periods.judge_periodic_report(data, context)
         case u.EvidenceStoredV2():
             return reports.judge_evidence_stored(data, context)
         case u.EvidenceChecked():
@@ -266,15 +268,15 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.MidYearReviewHeld():
             return cycle_lifecycle.judge_mid_year_review_held(data, context)
         case u.PaperAttached():
-            return signed_documents.judge_paper_attached(data, context)
+            return signed_documents.judge_signed_document_attached(data, context)
         case c.ClassesAdopted():
-            return classes.judge_classes_adopted(data, context)
+            return classes.judge_performance_classes_adopted(data, context)
         case c.UnitClassed():
-            return classes.judge_unit_classed(data, context)
+            return classes.judge_unit_classification(data, context)
         case r.RecordingGranted():
-            return recording.judge_recording_granted(data, context)
+            return recording.judge_recording_permission_granted(data, context)
         case r.RecordingEnded():
-            return recording.judge_recording_ended(data, context)
+            return recording.judge_recording_permission_ended(data, context)
         case r.RecordConfirmed() | r.RecordDisputed():
             return recording.judge_record_response(data, context)
         case r.DisputeAnswered():
@@ -285,7 +287,7 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
             assert_never(data)
 
 
-def due(_view: View[Cycle], _subject: str, _rx: datetime) -> tuple[Own, ...]:
+def due_derived_events(_view: View[Cycle], _subject: str, _rx: datetime) -> tuple[Own, ...]:
     """
     Return an empty tuple, because the units service never derives events on its own initiative.
 
@@ -295,7 +297,7 @@ def due(_view: View[Cycle], _subject: str, _rx: datetime) -> tuple[Own, ...]:
     return ()
 
 
-def alarm(_view: View[Cycle], _subject: str) -> datetime | None:
+def next_timer_deadline(_view: View[Cycle], _subject: str) -> datetime | None:
     """Return ``None``: the units service has no time-triggered events."""
     return None
 
@@ -307,6 +309,15 @@ def is_cycle_closed(cycle: Cycle) -> bool:
 
 JUDGE: Final = with_recording(
     Judge(
-        "units", NEWEST, start, judge, evolve, due, alarm, TRACKED_EVENTS, offers, is_cycle_closed
+        "units",
+        NEWEST,
+        initial_cycle,
+        judge_event,
+        evolve_cycle_state,
+        due_derived_events,
+        next_timer_deadline,
+        TRACKED_EVENTS,
+        available_actions,
+        is_cycle_closed,
     )
 )

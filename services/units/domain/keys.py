@@ -6,7 +6,7 @@ from typing import Final
 
 from services.units.domain.event_context import (
     RegistryContext,
-    check_genesis_authority,
+    check_root_authority,
     check_unit_exists,
 )
 from thidua.contracts import SERVICES, Role
@@ -162,7 +162,7 @@ def check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
             if code in _SERVICES_WITH_KEYS
             else Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.SERVICE, "given": code})
         )
-        return check_genesis_authority(context) or unknown_service
+        return check_root_authority(context) or unknown_service
     if kind == "authorities":
         if code == context.registry.authority:
             return None
@@ -172,7 +172,7 @@ def check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
             if established
             else Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.AUTHORITY, "given": code})
         )
-        return check_genesis_authority(context) or unknown
+        return check_root_authority(context) or unknown
     unit = context.registry.units.get(code)
     if unit is not None and context.day < unit.valid_from:
         # A unit may get keys before its start date; it has no role until then.

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
-from services.units.domain.event_context import RegistryContext, check_genesis_authority
+from services.units.domain.event_context import RegistryContext, check_root_authority
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
@@ -25,12 +25,12 @@ def judge_log_opened(_data: u.LogOpened, context: RegistryContext) -> Judgement:
 
 def judge_log_restored(_data: u.LogRestored, context: RegistryContext) -> Judgement:
     """Record a log restore if the authority that initialised the log reports it."""
-    return check_genesis_authority(context) or Recorded()
+    return check_root_authority(context) or Recorded()
 
 
 def judge_version_activated(data: u.JudgeActivatedV2, context: RegistryContext) -> Judgement:
     """Validate the activation of the next version of a service's decision rules; versions cannot be skipped."""
-    if refusal := check_genesis_authority(context):
+    if refusal := check_root_authority(context):
         return refusal
     if data.service not in SERVICES:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.SERVICE, "given": data.service})
@@ -69,7 +69,7 @@ def judge_clock_corrected(context: RegistryContext) -> Judgement:
     Only the authority that initialised the log may publish it, and only if the clock is far ahead of the
     event's time.
     """
-    if refusal := check_genesis_authority(context):
+    if refusal := check_root_authority(context):
         return refusal
     if context.root.sandbox:
         return state_fault(Fact.SANDBOX, Fact.REAL_LOG)
@@ -91,7 +91,7 @@ def judge_authority_established(
 
     Its authority code must be unused, and only the log's first authority may add it.
     """
-    if refusal := check_genesis_authority(context):
+    if refusal := check_root_authority(context):
         return refusal
     if data.authority in context.registry.authorities:
         return Refused(Code.ALREADY_DONE, {"what": Fact.AUTHORITY_NAMED(data.authority)})

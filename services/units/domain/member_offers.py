@@ -5,13 +5,13 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final, get_args
 
-from services.units.domain.reports import ladder_points, report_deadline
+from services.units.domain.reports import points_for_report_punctuality, report_deadline
 from services.units.domain.scoring_table import ZERO, find_band
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
-from thidua.deciding.registry import regulation_of
+from thidua.deciding.registry import regulation_in_force
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -29,31 +29,31 @@ The limit stops a client that resubmits its report every hour from flooding the 
 """
 
 
-def member_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
+def available_member_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     """Yield the candidate actions of *unit*, in the order in which they occur during a year."""
-    yield _registration_offer(context, unit)
-    yield from _report_offers(context, unit)
-    yield from _period_report_offers(context, unit)
-    yield from _score_sheet_offers(context, unit)
-    yield from _cross_check_offers(context, unit)
-    yield from _protest_offers(context, unit)
-    yield from signed_document_offers(context, unit)
+    yield _available_registration_action(context, unit)
+    yield from _available_report_actions(context, unit)
+    yield from _available_period_report_actions(context, unit)
+    yield from _available_score_sheet_actions(context, unit)
+    yield from _available_cross_check_actions(context, unit)
+    yield from _available_protest_actions(context, unit)
+    yield from available_signed_document_actions(context, unit)
 
 
-def _registration_offer(context: CycleContext, unit: str) -> Offer:
-    regulation = regulation_of(context.registry, context.frame)
+def _available_registration_action(context: CycleContext, unit: str) -> Offer:
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
     titles = () if regulation is None else regulation.titles
     aims = tuple(u.Aim(title=title.code) for title in titles[:1]) or (u.Aim(title="0"),)
     return Offer(
         u.ParticipationRegistered(unit=unit, aims=aims),
-        context.frame.subject,
+        context.shared_cycle_state.subject,
         frozenset({"aims", "goals", "women_percent"}),
         None if regulation is None else regulation.deadlines.registration,
         owed=True,
     )
 
 
-def _report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
+def _available_report_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     """
     Yield the actions that submit or withdraw a unit's report.
 
@@ -61,11 +61,11 @@ def _report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
     regulation sets a deadline for it.
     """
     for kind in _REPORT_KINDS:
-        deadline = report_deadline(context.registry, context.frame, kind)
+        deadline = report_deadline(context.registry, context.shared_cycle_state, kind)
         submitted = context.cycle.report_arrival_time(unit, kind, context.version) is not None
         yield Offer(
             u.ReportSubmittedV3(unit=unit, kind=kind),
-            context.frame.subject,
+            context.shared_cycle_state.subject,
             frozenset({"summary", "figures", "evidence"}),
             deadline,
             owed=_year_has_begun(context)
@@ -73,37 +73,39 @@ def _report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
             and (kind == "yearly" or deadline is not None),
         )
         withdrawn = u.ReportWithdrawn(unit=unit, kind=kind, reason=TEXT)
-        yield Offer(withdrawn, context.frame.subject, frozenset({"reason"}))
+        yield Offer(withdrawn, context.shared_cycle_state.subject, frozenset({"reason"}))
 
 
-def _period_report_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
+def _available_period_report_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     """
     Yield an action to submit a report for each additional reporting period, such as a quarter.
 
     The reports are required tasks once the year has begun.
     """
-    organised = context.registry.organised(context.frame.cluster, context.frame.year)
+    organised = context.registry.organised(
+        context.shared_cycle_state.cluster, context.shared_cycle_state.year
+    )
     for period in organised.periods:
         yield Offer(
             u.PeriodReportedV2(unit=unit, period=period.code),
-            context.frame.subject,
+            context.shared_cycle_state.subject,
             frozenset({"summary", "figures", "evidence"}),
-            organised.due(period, context.frame.year),
+            organised.due(period, context.shared_cycle_state.year),
             owed=_year_has_begun(context) and (unit, period.code) not in context.cycle.periods,
         )
 
 
-def _score_sheet_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
+def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     """
     Yield the action with which a unit submits its self-assessed scores.
 
     It has the same deadline as the yearly report and is prefilled with the unit's current score sheet.
     """
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
         return
     current_sheet = context.cycle.sheets.get(unit)
-    lines = rulebook.scoring.lines_of(unit).values()
+    lines = rulebook.scoring.criteria_for_unit(unit).values()
     marks = (
         (_prefilled_self_score(context, unit, line) for line in lines)
         if current_sheet is None
@@ -111,16 +113,16 @@ def _score_sheet_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
     )
     yield Offer(
         u.ScoreSheetSubmittedV3(unit=unit, rulebook=rulebook.version, marks=tuple(marks)),
-        context.frame.subject,
+        context.shared_cycle_state.subject,
         frozenset({"marks"}),
-        report_deadline(context.registry, context.frame, "yearly"),
+        report_deadline(context.registry, context.shared_cycle_state, "yearly"),
         owed=_year_has_begun(context) and current_sheet is None,
     )
 
 
 def _year_has_begun(context: CycleContext) -> bool:
     """Return whether the cycle's year has begun; a cycle may be opened in the year before."""
-    return context.day.year >= context.frame.year
+    return context.day.year >= context.shared_cycle_state.year
 
 
 def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -> u.MarkV3:
@@ -130,7 +132,9 @@ def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -
     It is zero, unless the criterion scores punctual reporting; the points then follow from the report's
     submission date.
     """
-    points = ZERO if line.ladder is None else ladder_points(context, unit, line.ladder)
+    points = (
+        ZERO if line.ladder is None else points_for_report_punctuality(context, unit, line.ladder)
+    )
     return u.MarkV3(
         criterion=line.code,
         points=points,
@@ -139,7 +143,7 @@ def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -
     )
 
 
-def _cross_check_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
+def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     plan = context.cycle.plan
     for team in () if plan is None else plan.teams:
         if plan is None or unit not in team.members:
@@ -148,7 +152,7 @@ def _cross_check_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
             findings = tuple(_suggest_score_corrections(context, checked))
             yield Offer(
                 u.CrossCheckRecordedV3(unit=checked, team=team.team, findings=findings),
-                context.frame.subject,
+                context.shared_cycle_state.subject,
                 frozenset({"findings"}),
                 Deadline(date=plan.ends, kind="at-latest"),
                 owed=True,
@@ -161,14 +165,14 @@ def _suggest_score_corrections(context: CycleContext, unit: str) -> Iterator[u.F
 
     The table prescribes points by how late a report was or by the range in which a measured value lies.
     """
-    rulebook, sheet = context.frame.rulebook, context.cycle.sheets.get(unit, {})
+    rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
     for code, line in () if rulebook is None else rulebook.scoring.lines.items():
         mark = sheet.get(code)
         if mark is None:
             continue
         points, value = mark.points, mark.value
         if line.ladder is not None:
-            points = ladder_points(context, unit, line.ladder)
+            points = points_for_report_punctuality(context, unit, line.ladder)
         elif line.bands:
             band = None if value is None else find_band(line.bands, value)
             if band is None:
@@ -189,17 +193,17 @@ def _example_value_in_range(band: Band) -> Decimal:
     return band.high if band.high_belongs else (band.low + band.high) / 2
 
 
-def _protest_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
+def _available_protest_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     """
     Yield the actions with which a unit can protest against its cross-checked points, bonuses and penalties.
 
     A protest on a criterion is prefilled with the unit's self-assessed points.
     """
-    cycle, subject = context.cycle, context.frame.subject
+    cycle, subject = context.cycle, context.shared_cycle_state.subject
     used_names = {name for owner, name in cycle.protests if owner == unit}
     name, sheet = free_name(f"kn-{unit.lower()}", used_names), cycle.sheets.get(unit, {})
     input_fields = frozenset(
-        {"claimed", "reason"} | ({"evidence"} if context.has_remedies else set())
+        {"claimed", "reason"} | ({"evidence"} if context.supports_corrections else set())
     )
     for code, checked_points in cycle.verified_points(unit).items():
         points = sheet[code].points if code in sheet else checked_points
@@ -216,7 +220,9 @@ def _protest_offers(context: CycleContext, unit: str) -> Iterator[Offer]:
             yield Offer(against, subject, input_fields)
 
 
-def signed_document_offers(context: CycleContext, publisher: str | None) -> Iterator[Offer]:
+def available_signed_document_actions(
+    context: CycleContext, publisher: str | None
+) -> Iterator[Offer]:
     """
     Yield the actions that attach a signed document to the latest events of *publisher*.
 
@@ -229,4 +235,4 @@ def signed_document_offers(context: CycleContext, publisher: str | None) -> Iter
     ]
     for event in events[-MAX_DOCUMENT_OFFERS:]:
         attached = u.PaperAttached(event=event, document=HASH)
-        yield Offer(attached, context.frame.subject, frozenset({"document"}))
+        yield Offer(attached, context.shared_cycle_state.subject, frozenset({"document"}))

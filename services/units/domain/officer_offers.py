@@ -10,9 +10,9 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.units.domain.classes import class_offers
-from services.units.domain.member_offers import signed_document_offers
-from services.units.domain.reviews import approval_offers
+from services.units.domain.classes import available_class_actions
+from services.units.domain.member_offers import available_signed_document_actions
+from services.units.domain.reviews import available_approval_actions
 from services.units.domain.scoring_table import ZERO
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
@@ -24,7 +24,7 @@ from thidua.contracts.rulebook import (
     VotingRules,
 )
 from thidua.deciding.offers import TEXT, Offer, free_name, may_too
-from thidua.deciding.registry import regulation_of
+from thidua.deciding.registry import regulation_in_force
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -58,58 +58,66 @@ _MINIMAL_RULEBOOK: Final = {
 """Fields of the minimal valid rulebook, used to prefill the form for a cluster that has never had one."""
 
 
-def officer_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
+def available_officer_actions(context: CycleContext, chair: str | None) -> Iterator[Offer]:
     """
     Yield the actions that a cluster's chair or deputy might take.
 
     They are required tasks for the chair and optional for a deputy. The exception is a protest by the chair's
     own unit, which the deputy must resolve.
     """
-    chair_offers = _chair_offers(context)
+    chair_offers = _available_chair_actions(context)
     yield from chair_offers if context.event.unit == chair else may_too(chair_offers)
-    yield from _protest_resolution_offers(context, chair)
-    yield from approval_offers(context)
-    yield from class_offers(context, chair)
-    yield from signed_document_offers(context, None)
+    yield from _available_protest_resolution_actions(context, chair)
+    yield from available_approval_actions(context)
+    yield from available_class_actions(context, chair)
+    yield from available_signed_document_actions(context, None)
 
 
-def _chair_offers(context: CycleContext) -> Iterator[Offer]:
+def _available_chair_actions(context: CycleContext) -> Iterator[Offer]:
     """
     Yield the chair's actions for the year.
 
     An action that must precede a step with a deadline is given that step's deadline.
     """
-    regulation = regulation_of(context.registry, context.frame)
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
     pledge = None if regulation is None else regulation.deadlines.pledge_sent
     report = None if regulation is None else regulation.deadlines.cluster_report
-    yield from _rulebook_offers(context, pledge)
-    yield from _mid_year_review_offers(context)
-    yield from _cross_check_plan_offers(context)
-    yield from _adjustment_offers(context)
-    subject = context.frame.subject
+    yield from _available_rulebook_actions(context, pledge)
+    yield from _available_mid_year_review_actions(context)
+    yield from _available_cross_check_plan_actions(context)
+    yield from _available_adjustment_actions(context)
+    subject = context.shared_cycle_state.subject
     yield Offer(u.ScoringClosed(), subject, frozenset({"note"}), report, owed=True)
-    yield from _correction_offers(context)
+    yield from _available_correction_actions(context)
 
 
-def _rulebook_offers(context: CycleContext, until: Deadline | None) -> Iterator[Offer]:
+def _available_rulebook_actions(context: CycleContext, until: Deadline | None) -> Iterator[Offer]:
     """
     Yield the actions that adopt the next version of the cluster's rulebook.
 
     Each is prefilled with the current rulebook, last year's, or a minimal one.
     """
-    current = context.frame.rulebook
+    current = context.shared_cycle_state.rulebook
     version = 1 if current is None else current.version + 1
     new_fields = {"version": version, "adopted_on": context.day}
     input_fields = frozenset(u.RulebookAdoptedV3.model_fields) - {"version"}
     for base in (current, context.before.rulebook):
         if base is not None:
             adopted = base.model_copy(update=new_fields)
-            yield Offer(adopted, context.frame.subject, input_fields, until, owed=current is None)
+            yield Offer(
+                adopted,
+                context.shared_cycle_state.subject,
+                input_fields,
+                until,
+                owed=current is None,
+            )
     minimal = u.RulebookAdoptedV3.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
-    yield Offer(minimal, context.frame.subject, input_fields, until, owed=current is None)
+    yield Offer(
+        minimal, context.shared_cycle_state.subject, input_fields, until, owed=current is None
+    )
 
 
-def _mid_year_review_offers(context: CycleContext) -> Iterator[Offer]:
+def _available_mid_year_review_actions(context: CycleContext) -> Iterator[Offer]:
     if context.members:
         reported = (
             context.cycle.report_arrival_time(unit, "half-year", context.version)
@@ -121,10 +129,12 @@ def _mid_year_review_offers(context: CycleContext) -> Iterator[Offer]:
             present=context.members,
             reports=sum(report is not None for report in reported),
         )
-        yield Offer(review, context.frame.subject, frozenset(u.MidYearReviewHeld.model_fields))
+        yield Offer(
+            review, context.shared_cycle_state.subject, frozenset(u.MidYearReviewHeld.model_fields)
+        )
 
 
-def _cross_check_plan_offers(context: CycleContext) -> Iterator[Offer]:
+def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer]:
     """
     Yield the actions that plan which teams verify which units' scores.
 
@@ -137,22 +147,23 @@ def _cross_check_plan_offers(context: CycleContext) -> Iterator[Offer]:
         frozenset(u.CrossCheckPlanned.model_fields),
     )
     if plan is not None:
-        yield Offer(plan, context.frame.subject, input_fields)
+        yield Offer(plan, context.shared_cycle_state.subject, input_fields)
     half = len(members) // 2
     first, second = members[:half], members[half:]
     teams = tuple(
         u.Team(team=f"doan-{number}", lead=team[0], members=team, checks=checks)
         for number, (team, units) in enumerate(((first, second), (second, first)), 1)
-        if team and (checks := tuple(unit for unit in units if context.cycle.is_considered(unit)))
+        if team
+        and (checks := tuple(unit for unit in units if context.cycle.takes_part_in_scoring(unit)))
     )
     if teams:
         planned = u.CrossCheckPlanned(teams=teams, starts=context.day, ends=context.day)
-        yield Offer(planned, context.frame.subject, input_fields, owed=plan is None)
+        yield Offer(planned, context.shared_cycle_state.subject, input_fields, owed=plan is None)
 
 
-def _adjustment_offers(context: CycleContext) -> Iterator[Offer]:
+def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield one action that gives bonus points and one that gives penalty points, each with an unused identifier."""
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
         return
     used_names = {name for _, name in context.cycle.adjustments}
@@ -163,33 +174,35 @@ def _adjustment_offers(context: CycleContext) -> Iterator[Offer]:
             adjusted = u.PointsAdjusted.model_validate(
                 {**fields, "points": rulebook.scoring.step, "reason": TEXT}
             )
-            yield Offer(adjusted, context.frame.subject, input_fields)
+            yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
 
 
-def _protest_resolution_offers(context: CycleContext, chair: str | None) -> Iterator[Offer]:
+def _available_protest_resolution_actions(
+    context: CycleContext, chair: str | None
+) -> Iterator[Offer]:
     """Yield an action to resolve each open protest."""
     for (unit, name), protest in context.cycle.protests.items():
         if protest.open:
             rejected = u.ProtestResolved(unit=unit, protest=name, outcome="rejected", reason=TEXT)
             input_fields = frozenset({"outcome", "points", "reason"})
             owed = (unit == chair) != (context.event.unit == chair)
-            yield Offer(rejected, context.frame.subject, input_fields, owed=owed)
+            yield Offer(rejected, context.shared_cycle_state.subject, input_fields, owed=owed)
 
 
-def _correction_offers(context: CycleContext) -> Iterator[Offer]:
+def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
     """
     Yield an action that corrects a score after the ranking was published.
 
     It is prefilled with the first manually scored criterion of another unit.
     """
     ranking = context.cycle.ranking
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if ranking is None or rulebook is None:
         return
     unit = next((row.unit for row in ranking.rows if row.unit != context.event.unit), None)
     manually_scored = (
         criterion
-        for code, criterion in rulebook.scoring.lines_of(unit or "").items()
+        for code, criterion in rulebook.scoring.criteria_for_unit(unit or "").items()
         if not criterion.ladder
         and not criterion.bands
         and (unit, "review", code) not in context.cycle.changes
@@ -201,4 +214,6 @@ def _correction_offers(context: CycleContext) -> Iterator[Offer]:
     corrected = u.ScoreCorrectedV3(
         unit=unit, criterion=line.code, points=points, reason=TEXT, reference=TEXT
     )
-    yield Offer(corrected, context.frame.subject, frozenset(u.ScoreCorrectedV3.model_fields))
+    yield Offer(
+        corrected, context.shared_cycle_state.subject, frozenset(u.ScoreCorrectedV3.model_fields)
+    )

@@ -7,9 +7,9 @@ from decimal import Decimal
 from services.units.domain.event_context import CycleContext, check_publisher
 from services.units.domain.score_checks import (
     check_criterion_points,
-    check_decided_points,
     check_not_own_unit,
     check_not_reviewed,
+    check_points_set_by_decision,
     check_scorable,
 )
 from services.units.domain.score_sheets import check_adjusted_points
@@ -30,7 +30,7 @@ def judge_score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Ju
     """
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if data.unit not in context.cycle.checks or rulebook is None:
         return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
     return (
@@ -76,7 +76,7 @@ def _check_protest_identifier_unused(
     if context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.PROTEST_NAMED(name, unit)})
     is_moved = (earlier.criterion, earlier.adjustment) != (protest.criterion, protest.adjustment)
-    return check_unanswered(context, unit, name) if is_moved else None
+    return check_protest_unanswered(context, unit, name) if is_moved else None
 
 
 def _check_no_duplicate_protest(
@@ -96,7 +96,10 @@ def _check_no_duplicate_protest(
 def _check_adjustment_points(
     context: CycleContext, unit: str, name: str, points: Decimal
 ) -> Refused | None:
-    adjustment, rulebook = context.cycle.adjustments.get((unit, name)), context.frame.rulebook
+    adjustment, rulebook = (
+        context.cycle.adjustments.get((unit, name)),
+        context.shared_cycle_state.rulebook,
+    )
     if adjustment is None or rulebook is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.ADJUSTMENT, "given": name})
     rest = replace(context.cycle, adjustments=omit(context.cycle.adjustments, (unit, name)))
@@ -104,7 +107,7 @@ def _check_adjustment_points(
     return check_adjusted_points(adjustment.kind, points, rulebook.scoring.step, others=others)
 
 
-def check_unanswered(context: CycleContext, unit: str, name: str) -> Refused | None:
+def check_protest_unanswered(context: CycleContext, unit: str, name: str) -> Refused | None:
     """
     Refuse the event if the protest that it refers to has already been answered.
 
@@ -154,7 +157,7 @@ def judge_protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Ju
             if data.points is None
             else state_fault(Fact.REJECTED, Fact.UPHELD_TO_SET_POINTS)
         )
-    rulebook, code = context.frame.rulebook, protest.criterion or ""
+    rulebook, code = context.shared_cycle_state.rulebook, protest.criterion or ""
     if data.points is None or rulebook is None:
         return Refused(Code.SCORES_INCOMPLETE, {"missing": [protest.adjustment or code]})
     if protest.adjustment is not None:
@@ -163,5 +166,6 @@ def judge_protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Ju
             or Recorded()
         )
     return (
-        check_decided_points(context, rulebook.scoring, data.unit, code, data.points) or Recorded()
+        check_points_set_by_decision(context, rulebook.scoring, data.unit, code, data.points)
+        or Recorded()
     )

@@ -11,11 +11,11 @@ from services.units.domain.event_context import CycleContext, check_publisher, c
 from services.units.domain.recording import check_no_open_dispute
 from services.units.domain.score_checks import (
     check_criterion_points,
-    check_decided_points,
     check_not_own_unit,
+    check_points_set_by_decision,
 )
 from services.units.domain.scoring_table import ZERO, group_sums
-from services.units.domain.state import Cycle, evolve
+from services.units.domain.state import Cycle, evolve_cycle_state
 from thidua.clock import local_day, to_ms
 from thidua.contracts import in_oldest
 from thidua.contracts import units as u
@@ -43,11 +43,13 @@ def judge_scoring_closed(
     """
     if refusal := check_publisher(context, data):
         return refusal
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
         return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
     if context.cycle.scoring_closed:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF_SCORING(context.frame.year)})
+        return Refused(
+            Code.ALREADY_DONE, {"what": Fact.END_OF_SCORING(context.shared_cycle_state.year)}
+        )
     considered = _units_to_rank(context)
     missing = [unit for unit in considered or context.members if unit not in context.cycle.checks]
     if missing or not considered:
@@ -59,7 +61,7 @@ def judge_scoring_closed(
     )
     if open_protests:
         return state_fault(Fact.OPEN_PROTESTS(", ".join(open_protests)), Fact.ALL_PROTESTS_ANSWERED)
-    if context.has_remedies and (
+    if context.supports_corrections and (
         refusal := check_no_open_dispute(context.cycle)
         or _check_points_final(context.cycle, rulebook, considered)
     ):
@@ -128,27 +130,27 @@ def judge_score_corrected(
     """
     if refusal := check_publisher(context, data) or check_not_own_unit(context, data.unit):
         return refusal
-    ranking, rulebook = context.cycle.ranking, context.frame.rulebook
+    ranking, rulebook = context.cycle.ranking, context.shared_cycle_state.rulebook
     if ranking is None or rulebook is None:
         return state_fault(Fact.NO_RANKING, Fact.RANKING)
-    if context.has_remedies and (refusal := check_scoring_open(context)):
+    if context.supports_corrections and (refusal := check_scoring_open(context)):
         return refusal
-    is_ranked = context.has_remedies or any(row.unit == data.unit for row in ranking.rows)
+    is_ranked = context.supports_corrections or any(row.unit == data.unit for row in ranking.rows)
     if not is_ranked or data.unit not in context.cycle.checks:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_THE_RANKING, "given": data.unit}
         )
-    if refusal := check_decided_points(
+    if refusal := check_points_set_by_decision(
         context, rulebook.scoring, data.unit, data.criterion, data.points
     ):
         return refusal
     is_unchanged = context.cycle.verified_points(data.unit).get(data.criterion) == data.points
     if is_unchanged and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": f"{data.unit} {data.criterion}"})
-    return record_and_rank_again(context, view)
+    return record_and_recompute_ranking(context, view)
 
 
-def record_and_rank_again(context: CycleContext, view: View[Cycle]) -> Recorded:
+def record_and_recompute_ranking(context: CycleContext, view: View[Cycle]) -> Recorded:
     """
     Return the decision to record an event that changes points.
 
@@ -157,10 +159,10 @@ def record_and_rank_again(context: CycleContext, view: View[Cycle]) -> Recorded:
     ranking = context.cycle.ranking
     if ranking is None or not context.cycle.scoring_closed:
         return Recorded()
-    rulebook = context.frame.rulebooks[ranking.rulebook]
+    rulebook = context.shared_cycle_state.rulebooks[ranking.rulebook]
     return _record_with_ranking(
         compute_ranking(
-            evolve(context.cycle, context.event),
+            evolve_cycle_state(context.cycle, context.event),
             rulebook,
             (row.unit for row in ranking.rows),
             version=ranking.version + 1,
@@ -183,7 +185,7 @@ def _last_year_as_chair_by_unit(
     led: dict[str, int] = {}
     if all(rule.by != "led-longest-ago" for rule in rulebook.ties):
         return led
-    frame = context.frame
+    frame = context.shared_cycle_state
     while frame.opened or frame.chair is not None:
         if frame.chair is not None and frame.chair.status != "refused":
             led.setdefault(frame.chair.unit, frame.year)
@@ -192,7 +194,7 @@ def _last_year_as_chair_by_unit(
 
 
 def _record_with_ranking(ranking: u.RankingConsolidatedV2, context: CycleContext) -> Recorded:
-    return Recorded(follows=(Own(in_oldest(ranking), context.frame.subject),))
+    return Recorded(follows=(Own(in_oldest(ranking), context.shared_cycle_state.subject),))
 
 
 def compute_ranking(
@@ -236,7 +238,7 @@ def compute_ranking(
 
 def _compute_unit_totals(cycle: Cycle, rulebook: u.RulebookAdoptedV3, unit: str) -> u.StandingV2:
     groups = group_sums(rulebook.scoring, cycle.verified_points(unit))
-    base = rulebook.scoring.scaled(unit, sum(groups.values(), ZERO))
+    base = rulebook.scoring.scale_to_table_total(unit, sum(groups.values(), ZERO))
     bonus = cycle.adjusted_points(unit, "bonus")
     if rulebook.scoring.bonus_cap is not None:
         bonus = min(bonus, rulebook.scoring.bonus_cap)
@@ -245,7 +247,7 @@ def _compute_unit_totals(cycle: Cycle, rulebook: u.RulebookAdoptedV3, unit: str)
     total = max(ZERO, base + bonus - minus)
     return u.StandingV2(
         unit=unit,
-        self_score=rulebook.scoring.scaled(unit, self_score),
+        self_score=rulebook.scoring.scale_to_table_total(unit, self_score),
         base=base,
         bonus=bonus,
         minus=minus,

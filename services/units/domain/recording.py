@@ -15,19 +15,21 @@ from thidua.contracts import recording as r
 from thidua.contracts.base import Role
 from thidua.deciding import Judgement, Recorded, Refused, role_fault, role_required, state_fault
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import acting_chair, year_period
+from thidua.deciding.registry import acting_chair, cycle_date_range
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.units.domain.state import Cycle, Record
+    from services.units.domain.state import Cycle, RecordOnBehalfOfUnit
 
 
-def judge_recording_granted(data: r.RecordingGranted, context: CycleContext) -> Judgement:
+def judge_recording_permission_granted(
+    data: r.RecordingGranted, context: CycleContext
+) -> Judgement:
     """Validate a grant: the recorder is the authority or a member, and each unit is a member at some time of the year."""
-    frame = context.frame
+    frame = context.shared_cycle_state
     if refusal := check_cycle_open(context) or _check_role(context):
         return refusal
     if twice := first_duplicate(data.units):
@@ -38,17 +40,17 @@ def judge_recording_granted(data: r.RecordingGranted, context: CycleContext) -> 
         if unit not in members:
             facts = {"unit": unit, "cycle": frame.subject, "year": frame.year}
             return Refused(Code.NOT_MEMBER, facts)
-    if set(data.units) <= set(frame.recording.units_of(data.recorder)):
+    if set(data.units) <= set(frame.recording.units_granted_to(data.recorder)):
         return Refused(Code.ALREADY_DONE, {"what": Fact.GRANT_FOR(data.recorder)})
     return Recorded()
 
 
-def judge_recording_ended(data: r.RecordingEnded, context: CycleContext) -> Judgement:
+def judge_recording_permission_ended(data: r.RecordingEnded, context: CycleContext) -> Judgement:
     """Validate the end of a grant, by the authority or by a unit for itself. The year may be closed."""
     for unit in data.units:
-        if refusal := _check_speaks_for(context, unit, or_authority=True):
+        if refusal := _check_publisher_is_unit(context, unit, or_authority=True):
             return refusal
-        if (data.recorder, unit) not in context.frame.recording.grants:
+        if (data.recorder, unit) not in context.shared_cycle_state.recording.grants:
             return Refused(Code.GRANT_REQUIRED, {"recorder": data.recorder, "unit": unit})
     return Recorded()
 
@@ -61,7 +63,7 @@ def judge_record_response(
 
     Each replaces the other until a dispute is answered.
     """
-    record = _check_speaks_for(context, data.unit) or _find_record(data, context)
+    record = _check_publisher_is_unit(context, data.unit) or _find_record(data, context)
     if isinstance(record, Refused):
         return record
     state = "confirmed" if isinstance(data, r.RecordConfirmed) else "disputed"
@@ -88,7 +90,7 @@ def judge_dispute_answered(data: r.DisputeAnswered, context: CycleContext) -> Ju
         return state_fault(Fact.RECORD_NOT_DISPUTED, r.RecordDisputed.word())
     if record.state == data.outcome or (record.state != "disputed" and officer is not None):
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
-    current = {author.event for author in context.frame.recording.authors.values()}
+    current = {author.event for author in context.shared_cycle_state.recording.authors.values()}
     if data.outcome == "upheld" and record.is_changeable and data.record in current:
         return state_fault(Fact.RECORD_IN_FORCE, Fact.RECORD_CORRECTED_FIRST)
     return Recorded()
@@ -103,10 +105,10 @@ def check_no_open_dispute(cycle: Cycle) -> Refused | None:
 
 
 def _check_role(context: CycleContext) -> Refused | None:
-    return role_fault(context.event, publisher_roles(context), context.frame.year)
+    return role_fault(context.event, publisher_roles(context), context.shared_cycle_state.year)
 
 
-def _check_speaks_for(
+def _check_publisher_is_unit(
     context: CycleContext, unit: str, *, or_authority: bool = False
 ) -> Refused | None:
     """Refuse any publisher but *unit*, which may have left the cluster since something was recorded for it."""
@@ -120,7 +122,7 @@ def _check_speaks_for(
 
 def _find_record(
     data: r.RecordConfirmed | r.RecordDisputed | r.DisputeAnswered, context: CycleContext
-) -> Record | Refused:
+) -> RecordOnBehalfOfUnit | Refused:
     record = context.cycle.records.get(data.record)
     if record is not None and record.unit == data.unit:
         return record
@@ -130,11 +132,11 @@ def _find_record(
 
 def _members_during_year(context: CycleContext) -> tuple[str, ...]:
     """Return the units that belong to the cluster on any day of the cycle's year."""
-    first, last = year_period(context.registry, context.frame)
+    first, last = cycle_date_range(context.registry, context.shared_cycle_state)
     units = {
         membership.unit
         for membership in context.registry.memberships
-        if membership.cluster == context.frame.cluster
+        if membership.cluster == context.shared_cycle_state.cluster
         and membership.valid_from <= last
         and (membership.last_day is None or first <= membership.last_day)
         and context.registry.units[membership.unit].exists(max(first, membership.valid_from))
@@ -142,13 +144,13 @@ def _members_during_year(context: CycleContext) -> tuple[str, ...]:
     return tuple(sorted(units))
 
 
-def recording_offers(context: CycleContext) -> Iterator[Offer]:
+def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
     """
     Yield the actions that make or end a grant and that answer a dispute.
 
     Confirming and disputing are actions on a record, so they are offered with the record.
     """
-    frame, unit = context.frame, context.event.unit
+    frame, unit = context.shared_cycle_state, context.event.unit
     subject, recording = frame.subject, frame.recording
     if unit is None and (members := _members_during_year(context)):
         chair = acting_chair(context.registry, frame, context.before, context.day, context.version)
@@ -156,7 +158,7 @@ def recording_offers(context: CycleContext) -> Iterator[Offer]:
             grant = r.RecordingGranted(recorder=recorder, units=members[:64])
             yield Offer(grant, subject, frozenset(r.RecordingGranted.model_fields))
     for recorder in recording.recorders:
-        units = recording.units_of(recorder)[:64] if unit is None else (unit,)
+        units = recording.units_granted_to(recorder)[:64] if unit is None else (unit,)
         asked = frozenset({"reason"} if unit else {"reason", "units"})
         yield Offer(r.RecordingEnded(recorder=recorder, units=units), subject, asked)
     for event, record in context.cycle.records.items():

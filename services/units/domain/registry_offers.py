@@ -44,43 +44,45 @@ _MINIMAL_REGULATION: Final = {
 """Fields of the minimal valid regulation, used to prefill the form for an authority that has never had one."""
 
 
-def registry_offers(context: RegistryContext) -> Iterator[Offer]:
+def available_registry_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield the candidate registry actions of a key owner or of the authority."""
-    yield from general_registry_offers(context)
+    yield from available_general_registry_actions(context)
     if context.event.unit is None:
         for cluster in context.registry.clusters:
-            yield from offers_for_cluster(context.registry, cluster, context.day)
-        yield from _first_key_offers(context)
+            yield from available_actions_for_cluster(context.registry, cluster, context.day)
+        yield from _available_first_key_actions(context)
 
 
-def general_registry_offers(context: RegistryContext) -> Iterator[Offer]:
+def available_general_registry_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield the candidate registry actions, except those that exist once for every cluster or unit."""
-    yield from _own_key_offers(context)
+    yield from _available_own_key_actions(context)
     delegates = [(unit, commitment) for (unit, _), commitment in context.registry.delegates.items()]
     for unit, commitment in (*delegates, *sorted(context.registry.former_delegates)):
         if (unit, commitment) not in context.registry.erased:
-            yield erasure_offer(context.registry.authority, unit, commitment)
+            yield available_erasure_action(context.registry.authority, unit, commitment)
     if context.event.unit is not None:
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             _key_registration(context.event.unit, context.registry.keys), context, "owner"
         )
-        yield _delegate_offer(context, context.event.unit)
+        yield _available_delegate_action(context, context.event.unit)
         letterhead = u.LetterheadSet(unit=context.event.unit, parent=TEXT, place=TEXT)
-        yield _build_offer_with_editable_fields(letterhead, context, "unit")
-        yield from _consent_offers(context, [context.event.unit], "unit")
+        yield _build_action_with_editable_fields(letterhead, context, "unit")
+        yield from _available_unit_sharing_actions(context, [context.event.unit], "unit")
         return
-    yield from _yearly_rule_offers(context)
-    yield from _unit_offers(context)
-    yield from _consent_offers(context, context.registry.own_units)
-    yield from _cluster_offers(context)
-    yield from _key_offers(context)
+    yield from _available_yearly_rule_actions(context)
+    yield from _available_unit_actions(context)
+    yield from _available_unit_sharing_actions(context, context.registry.own_units)
+    yield from _available_cluster_actions(context)
+    yield from _available_key_actions(context)
     if context.root.sandbox:
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             u.ClockAdvanced(to=max(context.rx, context.registry.clock or context.rx)), context
         )
 
 
-def erasure_offer(authority: str, unit: str, commitment: str, cycle: str | None = None) -> Offer:
+def available_erasure_action(
+    authority: str, unit: str, commitment: str, cycle: str | None = None
+) -> Offer:
     """
     Return the action that erases one item of personal data.
 
@@ -92,7 +94,7 @@ def erasure_offer(authority: str, unit: str, commitment: str, cycle: str | None 
     return Offer(erased, authority, frozenset({"ground", "basis"}))
 
 
-def _build_offer_with_editable_fields(
+def _build_action_with_editable_fields(
     data: EventData, context: RegistryContext, *fixed_fields: str, owed: bool = False
 ) -> Offer:
     """Return an action in which the user fills in every field of *data* except *fixed_fields*."""
@@ -100,18 +102,18 @@ def _build_offer_with_editable_fields(
     return Offer(data, context.registry.authority, input_fields, owed=owed)
 
 
-def _own_key_offers(context: RegistryContext) -> Iterator[Offer]:
+def _available_own_key_actions(context: RegistryContext) -> Iterator[Offer]:
     used_names = {kid for registry in context.all for kid in registry.keys}
     for kid, key in context.registry.keys.items():
         if key.status != "active" or key.owner != context.event.source:
             continue
         new_kid = free_name(kid.rsplit("-", 1)[0][:_MAX_KID_PREFIX], used_names)
         rotated = u.KeyRotated.model_validate({"kid": kid, "new_kid": new_kid, **_PLACEHOLDER_KEY})
-        yield _build_offer_with_editable_fields(rotated, context, "kid")
-        yield _build_offer_with_editable_fields(u.KeyRevoked(kid=kid, reason=TEXT), context, "kid")
+        yield _build_action_with_editable_fields(rotated, context, "kid")
+        yield _build_action_with_editable_fields(u.KeyRevoked(kid=kid, reason=TEXT), context, "kid")
 
 
-def _delegate_offer(context: RegistryContext, unit: str) -> Offer:
+def _available_delegate_action(context: RegistryContext, unit: str) -> Offer:
     used_names = {name for owner, name in context.registry.delegates if owner == unit}
     appointed = u.DelegateAppointed(
         unit=unit,
@@ -120,10 +122,10 @@ def _delegate_offer(context: RegistryContext, unit: str) -> Offer:
         commitment=HASH,
         valid_from=context.day,
     )
-    return _build_offer_with_editable_fields(appointed, context, "unit", "delegate")
+    return _build_action_with_editable_fields(appointed, context, "unit", "delegate")
 
 
-def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
+def _available_yearly_rule_actions(context: RegistryContext) -> Iterator[Offer]:
     """
     Yield the actions that set the holiday calendar, regulation, required dossier documents and base salary.
 
@@ -134,23 +136,23 @@ def _yearly_rule_offers(context: RegistryContext) -> Iterator[Offer]:
         holidays = () if registry.calendars.get(year) else (date(year, 1, 1),)
         calendar = u.CalendarPublishedV2(year=year, holidays=holidays)
         current = year == today.year
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             calendar, context, "year", owed=current and year not in registry.calendars
         )
         for regulation in _regulation_drafts(context, year):
             missing = current and _lacks_regulation(registry, year)
-            yield _build_offer_with_editable_fields(regulation, context, "year", owed=missing)
+            yield _build_action_with_editable_fields(regulation, context, "year", owed=missing)
         for group in registry.group_regulations.values():
             if group.year == year:
-                yield _build_offer_with_editable_fields(
+                yield _build_action_with_editable_fields(
                     group.model_copy(update={"basis": TEXT}), context, "year", "group"
                 )
     # A year's awards are decided in the following year.
     for year in sorted({*registry.regulations, *(year for year, _ in registry.group_regulations)}):
         if year >= today.year - 1:
-            yield from _dossier_requirement_offers(context, year)
+            yield from _available_dossier_requirement_actions(context, year)
     salary = u.BaseSalarySet(amount=1, valid_from=today, basis=TEXT)
-    yield _build_offer_with_editable_fields(salary, context, owed=not registry.salaries)
+    yield _build_action_with_editable_fields(salary, context, owed=not registry.salaries)
 
 
 def _lacks_regulation(registry: Registry, year: int) -> bool:
@@ -179,7 +181,7 @@ def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.Regula
     yield u.RegulationIssuedV3.model_validate({**_MINIMAL_REGULATION, "year": year})
 
 
-def _dossier_requirement_offers(context: RegistryContext, year: int) -> Iterator[Offer]:
+def _available_dossier_requirement_actions(context: RegistryContext, year: int) -> Iterator[Offer]:
     """
     Yield the actions that set which documents an award dossier must contain.
 
@@ -191,7 +193,7 @@ def _dossier_requirement_offers(context: RegistryContext, year: int) -> Iterator
         *(requirements[at].papers for at in (year, year - 1) if at in requirements),
         (default_paper,),
     ):
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             u.DossierRequirementsSet(year=year, basis=TEXT, papers=papers), context, "year"
         )
 
@@ -201,43 +203,43 @@ def _same_date_next_year(day: date) -> date:
     return date(day.year + 1, day.month, 28 if leap else day.day)
 
 
-def _unit_offers(context: RegistryContext) -> Iterator[Offer]:
+def _available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield the actions that register, rename, merge, split or dissolve a unit, or set its letterhead."""
     today, since = context.day, {"basis": TEXT, "valid_from": context.day}
     names = {"name_vi": TEXT, "short_vi": TEXT, **since}
     used_names = {code for registry in context.all for code in registry.units}
     fields = {"unit": free_name("DV", used_names), "kind": "other", "province": "--", **names}
     fields["province"] = fields["unit"]
-    yield _build_offer_with_editable_fields(u.UnitRegisteredV2.model_validate(fields), context)
+    yield _build_action_with_editable_fields(u.UnitRegisteredV2.model_validate(fields), context)
     units = [
         unit.code
         for unit in context.registry.own_units.values()
         if unit.ended is None and unit.valid_from < today
     ]
     for unit in units[:1]:
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             u.UnitRenamedV2.model_validate({"unit": unit, **names}), context
         )
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             u.LetterheadSet(unit=unit, parent=TEXT, place=TEXT), context
         )
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             u.UnitDissolved(unit=unit, on=today, basis=TEXT), context
         )
         reference = free_name("kt", {name for _, _, name in context.registry.imported_awards})
         award = u.AwardImported(
             unit=unit, year=today.year - 1, reference=reference, title_vi=TEXT, basis=TEXT
         )
-        yield _build_offer_with_editable_fields(award, context, "reference")
+        yield _build_action_with_editable_fields(award, context, "reference")
     for unit, other in pairwise(units[:2]):
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             u.UnitMerged(units=(unit,), into=other, on=today, basis=TEXT), context
         )
         split = u.UnitSplit(unit=unit, into=(other,), continues=False, on=today, basis=TEXT)
-        yield _build_offer_with_editable_fields(split, context)
+        yield _build_action_with_editable_fields(split, context)
 
 
-def _consent_offers(
+def _available_unit_sharing_actions(
     context: RegistryContext, units: Iterable[str], *fixed_fields: str
 ) -> Iterator[Offer]:
     """Yield the action that lets one of *units* join the clusters of a second authority, if the log has one."""
@@ -246,10 +248,10 @@ def _consent_offers(
     unshared = (pair for pair in product(units, others) if pair not in registry.shared)
     for unit, authority in islice(unshared, 1):
         consent = u.UnitShared(unit=unit, authority=authority, basis=TEXT)
-        yield _build_offer_with_editable_fields(consent, context, *fixed_fields)
+        yield _build_action_with_editable_fields(consent, context, *fixed_fields)
 
 
-def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
+def _available_cluster_actions(context: RegistryContext) -> Iterator[Offer]:
     registry = context.registry
     formed = u.ClusterFormed(
         cluster=free_name("CUM", registry.clusters),
@@ -257,7 +259,7 @@ def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
         valid_from=context.day,
         basis=TEXT,
     )
-    yield _build_offer_with_editable_fields(formed, context)
+    yield _build_action_with_editable_fields(formed, context)
     open_ended = [membership for membership in registry.memberships if membership.last_day is None]
     # A unit can belong to several clusters, so any pair that is not a membership yet will do.
     placed = {(membership.cluster, membership.unit) for membership in open_ended}
@@ -274,7 +276,7 @@ def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
             valid_from=max(context.day, unit.valid_from),
             basis=TEXT,
         )
-        yield _build_offer_with_editable_fields(started, context)
+        yield _build_action_with_editable_fields(started, context)
     for membership in open_ended[:1]:
         ended = u.MembershipEnded(
             cluster=membership.cluster,
@@ -282,10 +284,10 @@ def _cluster_offers(context: RegistryContext) -> Iterator[Offer]:
             last_day=max(context.day, membership.valid_from),
             basis=TEXT,
         )
-        yield _build_offer_with_editable_fields(ended, context)
+        yield _build_action_with_editable_fields(ended, context)
 
 
-def offers_for_cluster(registry: Registry, cluster: str, day: date) -> Iterator[Offer]:
+def available_actions_for_cluster(registry: Registry, cluster: str, day: date) -> Iterator[Offer]:
     """
     Yield the authority's actions that organise one cluster and open its cycles of this year and the next.
 
@@ -302,32 +304,32 @@ def offers_for_cluster(registry: Registry, cluster: str, day: date) -> Iterator[
         yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), owed=year == day.year)
 
 
-def _first_key_offers(context: RegistryContext) -> Iterator[Offer]:
+def _available_first_key_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield a task to register the first key of each unit, which cannot publish without one."""
     registry = context.registry
     active = {key.owner for key in registry.keys.values() if key.status == "active"}
     for unit in registry.own_units.values():
         if unit.ended is None and f"/units/{unit.code}" not in active:
-            yield _build_offer_with_editable_fields(
+            yield _build_action_with_editable_fields(
                 _key_registration(unit.code, registry.keys), context, "owner", owed=True
             )
 
 
-def _key_offers(context: RegistryContext) -> Iterator[Offer]:
+def _available_key_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield the actions that register a further key, manage Redis access or add an authority."""
     registry = context.registry
     units = [unit.code for unit in registry.own_units.values() if unit.ended is None]
     for unit in units[:1]:
-        yield _build_offer_with_editable_fields(_key_registration(unit, registry.keys), context)
+        yield _build_action_with_editable_fields(_key_registration(unit, registry.keys), context)
     without_access = [code for code in registry.own_units if code not in registry.direct]
     for code in without_access[:1]:
-        yield _build_offer_with_editable_fields(u.AccessGranted(unit=code, basis=TEXT), context)
+        yield _build_action_with_editable_fields(u.AccessGranted(unit=code, basis=TEXT), context)
     for code in sorted(registry.direct):
-        yield _build_offer_with_editable_fields(
+        yield _build_action_with_editable_fields(
             u.AccessRevoked(unit=code, reason=TEXT), context, "unit"
         )
     name = free_name("CQ", context.root.authorities)
-    yield _build_offer_with_editable_fields(
+    yield _build_action_with_editable_fields(
         u.AuthorityEstablished(authority=name, name_vi=TEXT), context
     )
 

@@ -6,12 +6,16 @@ from typing import TYPE_CHECKING, Final, cast
 
 from services.units.domain.regulation import ranking_inputs
 from thidua.contracts import units as u
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
-from thidua.deciding.corrections import check_withdrawer, unknown_item
+from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 from thidua.deciding.evolve import evolve_registry
-from thidua.deciding.registry import Frame, Registry, regulation_of, roles_held, year_members
-from thidua.deciding.registry_items import latest_membership, units_of, without
+from thidua.deciding.registry import Frame, Registry, regulation_in_force, roles_held, year_members
+from thidua.deciding.registry_items import (
+    latest_membership,
+    registry_without_event,
+    units_in_restructuring,
+)
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -34,19 +38,19 @@ def judge_withdrawal(
 
     The event must be in force, and nothing else in the registry or in a cycle may depend on it.
     """
-    item, registry = cast("EventData", withdrawn(data)), context.registry
+    item, registry = cast("EventData", withdrawn_event_data(data)), context.registry
     roles = roles_held(context.event.source, registry, None, None, context.day)
-    if refusal := check_withdrawer(context.event, item, roles):
+    if refusal := check_publisher_may_withdraw(context.event, item, roles):
         return refusal
-    after = without(registry, item)
+    after = registry_without_event(registry, item)
     if after is None:
-        return unknown_item(item)
+        return unknown_item_refusal(item)
     if isinstance(item, u.UnitRenamedV2) and item.valid_from == after.units[item.unit].valid_from:
         return state_fault(Fact.RENAMED_ON_FIRST_DAY, Fact.CORRECTION_INSTEAD)
     dependant = next(_describe_dependants(item, after, context, view), None)
     if dependant is not None:
         return state_fault(dependant, Fact.UNDONE_BY_AUTHORITY)
-    return check_rankings_kept(item, context, view) or Recorded()
+    return check_published_rankings_unaffected(item, context, view) or Recorded()
 
 
 def judge_correction(
@@ -61,19 +65,21 @@ def judge_correction(
     *ordinary_rule* is the validation function for the event's type.
     """
     registry = context.registry
-    rest = without(registry, data)
+    rest = registry_without_event(registry, data)
     if rest is None:
-        return unknown_item(data)
+        return unknown_item_refusal(data)
     registries = tuple(rest if other is registry else other for other in context.all)
     judgement = ordinary_rule(context._replace(registry=rest, all=registries))
     if isinstance(judgement, Refused):
         return judgement
     return (
-        _check_start_date(data, registry) or check_rankings_kept(data, context, view) or judgement
+        _check_start_date(data, registry)
+        or check_published_rankings_unaffected(data, context, view)
+        or judgement
     )
 
 
-def check_rankings_kept(
+def check_published_rankings_unaffected(
     item: EventData, context: RegistryContext, view: View[Cycle]
 ) -> Refused | None:
     """Refuse a registry change that would alter the members or the rules on which a published ranking is based."""
@@ -81,13 +87,13 @@ def check_rankings_kept(
     after = evolve_registry(before, context.event)
     if isinstance(item, u.RegulationIssuedV3):
         frames = (
-            _empty_cycle_frame(before, cluster, item.year) for cluster in sorted(before.clusters)
+            _empty_cycle_state(before, cluster, item.year) for cluster in sorted(before.clusters)
         )
         changed = (frame for frame in frames if _rules_differ(before, after, frame))
         ranked = (frame for frame in changed if view.cycle(frame.subject).scoring_closed)
     else:
         frames = (
-            _empty_cycle_frame(before, cluster, year)
+            _empty_cycle_state(before, cluster, year)
             for cluster in _clusters_with_changed_membership(before, after)
             for year in _possible_cycle_years(context)
         )
@@ -99,7 +105,7 @@ def check_rankings_kept(
 
 
 def _rules_differ(before: Registry, after: Registry, frame: Frame) -> bool:
-    old, new = regulation_of(before, frame), regulation_of(after, frame)
+    old, new = regulation_in_force(before, frame), regulation_in_force(after, frame)
     return (old and ranking_inputs(old)) != (new and ranking_inputs(new))
 
 
@@ -165,7 +171,7 @@ def _describe_dependants(
                 Fact.HAS_REGULATION(code, rules.year) for rules in groups if code in rules.clusters
             )
             subjects = (
-                _empty_cycle_frame(after, code, year).subject
+                _empty_cycle_state(after, code, year).subject
                 for year in _possible_cycle_years(context)
             )
             yield from (
@@ -173,8 +179,8 @@ def _describe_dependants(
             )
         case u.RegulationIssuedV3(year=year):
             for cluster in sorted(after.clusters):
-                frame = _empty_cycle_frame(after, cluster, year)
-                if regulation_of(after, frame) is None:
+                frame = _empty_cycle_state(after, cluster, year)
+                if regulation_in_force(after, frame) is None:
                     cycle = view.cycle(frame.subject)
                     if cycle.participations or cycle.frame.rulebook is not None:
                         yield Fact.CYCLE_NEEDS_REGULATION(frame.subject)
@@ -186,7 +192,7 @@ def _describe_records_depending_on_unit(code: str, registry: Registry) -> Iterat
     yield from (
         Fact.HAS_MEMBERSHIP(code, m.cluster) for m in registry.memberships if m.unit == code
     )
-    if any(code in units_of(change) for change in registry.restructurings):
+    if any(code in units_in_restructuring(change) for change in registry.restructurings):
         yield Fact.HAS_RESTRUCTURING(code)
     keys = registry.keys.values()
     if any((key.owner, key.status) == (f"/units/{code}", "active") for key in keys):
@@ -212,7 +218,11 @@ def _check_start_date(data: EventData, registry: Registry) -> Refused | None:
             days = [
                 *(name.valid_from for name in registry.units[code].names[1:]),
                 *(m.valid_from for m in registry.memberships if m.unit == code),
-                *(change.on for change in registry.restructurings if code in units_of(change)),
+                *(
+                    change.on
+                    for change in registry.restructurings
+                    if code in units_in_restructuring(change)
+                ),
             ]
         case u.MembershipStarted():
             latest = latest_membership(registry, data.cluster, data.unit)
@@ -225,7 +235,7 @@ def _check_start_date(data: EventData, registry: Registry) -> Refused | None:
     return Refused(Code.DATE_INVALID, facts)
 
 
-def _empty_cycle_frame(registry: Registry, cluster: str, year: int) -> Frame:
+def _empty_cycle_state(registry: Registry, cluster: str, year: int) -> Frame:
     return Frame(f"{registry.authority}/{cluster}/{year}")
 
 

@@ -13,7 +13,7 @@ from services.units.domain.event_context import (
 )
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
-from thidua.deciding.registry import Frame, Registry, regulation_of
+from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.deciding.working_days import is_weekend
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -50,7 +50,7 @@ def _check_working_weekends(data: u.CalendarPublishedV2) -> Refused | None:
     return None
 
 
-def judge_base_salary_set(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
+def judge_base_salary_change(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
     """Validate the base salary from a given date; a different amount for the same date is a correction."""
     if (data.valid_from, data.amount) in context.registry.salaries:
         return Refused(Code.ALREADY_DONE, {"what": Fact.BASE_SALARY_FROM(data.valid_from)})
@@ -101,8 +101,8 @@ def judge_deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> 
     """
     if refusal := check_publisher(context, data):
         return refusal
-    frame = context.frame
-    regulation = regulation_of(context.registry, Frame(frame.subject))
+    frame = context.shared_cycle_state
+    regulation = regulation_in_force(context.registry, Frame(frame.subject))
     deadline = None if regulation is None else getattr(regulation.deadlines, data.deadline)
     if deadline is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.DEADLINE, "given": data.deadline})
@@ -118,7 +118,7 @@ def judge_deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> 
     return Recorded()
 
 
-def judge_dossier_requirements_set(
+def judge_dossier_requirements_change(
     data: u.DossierRequirementsSet, context: RegistryContext
 ) -> Judgement:
     """

@@ -13,16 +13,16 @@ from services.units.domain.event_context import (
     check_unit_exists,
     publisher_roles,
 )
-from services.units.domain.ranking import record_and_rank_again
+from services.units.domain.ranking import record_and_recompute_ranking
 from services.units.domain.score_checks import check_not_own_unit
-from services.units.domain.state import without
+from services.units.domain.state import cycle_without_event
 from thidua.contracts import classes as c
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
-from thidua.contracts.remedies import item_of, withdrawn
+from thidua.contracts.remedies import identifying_fields, withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, View, role_required, state_fault
-from thidua.deciding.corrections import check_withdrawer, unknown_item
+from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
@@ -32,14 +32,14 @@ if TYPE_CHECKING:
 
 def correction_context(data: EventData, context: CycleContext) -> CycleContext | Refused:
     """Return the context for validating a correction: the cycle as if the corrected event had not been recorded."""
-    own = (item_of(data)["unit"],) if data.ROLES == (Role.MEMBER,) else ()
+    own = (identifying_fields(data)["unit"],) if data.ROLES == (Role.MEMBER,) else ()
     if refusal := check_publisher(context, data, *own):
         return refusal
     if not _is_in_force(context.cycle, data):
-        return unknown_item(data)
+        return unknown_item_refusal(data)
     if isinstance(data, _REPLACING_EVENTS):
         return context
-    return context._replace(cycle=without(context.cycle, data))
+    return context._replace(cycle=cycle_without_event(context.cycle, data))
 
 
 _REPLACING_EVENTS = (
@@ -63,16 +63,16 @@ def judge_withdrawal(
 
     The event must still be in force, and no other event in force may depend on it.
     """
-    item, publisher = cast("EventData", withdrawn(data)), context.event.unit
+    item, publisher = cast("EventData", withdrawn_event_data(data)), context.event.unit
     changes_ranking = isinstance(item, s.ScoreReviewed | s.PointsDeducted)
-    reopens_year = isinstance(item, u.CycleClosed) and context.frame.opened
+    reopens_year = isinstance(item, u.CycleClosed) and context.shared_cycle_state.opened
     return (
         (None if reopens_year else check_cycle_open(context))
         or (check_unit_exists(context.registry, publisher, context.day) if publisher else None)
-        or check_withdrawer(context.event, item, publisher_roles(context))
-        or (None if _is_in_force(context.cycle, item) else unknown_item(item))
+        or check_publisher_may_withdraw(context.event, item, publisher_roles(context))
+        or (None if _is_in_force(context.cycle, item) else unknown_item_refusal(item))
         or _check_withdrawable(item, context)
-        or (record_and_rank_again(context, view) if changes_ranking else Recorded())
+        or (record_and_recompute_ranking(context, view) if changes_ranking else Recorded())
     )
 
 
@@ -147,7 +147,9 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
             in_use = cycle.frame.rulebook or cycle.participations or any(cycle.reports.values())
             return state_fault(Fact.YEAR_IN_USE, Fact.YEAR_UNUSED) if in_use else None
         case u.ParticipationRegistered(unit=unit) | u.ExceptionGranted(unit=unit):
-            if unit not in cycle.sheets or without(cycle, item).is_considered(unit):
+            if unit not in cycle.sheets or cycle_without_event(cycle, item).takes_part_in_scoring(
+                unit
+            ):
                 return None
             return check_scoring_open(context) or state_fault(
                 Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(unit)
@@ -172,7 +174,7 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
                 or protests.check_no_open_protest(context, unit, adjustment=name)
             )
         case u.ScoreProtestedV3() | s.AdjustmentProtested():
-            return check_scoring_open(context) or protests.check_unanswered(
+            return check_scoring_open(context) or protests.check_protest_unanswered(
                 context, item.unit, item.protest
             )
         case (
@@ -186,7 +188,9 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
         case c.ClassesAdopted():
             return classes.check_classes_withdrawable(context)
         case c.UnitClassed(unit=unit):
-            return classes.check_deciding_role(context) or check_not_own_unit(context, unit)
+            return classes.check_role_may_classify_units(context) or check_not_own_unit(
+                context, unit
+            )
         case _:
             return None
 

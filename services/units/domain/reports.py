@@ -18,7 +18,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import Deadline, Evidence
 from thidua.contracts.rulebook import Deadlines, Ladder
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.registry import Frame, Registry, regulation_of
+from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -65,7 +65,7 @@ def judge_evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Ju
     Only the evidence store at the door (ingestion gateway) publishes it, never the uploader. From judge
     version 2, the cluster's authority may also own files, such as its decisions.
     """
-    if context.version > 1 and data.unit == context.frame.authority:
+    if context.version > 1 and data.unit == context.shared_cycle_state.authority:
         refusal = check_publisher(context, data)
     else:
         refusal = check_publisher(context, data, data.unit) or check_membership(context, data.unit)
@@ -96,7 +96,7 @@ def judge_evidence_checked(data: u.EvidenceChecked, context: CycleContext) -> Ju
     return Recorded()
 
 
-def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
+def points_for_report_punctuality(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
     """
     Return the points that *unit* earns for submitting its report on time.
 
@@ -106,7 +106,7 @@ def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
     arrived = context.cycle.report_arrival_time(unit, ladder.report, context.version)
     if arrived is None:
         return ladder.beyond
-    deadline = report_deadline(context.registry, context.frame, ladder.report)
+    deadline = report_deadline(context.registry, context.shared_cycle_state, ladder.report)
     return points_for_delay(
         ladder, 0 if deadline is None else deadline.days_late(local_day(arrived))
     )
@@ -114,7 +114,7 @@ def ladder_points(context: CycleContext, unit: str, ladder: Ladder) -> Decimal:
 
 def report_deadline(registry: Registry, frame: Frame, kind: str) -> Deadline | None:
     """Return the year's deadline for reports of *kind*, or ``None`` if the regulation sets none."""
-    regulation = regulation_of(registry, frame)
+    regulation = regulation_in_force(registry, frame)
     deadlines = Deadlines() if regulation is None else regulation.deadlines
     return deadlines.yearly_report if kind == "yearly" else deadlines.half_year_report
 
@@ -126,7 +126,7 @@ def check_reports_open(context: CycleContext, unit: str) -> Refused | None:
     By then, the unit's points may depend on the report's date.
     """
     closed, checked = check_scoring_open(context), check_not_cross_checked(context, unit)
-    return (closed or checked) if context.has_remedies else (checked or closed)
+    return (closed or checked) if context.supports_corrections else (checked or closed)
 
 
 def check_not_cross_checked(context: CycleContext, unit: str) -> Refused | None:
@@ -137,12 +137,14 @@ def check_not_cross_checked(context: CycleContext, unit: str) -> Refused | None:
     """
     if unit not in context.cycle.checks:
         return None
-    needed = Fact.CROSS_CHECK_WITHDRAWN_FIRST if context.has_remedies else Fact.NOT_CROSS_CHECKED
+    needed = (
+        Fact.CROSS_CHECK_WITHDRAWN_FIRST if context.supports_corrections else Fact.NOT_CROSS_CHECKED
+    )
     return state_fault(Fact.CROSS_CHECKED(unit), needed(unit))
 
 
 def _check_evidence_criterion(context: CycleContext, evidence: Evidence) -> Refused | None:
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if (
         evidence.criterion is None
         or rulebook is None

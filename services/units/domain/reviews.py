@@ -10,7 +10,7 @@ from services.units.domain.event_context import (
     check_participation,
     check_publisher,
 )
-from services.units.domain.ranking import record_and_rank_again
+from services.units.domain.ranking import record_and_recompute_ranking
 from services.units.domain.score_checks import (
     check_criterion_points,
     check_not_own_unit,
@@ -58,7 +58,7 @@ def judge_score_reviewed(
         context, data.unit
     ):
         return refusal
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if rulebook is None or data.unit not in context.cycle.checks:
         return state_fault(Fact.NOT_CROSS_CHECKED(data.unit), Fact.CROSS_CHECKED(data.unit))
     if context.cycle.changes.get((data.unit, "review", data.criterion)) == (
@@ -70,7 +70,7 @@ def judge_score_reviewed(
     return (
         check_criterion_points(table, data.unit, data.criterion, data.points)
         or check_prescribed_points(context, data.unit, table.lines[data.criterion], data.points)
-        or record_and_rank_again(context, view)
+        or record_and_recompute_ranking(context, view)
     )
 
 
@@ -87,17 +87,17 @@ def judge_points_deducted(
         context, data.unit
     ):
         return refusal
-    if context.frame.rulebook is None:
+    if context.shared_cycle_state.rulebook is None:
         return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
     if (data.unit, data.deduction) in context.cycle.deductions:
         return Refused(Code.ALREADY_DONE, {"what": Fact.DEDUCTION_OF(data.deduction, data.unit)})
     step, others = (
-        context.frame.rulebook.scoring.step,
+        context.shared_cycle_state.rulebook.scoring.step,
         context.cycle.adjusted_points(data.unit, "minus"),
     )
     return check_adjusted_points(
         "minus", data.points, step, least=step, others=others
-    ) or record_and_rank_again(context, view)
+    ) or record_and_recompute_ranking(context, view)
 
 
 def _check_scored_unit(context: CycleContext, unit: str) -> Refused | None:
@@ -110,7 +110,7 @@ def _check_scored_unit(context: CycleContext, unit: str) -> Refused | None:
     return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.UNIT_IN_THE_RANKING, "given": unit})
 
 
-def approval_offers(context: CycleContext) -> Iterator[Offer]:
+def available_approval_actions(context: CycleContext) -> Iterator[Offer]:
     """
     Yield an action to approve each bonus that an officer gave its own unit.
 
@@ -119,13 +119,20 @@ def approval_offers(context: CycleContext) -> Iterator[Offer]:
     for (unit, name), bonus in context.cycle.unapproved_bonuses().items():
         approved = s.BonusApproved(unit=unit, adjustment=name, points=bonus.points)
         yield Offer(
-            approved, context.frame.subject, frozenset(), owed=context.event.unit is not None
+            approved,
+            context.shared_cycle_state.subject,
+            frozenset(),
+            owed=context.event.unit is not None,
         )
 
 
-def review_offers(context: CycleContext) -> Iterator[Offer]:
+def available_review_actions(context: CycleContext) -> Iterator[Offer]:
     """Yield the authority's actions to review a criterion and to deduct points; the user chooses the unit."""
-    cycle, rulebook, subject = context.cycle, context.frame.rulebook, context.frame.subject
+    cycle, rulebook, subject = (
+        context.cycle,
+        context.shared_cycle_state.rulebook,
+        context.shared_cycle_state.subject,
+    )
     if rulebook is None:
         return
     unreviewed = (

@@ -18,8 +18,8 @@ from services.units.domain.score_checks import (
     check_measured_points,
     check_prescribed_points,
 )
-from services.units.domain.score_sheets import check_marks
-from services.units.domain.scoring_table import ZERO, is_same
+from services.units.domain.score_sheets import check_self_assessed_points
+from services.units.domain.scoring_table import ZERO, is_same_scoring_table
 from thidua.contracts import units as u
 from thidua.contracts.base import Share, format_points
 from thidua.contracts.rulebook import (
@@ -32,7 +32,7 @@ from thidua.contracts.rulebook import (
     parents,
 )
 from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
-from thidua.deciding.registry import regulation_of
+from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -52,21 +52,23 @@ def judge_rulebook_adopted(data: u.RulebookAdoptedV3, context: CycleContext) -> 
     """
     if refusal := check_publisher(context, data):
         return refusal
-    current = context.frame.rulebook.version if context.frame.rulebook else 0
+    current = (
+        context.shared_cycle_state.rulebook.version if context.shared_cycle_state.rulebook else 0
+    )
     if data.version <= current and context.event.correction is None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.RULEBOOK_VERSION(data.version)})
     if data.version > current + 1:
         return state_fault(Fact.RULEBOOK_VERSION(current), Fact.RULEBOOK_VERSION(data.version - 1))
-    if context.cycle.sheets and not context.has_remedies:
+    if context.cycle.sheets and not context.supports_corrections:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.NO_SCORE_SHEET)
     if data.adopted_on > context.day:
         return Refused(
             Code.DATE_INVALID,
             {"given": str(data.adopted_on), "expected": Fact.UNTIL_DAY(context.day)},
         )
-    if refusal := stale_fault(data.adopted_on, context.frame.year, context.version) or _check_sums(
-        data.scoring
-    ):
+    if refusal := stale_fault(
+        data.adopted_on, context.shared_cycle_state.year, context.version
+    ) or _check_sums(data.scoring):
         return refusal
     error = (
         _find_table_error(data.scoring, context.version)
@@ -77,19 +79,21 @@ def judge_rulebook_adopted(data: u.RulebookAdoptedV3, context: CycleContext) -> 
     error = error or _find_deadline_error(data.scoring, context)
     if error:
         return Refused(Code.RULEBOOK_INVALID, {"fault": error})
-    return _check_scores_kept(data, context) or Recorded()
+    return _check_existing_scores_remain_valid(data, context) or Recorded()
 
 
-def _check_scores_kept(data: u.RulebookAdoptedV3, context: CycleContext) -> Refused | None:
+def _check_existing_scores_remain_valid(
+    data: u.RulebookAdoptedV3, context: CycleContext
+) -> Refused | None:
     """
     Refuse a change to the rules that the ranking or the score sheets are based on.
 
     After the first sheet, only a correction changes the scoring table, and all scores must fit the new table.
     """
-    current, cycle = context.frame.rulebook, context.cycle
+    current, cycle = context.shared_cycle_state.rulebook, context.cycle
     if current is None or not cycle.sheets:
         return None
-    same_table = is_same(current.scoring, data.scoring)
+    same_table = is_same_scoring_table(current.scoring, data.scoring)
     if same_table and _tie_break_criteria(current) == _tie_break_criteria(data):
         return None
     if (refusal := check_scoring_open(context)) or same_table:
@@ -112,13 +116,13 @@ def _tie_break_criteria(rulebook: u.RulebookAdoptedV3) -> list[tuple[str, str | 
 def _scores_fit_table(context: CycleContext, table: ScoringTableV3, unit: str) -> bool:
     """Return whether the score sheet and the cross-check of *unit* would be accepted under *table*."""
     checked = context.cycle.checks.get(unit)
-    if check_marks(table, unit, context.cycle.sheets[unit].values()):
+    if check_self_assessed_points(table, unit, context.cycle.sheets[unit].values()):
         return False
     return checked is None or not any(
         check_criterion_points(table, unit, code, points)
         or check_prescribed_points(context, unit, table.lines[code], points)
         or check_measured_points(
-            table, table.lines_of(unit)[code], points, checked.values.get(code)
+            table, table.criteria_for_unit(unit)[code], points, checked.values.get(code)
         )
         for code, points in checked.points.items()
     )
@@ -184,9 +188,9 @@ def _find_criterion_error(criterion: CriterionV3, step: Decimal, *, heading: boo
         if not ZERO <= points <= criterion.maximum or points % step:
             return Fact.POINTS_OFF_STEP(points, step)
     return (
-        _find_ladder_error(criterion.ladder)
+        _find_lateness_scale_error(criterion.ladder)
         if criterion.ladder is not None
-        else _find_bands_error(criterion.bands)
+        else _find_score_bands_error(criterion.bands)
     )
 
 
@@ -195,12 +199,12 @@ def _find_exemption_error(table: ScoringTableV3, context: CycleContext) -> str |
         for unit in criterion.exempt:
             if unit not in context.registry.units:
                 return Fact.CRITERION_FAULT(criterion.code, Fact.EXEMPT_UNIT_UNKNOWN(unit))
-            if not table.maximum_of(unit):
+            if not table.maximum_points_for_unit(unit):
                 return Fact.NO_CRITERION_APPLIES(unit)
     return None
 
 
-def _find_ladder_error(ladder: Ladder) -> str | None:
+def _find_lateness_scale_error(ladder: Ladder) -> str | None:
     days = [rung.days for rung in ladder.steps]
     if any(later <= earlier for earlier, later in pairwise(days)):
         return Fact.LADDER_ITS_DAYS_DO_NOT_RISE
@@ -210,7 +214,7 @@ def _find_ladder_error(ladder: Ladder) -> str | None:
     return None
 
 
-def _find_bands_error(bands: tuple[Band, ...]) -> str | None:
+def _find_score_bands_error(bands: tuple[Band, ...]) -> str | None:
     """
     Describe the first gap or overlap in a criterion's scoring ranges (*bands*), or return ``None``.
 
@@ -268,14 +272,16 @@ def _find_voting_error(data: u.RulebookAdoptedV3, context: CycleContext) -> str 
         return Fact.QUORUM_OUT_OF_RANGE
     if twice := first_duplicate(tuple(question.about for question in voting.questions)):
         return Fact.QUESTION_STANDS_TWICE(twice)
-    regulation = regulation_of(context.registry, context.frame)
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
     titles = {} if regulation is None else {title.code: title for title in regulation.titles}
     for question in voting.questions:
         if error := _find_question_error(question):
             return Fact.QUESTION_FAULT(question.about, error)
         if question.about in {"chair", "deputy"}:
             # Judge version 1 accepted more places, but still elected only one unit.
-            organised = context.registry.organised(context.frame.cluster, context.frame.year)
+            organised = context.registry.organised(
+                context.shared_cycle_state.cluster, context.shared_cycle_state.year
+            )
             max_places = organised.deputies if question.about == "deputy" else 1
             if context.version > 1 and (question.places or 1) > max_places:
                 return Fact.QUESTION_FAULT(question.about, Fact.OFFICE_WITH_FURTHER_PLACES)
@@ -310,7 +316,7 @@ def _find_deadline_error(table: ScoringTableV3, context: CycleContext) -> str | 
         ladder = criterion.ladder
         if (
             ladder is not None
-            and report_deadline(context.registry, context.frame, ladder.report) is None
+            and report_deadline(context.registry, context.shared_cycle_state, ladder.report) is None
         ):
             return Fact.CRITERION_FAULT(code, Fact.NO_DEADLINE_FOR_REPORT(ladder.report))
     return None

@@ -15,7 +15,7 @@ from services.units.domain.event_context import (
     check_participation,
     check_scoring_open,
 )
-from services.units.domain.reports import ladder_points
+from services.units.domain.reports import points_for_report_punctuality
 from services.units.domain.scoring_table import check_points_range, find_band
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV3, proportional_points
@@ -47,13 +47,13 @@ def check_criterion_points(
     The argument *code* is the criterion code. The criterion must apply to the unit, and the points must fit
     its range and score increment.
     """
-    criterion = table.lines_of(unit).get(code)
+    criterion = table.criteria_for_unit(unit).get(code)
     if criterion is None:
-        return unscored_criterion(table, unit, code)
+        return unscored_criterion_refusal(table, unit, code)
     return check_points_range(criterion, points, table.step)
 
 
-def unscored_criterion(table: ScoringTableV3, unit: str, code: str) -> Refused:
+def unscored_criterion_refusal(table: ScoringTableV3, unit: str, code: str) -> Refused:
     """Return the refusal for points on a criterion that is not in the table or does not apply to *unit*."""
     if code in table.lines:
         return state_fault(Fact.CRITERION_EXEMPT(unit, code), Fact.CRITERION_LEFT_OUT)
@@ -67,7 +67,7 @@ def check_not_reviewed(context: CycleContext, unit: str, code: str) -> Refused |
     return None
 
 
-def check_decided_points(
+def check_points_set_by_decision(
     context: CycleContext, table: ScoringTableV3, unit: str, code: str, points: Decimal
 ) -> Refused | None:
     """
@@ -93,7 +93,7 @@ def check_prescribed_points(
     """
     expected: tuple[Decimal, ...]
     if criterion.ladder is not None:
-        expected = (ladder_points(context, unit, criterion.ladder),)
+        expected = (points_for_report_punctuality(context, unit, criterion.ladder),)
     else:
         expected = tuple(sorted({band.points for band in criterion.bands}))
     return (

@@ -12,10 +12,10 @@ from services.units.domain.score_checks import (
     check_measured_points,
     check_not_own_unit,
     check_scorable,
-    unscored_criterion,
+    unscored_criterion_refusal,
 )
-from services.units.domain.scoring_table import ZERO, check_points_range, is_same
-from services.units.domain.state import Adjustment, without
+from services.units.domain.scoring_table import ZERO, check_points_range, is_same_scoring_table
+from services.units.domain.state import Adjustment, cycle_without_event
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, ScoringTableV3
@@ -36,12 +36,12 @@ def judge_score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleCon
         return refusal
     if refusal := check_not_cross_checked(context, data.unit):
         return refusal
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if rulebook is None or not _has_current_table(context, data.rulebook):
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
         )
-    return check_marks(rulebook.scoring, data.unit, data.marks) or Recorded()
+    return check_self_assessed_points(rulebook.scoring, data.unit, data.marks) or Recorded()
 
 
 def _has_current_table(context: CycleContext, version: int) -> bool:
@@ -50,15 +50,20 @@ def _has_current_table(context: CycleContext, version: int) -> bool:
 
     Before version 3 of the decision rules, only the current rulebook version qualifies.
     """
-    current, named = context.frame.rulebook, context.frame.rulebooks.get(version)
+    current, named = (
+        context.shared_cycle_state.rulebook,
+        context.shared_cycle_state.rulebooks.get(version),
+    )
     if current is None or named is None:
         return False
     return version == current.version or (
-        context.has_remedies and is_same(named.scoring, current.scoring)
+        context.supports_corrections and is_same_scoring_table(named.scoring, current.scoring)
     )
 
 
-def check_marks(scoring: ScoringTableV3, unit: str, marks: Collection[u.Mark]) -> Refused | None:
+def check_self_assessed_points(
+    scoring: ScoringTableV3, unit: str, marks: Collection[u.Mark]
+) -> Refused | None:
     """
     Check the self-assessed scores (*marks*) on the score sheet of *unit*.
 
@@ -67,11 +72,11 @@ def check_marks(scoring: ScoringTableV3, unit: str, marks: Collection[u.Mark]) -
     marked = tuple([mark.criterion for mark in marks])
     if twice := first_duplicate(marked):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_MARK, "given": twice})
-    table, step = scoring.lines_of(unit), scoring.step
+    table, step = scoring.criteria_for_unit(unit), scoring.step
     for code, mark in zip(marked, marks, strict=True):
         criterion = table.get(code)
         if criterion is None:
-            return unscored_criterion(scoring, unit, code)
+            return unscored_criterion_refusal(scoring, unit, code)
         if refusal := check_points_range(criterion, mark.points, step) or _check_evidence(
             criterion, mark
         ):
@@ -104,19 +109,19 @@ def judge_points_adjusted(data: u.PointsAdjusted, context: CycleContext) -> Judg
     """
     if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
         return refusal
-    rulebook = context.frame.rulebook
+    rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
         return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
     if earlier := context.cycle.adjustments.get((data.unit, data.adjustment)):
         repeated = Adjustment(data.kind, data.points, data.reason, data.evidence, earlier.by)
-        if not context.has_remedies or repeated == earlier:
+        if not context.supports_corrections or repeated == earlier:
             return Refused(
                 Code.ALREADY_DONE, {"what": Fact.ADJUSTMENT_OF(data.adjustment, data.unit)}
             )
         if refusal := check_adjustment_changeable(context, data.unit, data.adjustment):
             return refusal
     step = rulebook.scoring.step
-    others = without(context.cycle, data).adjusted_points(data.unit, data.kind)
+    others = cycle_without_event(context.cycle, data).adjusted_points(data.unit, data.kind)
     return (
         check_adjusted_points(data.kind, data.points, step, least=step, others=others) or Recorded()
     )

@@ -13,7 +13,7 @@ from thidua.refusals import Code
 ZERO: Final = Decimal(0)
 
 
-def is_same(first: Value, second: Value) -> bool:
+def is_same_scoring_table(first: Value, second: Value) -> bool:
     """Return whether two parts of a rulebook have the same content, even if their event schema versions differ."""
     return first.model_dump(exclude_defaults=True) == second.model_dump(exclude_defaults=True)
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING
 
 from services.units.domain.clusters import MAX_MEMBERS
 from thidua.contracts import units as u
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.deciding.evolve import evolve_registry
 from thidua.refusals import Code
@@ -43,7 +43,7 @@ def judge_unit_shared(data: u.UnitShared, context: RegistryContext) -> Judgement
     return Recorded()
 
 
-def check_foreign_units(context: RegistryContext) -> Refused | None:
+def check_other_authorities_units(context: RegistryContext) -> Refused | None:
     """
     Refuse a registry event that would change another authority's unit.
 
@@ -53,8 +53,10 @@ def check_foreign_units(context: RegistryContext) -> Refused | None:
     registry, data = context.registry, context.event.data
     if not registry.referenced:
         return None
-    item = (withdrawn(data) if isinstance(data, u.RegistryEventWithdrawn) else None) or data
-    unit = next((code for code in _units_named(item) if code in registry.referenced), None)
+    item = (
+        withdrawn_event_data(data) if isinstance(data, u.RegistryEventWithdrawn) else None
+    ) or data
+    unit = next((code for code in _unit_codes_in_event(item) if code in registry.referenced), None)
     if unit is None or (isinstance(item, u.PersonalDataErased) and item.cycle is not None):
         return None
     home = registry.referenced[unit]
@@ -80,15 +82,16 @@ def reference_updates(context: RegistryContext) -> Iterator[Own]:
         for other in holders
         for code, authority in other.referenced.items()
         if authority == home
-        and _reference_to(after.units[code], home) != _reference_to(other.units[code], home)
+        and _build_unit_reference(after.units[code], home)
+        != _build_unit_reference(other.units[code], home)
     }
     for code, second in sorted(changed | (after.shared - before.shared)):
-        yield Own(_reference_to(after.units[code], home), second)
+        yield Own(_build_unit_reference(after.units[code], home), second)
     for code, second in sorted(before.shared - after.shared):
         yield Own(u.UnitReferenceEnded(unit=code, last_day=context.day), second)
 
 
-def _reference_to(unit: Unit, authority: str) -> u.UnitReferenced:
+def _build_unit_reference(unit: Unit, authority: str) -> u.UnitReferenced:
     """Describe a unit with the latest part of its history, because the event must fit in one log entry."""
     return u.UnitReferenced(
         unit=unit.code,
@@ -103,7 +106,7 @@ def _reference_to(unit: Unit, authority: str) -> u.UnitReferenced:
     )
 
 
-def _units_named(data: EventData) -> Iterator[str]:
+def _unit_codes_in_event(data: EventData) -> Iterator[str]:
     """Yield the codes of the units that a registry event is about, whatever its type."""
     for field in ("unit", "units", "into", "receiving", "owner"):
         value = getattr(data, field, None) or ()

@@ -15,7 +15,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
-from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn
+from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.deciding._recording_state import signer_code
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import omit, replace
@@ -116,7 +116,7 @@ RecordState = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]
 
 
 @dataclass(frozen=True)
-class Record:
+class RecordOnBehalfOfUnit:
     """An event of any service that was recorded on a unit's behalf; ``is_changeable`` is false if it cannot be corrected."""
 
     unit: str
@@ -172,7 +172,7 @@ class Cycle:
     periods: frozenset[tuple[str, str]] = frozenset()
     examples: Mapping[str, str] = field(default_factory=dict)
     learned: frozenset[tuple[str, str]] = frozenset()
-    records: Mapping[str, Record] = field(default_factory=dict)
+    records: Mapping[str, RecordOnBehalfOfUnit] = field(default_factory=dict)
     """The records made on a unit's behalf, by event hash."""
 
     def report_arrival_time(self, unit: str, kind: str, version: int) -> datetime | None:
@@ -240,11 +240,11 @@ class Cycle:
             node = node.before
         return dict(reversed(events))
 
-    def is_considered(self, unit: str) -> bool:
+    def takes_part_in_scoring(self, unit: str) -> bool:
         """Return whether *unit* takes part in scoring: it registered or was exempted from registering."""
         return unit in self.participations or (unit, "registration") in self.exceptions
 
-    def persons(self, version: int) -> frozenset[tuple[str, str]]:
+    def personal_name_commitments(self, version: int) -> frozenset[tuple[str, str]]:
         """
         Return (unit, hash commitment) for each personal name recorded in the cycle.
 
@@ -254,15 +254,15 @@ class Cycle:
 
     def scored_members(self, members: tuple[str, ...]) -> tuple[str, ...]:
         """Return the units in the argument *members* that take part in scoring."""
-        return tuple(unit for unit in members if self.is_considered(unit))
+        return tuple(unit for unit in members if self.takes_part_in_scoring(unit))
 
 
-def start(subject: str) -> Cycle:
+def initial_cycle(subject: str) -> Cycle:
     """Return the initial state of a cycle that has no events yet."""
     return Cycle(Frame(subject))
 
 
-def evolve(cycle: Cycle, event: Event) -> Cycle:
+def evolve_cycle_state(cycle: Cycle, event: Event) -> Cycle:
     """Return the state of *cycle* after applying *event*, which may belong to any service."""
     frame = evolve_frame(cycle.frame, event)
     if frame is not cycle.frame:
@@ -270,7 +270,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
     if event.onbehalfof is not None and event.subject == frame.subject:
         remedy = REMEDIES.get(type(event.data))
         is_changeable = isinstance(remedy, Remedy) and remedy.correctable
-        record = Record(event.onbehalfof, signer_code(event.source), is_changeable)
+        record = RecordOnBehalfOfUnit(event.onbehalfof, signer_code(event.source), is_changeable)
         cycle = replace(cycle, records={**cycle.records, event.hash: record})
     if type(event.data) in _SIGNABLE_EVENTS:
         cycle = replace(
@@ -339,7 +339,7 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case s.PointsDeducted(unit=unit, deduction=name, points=points):
             return replace(cycle, deductions={**cycle.deductions, (unit, name): points})
         case u.CycleEventWithdrawn() as withdrawal:
-            return without(cycle, withdrawn(withdrawal))
+            return cycle_without_event(cycle, withdrawn_event_data(withdrawal))
         case r.RecordConfirmed(record=record):
             return _with_record_state(cycle, record, "confirmed")
         case r.RecordDisputed(record=record):
@@ -363,7 +363,7 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case p.ExampleAdopted(unit=unit, example=name):
             return replace(cycle, learned=cycle.learned | {(name, unit)})
         case p.PledgeEventWithdrawn() as withdrawal:
-            return _remove_good_practice_example(cycle, withdrawn(withdrawal))
+            return _remove_good_practice_example(cycle, withdrawn_event_data(withdrawal))
         case b.CountingBoardElected(members=board):
             commitments = {
                 (member.unit, member.commitment)
@@ -375,7 +375,7 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
             return cycle
 
 
-def without(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - one return per event
+def cycle_without_event(cycle: Cycle, item: EventData | None) -> Cycle:  # noqa: C901, PLR0911, PLR0912 - one return per event
     """Return the state of *cycle* with the recorded event *item* undone; only the fields that identify it are read."""
     match item:
         case u.ExceptionGranted(unit=unit, rule=rule):

@@ -84,7 +84,7 @@ class _CommitmentIndex:
     committed: dict[Of, int] = field(default_factory=dict)
     erased: dict[Of, int] = field(default_factory=dict)
 
-    def take(self, entry: Entry) -> None:
+    def apply_entry(self, entry: Entry) -> None:
         """Update the index with the next log entry."""
         if not entry.is_recorded:
             return
@@ -180,7 +180,7 @@ def hold(
     persons = _CommitmentIndex()
     try:
         for entry in entries_of(folder, size):
-            persons.take(entry)
+            persons.apply_entry(entry)
     except (ThiduaError, EnvelopeError, FormError) as error:
         found.not_checked("V19", f"không đọc được sổ: {error}", f"the log cannot be read: {error}")
         return ()

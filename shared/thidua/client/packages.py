@@ -198,7 +198,7 @@ def read_package(path: Path, key: VerifyingKey | None = None) -> Package:
     """
     try:
         with zipfile.ZipFile(path) as archive:
-            return _PackageReader(path, archive).package(key)
+            return _PackageReader(path, archive).read_contents(key)
     except FileNotFoundError:
         raise
     except _ZIP_ERRORS as error:
@@ -216,7 +216,7 @@ class _PackageReader:
         self.faults: list[str] = []
         self.left = MOST_BYTES
 
-    def package(self, key: VerifyingKey | None) -> Package:
+    def read_contents(self, key: VerifyingKey | None) -> Package:
         infos = self._index_files()
         self._raise_if_errors()
         text = self._read_file(infos, _MANIFEST, MOST_MANIFEST)

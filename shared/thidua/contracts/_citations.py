@@ -19,7 +19,7 @@ FILE_HASH: Final = re.compile(r"[0-9a-f]{64}")
 _FILE_FIELDS: Final = frozenset({"evidence", "document", "documents"})
 
 
-def citations(
+def cited_files_by_owner(
     data: EventData, source: str, onbehalfof: str | None, document: str | None
 ) -> set[tuple[str, str]]:
     """

@@ -241,7 +241,7 @@ class ScoringTableV3(ScoringTableV2):
     rounding: Rounding = "half-up"
     own_bonus_approval: bool = False
 
-    def lines_of(self, unit: str) -> Mapping[str, CriterionV3]:
+    def criteria_for_unit(self, unit: str) -> Mapping[str, CriterionV3]:
         """Return the criteria on which *unit* is scored, keyed by criterion code, in table order."""
         exempt = {criterion.code for criterion in self.criteria if unit in criterion.exempt}
         return {
@@ -251,17 +251,17 @@ class ScoringTableV3(ScoringTableV2):
             and not (exempt and exempt.intersection((line.code, *parents(line.code))))
         }
 
-    def maximum_of(self, unit: str) -> Decimal:
+    def maximum_points_for_unit(self, unit: str) -> Decimal:
         """Return the sum of the maximum points of the criteria that apply to *unit*."""
-        return sum((line.maximum for line in self.lines_of(unit).values()), Decimal(0))
+        return sum((line.maximum for line in self.criteria_for_unit(unit).values()), Decimal(0))
 
-    def scaled(self, unit: str, points: Decimal) -> Decimal:
+    def scale_to_table_total(self, unit: str, points: Decimal) -> Decimal:
         """
         Scale a unit's *points* to the table's total, so that units that are exempt from some criteria can be compared.
 
         The result is *points* × the table's total ÷ the maximum that applies to *unit*.
         """
-        maximum = self.maximum_of(unit)
+        maximum = self.maximum_points_for_unit(unit)
         if maximum == self.total or not maximum:
             return points
         exact = Fraction(points) * Fraction(self.total) / Fraction(maximum)

@@ -1017,7 +1017,7 @@ class SignatureCheck(Value):
         return "trusted" if self.trust == "trusted" else "intact"
 
     @property
-    def findings(self) -> tuple[str, ...]:
+    def finding_codes(self) -> tuple[str, ...]:
         """The codes of the labels that describe the results to a reader."""
         if self.validity != "valid":
             return ("changed" if self.validity == "invalid" else self.validity,)

@@ -14,14 +14,14 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Registry
 
 
-def issued(registry: Registry, data: u.InvitationIssued, event: Event) -> Registry:
+def with_invitation_issued(registry: Registry, data: u.InvitationIssued, event: Event) -> Registry:
     """Add an invitation, which expires a number of days after its arrival."""
     expires = event.rx + timedelta(days=data.days)
     key = Key(data.kid, data.owner, data.alg, data.spki, use="accept", expires=expires)
     return _with_invitation(registry, Invitation(key, data.use, event.kid))
 
 
-def accepted(registry: Registry, data: u.InvitationAccepted) -> Registry:
+def with_invitation_accepted(registry: Registry, data: u.InvitationAccepted) -> Registry:
     """Use up an invitation, and register the invitee's key unless it needs confirmation."""
     invitation = registry.invitations[data.invitation]
     used = replace(invitation, key=replace(invitation.key, status="rotated"))
@@ -31,7 +31,7 @@ def accepted(registry: Registry, data: u.InvitationAccepted) -> Registry:
     return _with_invitation(replace(registry, keys={**registry.keys, key.kid: key}), used)
 
 
-def revoked(registry: Registry, kid: str) -> Registry:
+def with_invitation_revoked(registry: Registry, kid: str) -> Registry:
     """Revoke the invitation whose one-time key is *kid*."""
     invitation = registry.invitations[kid]
     key = replace(invitation.key, status="revoked")
@@ -42,7 +42,7 @@ def without_issuer(registry: Registry, issuer_kid: str) -> Registry:
     """Revoke the unused invitations that a revoked key issued, since whoever stole it may hold their links."""
     for kid, invitation in registry.invitations.items():
         if invitation.issued_with == issuer_kid and invitation.key.status == "active":
-            registry = revoked(registry, kid)
+            registry = with_invitation_revoked(registry, kid)
     return registry
 
 

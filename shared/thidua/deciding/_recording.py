@@ -17,7 +17,7 @@ from thidua.contracts import Role, Scope, service_of
 from thidua.contracts import ballots as b
 from thidua.contracts import recording as r
 from thidua.contracts import secret_ballots as s
-from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn
+from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding._recording_state import (
     REPLACES_RECORD,
@@ -46,7 +46,11 @@ _SUBJECT_FIELDS: Final = ("unit", "nominee", "units", "nominees", "chosen", "mar
 
 def with_recording(judge: Judge[S]) -> Judge[S]:
     """Return *judge* extended with the rules and the state of recording. Its cycle state must have a ``frame``."""
-    return dataclasses.replace(judge, judge=partial(_judge, judge), evolve=partial(_evolve, judge))
+    return dataclasses.replace(
+        judge,
+        judge=partial(_judge_with_recording_rules, judge),
+        evolve=partial(_evolve_with_recording_state, judge),
+    )
 
 
 def is_file(document: str | None) -> bool:
@@ -67,16 +71,18 @@ def is_recordable(data: EventData) -> bool:
     return not is_secret and kind not in _PERSONAL_ACTS
 
 
-def concerns(data: EventData, unit: str) -> bool:
+def is_about_unit(data: EventData, unit: str) -> bool:
     """Return whether the event, or the item that it withdraws, is about *unit*."""
-    item = (withdrawn(data) if isinstance(data, Withdrawal) else None) or data
+    item = (withdrawn_event_data(data) if isinstance(data, Withdrawal) else None) or data
     values = (getattr(item, name, None) for name in _SUBJECT_FIELDS)
     return any(
         unit in value if isinstance(value, tuple | dict) else value == unit for value in values
     )
 
 
-def _judge(inner: Judge[Any], event: Event, view: View[Any], rx: datetime) -> Judgement:
+def _judge_with_recording_rules(
+    inner: Judge[Any], event: Event, view: View[Any], rx: datetime
+) -> Judgement:
     is_cycle = event.data.SCOPE is Scope.CYCLE
     if event.onbehalfof is None and event.stated is None and event.document is None:
         if is_cycle and view.cycle(event.subject).frame.recording.replaces_record(event):
@@ -127,7 +133,7 @@ def _check_record(event: Event, unit: str, frame: Frame) -> Refused | None:
     recorder, data = signer_code(event.source), event.data
     if (recorder, unit) not in frame.recording.grants:
         return Refused(Code.GRANT_REQUIRED, {"recorder": recorder, "unit": unit})
-    is_interested = event.source.startswith("/units/") and concerns(data, recorder)
+    is_interested = event.source.startswith("/units/") and is_about_unit(data, recorder)
     if is_interested and not is_file(event.document):
         return Refused(Code.SOURCE_FILE_REQUIRED, {"unit": recorder})
     authors = [frame.recording.authors.get(key) for key in affected_items(data)]
@@ -142,7 +148,7 @@ def _check_record(event: Event, unit: str, frame: Frame) -> Refused | None:
     return None
 
 
-def _evolve(inner: Judge[Any], cycle: Any, event: Event) -> Any:
+def _evolve_with_recording_state(inner: Judge[Any], cycle: Any, event: Event) -> Any:
     if (
         service_of(event.data.TYPE) != inner.service
         or event.subject != cycle.frame.subject

@@ -11,7 +11,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn
+from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.frozen import omit, replace
 
@@ -36,7 +36,7 @@ REPLACES_RECORD: Final = "Đơn vị tự nộp thay cho bản nhập thay"
 """The reason of such an implied correction."""
 
 
-class Author(NamedTuple):
+class ItemAuthor(NamedTuple):
     """The unit whose act an item is, its recorder's code (``None`` if the unit signed it), and its latest event's hash."""
 
     unit: str
@@ -45,7 +45,7 @@ class Author(NamedTuple):
 
 
 @dataclass(frozen=True)
-class Recording:
+class RecordingPermissions:
     """
     A cycle's grants, as pairs of recorder and unit, and the author of each item that a service decides.
 
@@ -53,9 +53,9 @@ class Recording:
     """
 
     grants: frozenset[tuple[str, str]] = frozenset()
-    authors: Mapping[ItemKey, Author] = field(default_factory=dict, compare=False)
+    authors: Mapping[ItemKey, ItemAuthor] = field(default_factory=dict, compare=False)
 
-    def units_of(self, recorder: str) -> tuple[str, ...]:
+    def units_granted_to(self, recorder: str) -> tuple[str, ...]:
         """Return the sorted codes of the units for which *recorder* may record."""
         return tuple(sorted(unit for holder, unit in self.grants if holder == recorder))
 
@@ -88,7 +88,7 @@ def item_key(kind: type[EventData], data: EventData) -> ItemKey:
 def affected_items(data: EventData) -> tuple[ItemKey, ...]:
     """Return the keys of the items that an event publishes, supersedes or withdraws, starting with its own."""
     if isinstance(data, Withdrawal):
-        item = withdrawn(data)
+        item = withdrawn_event_data(data)
         return () if item is None else (item_key(type(item), item),)
     return tuple(item_key(kind, data) for kind in _affected_types(type(data)))
 
@@ -110,8 +110,8 @@ def _affected_types(kind: type[EventData]) -> tuple[type[EventData], ...]:
 
 
 def with_grant_change(
-    recording: Recording, data: r.RecordingGranted | r.RecordingEnded
-) -> Recording:
+    recording: RecordingPermissions, data: r.RecordingGranted | r.RecordingEnded
+) -> RecordingPermissions:
     """Return *recording* after a grant was made or ended."""
     pairs = {(data.recorder, unit) for unit in data.units}
     is_granted = isinstance(data, r.RecordingGranted)
@@ -120,7 +120,7 @@ def with_grant_change(
     )
 
 
-def with_authorship(recording: Recording, event: Event) -> Recording:
+def with_authorship(recording: RecordingPermissions, event: Event) -> RecordingPermissions:
     """Return *recording* with the author of each item that the recorded *event* affects."""
     data, unit, authors = event.data, event.unit, recording.authors
     keys = affected_items(data)
@@ -140,5 +140,5 @@ def with_authorship(recording: Recording, event: Event) -> Recording:
         answers = (p.PledgeSigned, p.PledgeDeclined)
         authors = {key: author for key, author in authors.items() if key[0] not in answers}
     recorder = None if event.onbehalfof is None else signer_code(event.source)
-    changes = dict.fromkeys(keys, Author(unit, recorder, event.hash))
+    changes = dict.fromkeys(keys, ItemAuthor(unit, recorder, event.hash))
     return replace(recording, authors={**authors, **changes})

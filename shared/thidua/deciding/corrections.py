@@ -5,7 +5,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from thidua.contracts.base import Role
-from thidua.contracts.remedies import REMEDIES, Remedy, item_of, withdrawn, withdrawn_type
+from thidua.contracts.remedies import (
+    REMEDIES,
+    Remedy,
+    identifying_fields,
+    withdrawn_event_data,
+    withdrawn_event_type,
+)
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge import Refused, role_required
 from thidua.refusals import Code
@@ -16,7 +22,7 @@ if TYPE_CHECKING:
 _OWN_ITEMS_ONLY: Final = frozenset({Role.MEMBER, Role.OWNER})
 
 
-def check_remedy(event: Event) -> Refused | None:
+def check_correction_allowed(event: Event) -> Refused | None:
     """
     Return a refusal if *event* is a correction or withdrawal that the original event's type does not allow.
 
@@ -27,8 +33,8 @@ def check_remedy(event: Event) -> Refused | None:
         remedy = REMEDIES.get(type(data))
         if not (isinstance(remedy, Remedy) and remedy.correctable):
             return Refused(Code.REMEDY_UNAVAILABLE, {"given": data.word()})
-    if isinstance(data, Withdrawal) and withdrawn(data) is None:
-        kind = withdrawn_type(data)
+    if isinstance(data, Withdrawal) and withdrawn_event_data(data) is None:
+        kind = withdrawn_event_type(data)
         remedy = None if kind is None else REMEDIES[kind]
         if not isinstance(remedy, Remedy):
             return Refused(Code.REMEDY_UNAVAILABLE, {"given": data.event})
@@ -36,15 +42,19 @@ def check_remedy(event: Event) -> Refused | None:
     return None
 
 
-def check_withdrawer(event: Event, item: EventData, roles: frozenset[Role]) -> Refused | None:
+def check_publisher_may_withdraw(
+    event: Event, item: EventData, roles: frozenset[Role]
+) -> Refused | None:
     """Return a refusal if none of the publisher's *roles* is allowed to withdraw the recorded event *item*."""
     remedy = REMEDIES[type(item)]
     required = remedy.withdrawn_by if isinstance(remedy, Remedy) else ()
-    is_own = item_of(item).get("unit", event.unit) == event.unit
+    is_own = identifying_fields(item).get("unit", event.unit) == event.unit
     usable = roles if is_own else roles - _OWN_ITEMS_ONLY
     return None if usable.intersection(required) else role_required(required, usable)
 
 
-def unknown_item(item: EventData) -> Refused:
+def unknown_item_refusal(item: EventData) -> Refused:
     """Return the refusal for correcting or withdrawing something that was never recorded or is no longer in force."""
-    return Refused(Code.ITEM_UNKNOWN, {"given": " ".join((item.word(), *item_of(item).values()))})
+    return Refused(
+        Code.ITEM_UNKNOWN, {"given": " ".join((item.word(), *identifying_fields(item).values()))}
+    )

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from thidua.contracts.units import RegulationIssuedV3
 
 
-def late_fault(
+def missed_deadline_refusal(
     regulation: RegulationIssuedV3 | None,
     name: DeadlineName,
     day: date | None,
@@ -25,7 +25,7 @@ def late_fault(
     Return a refusal if an event misses a deadline and the regulation does not accept late events.
 
     Otherwise return ``None``. The argument *name* selects the deadline, and *day* is compared with it. As
-    *regulation*, pass the result of :func:`thidua.deciding.registry.regulation_of`, which includes
+    *regulation*, pass the result of :func:`thidua.deciding.registry.regulation_in_force`, which includes
     extensions. The argument *received* is the arrival time to print in the refusal; it defaults to *day*.
     """
     if regulation is None or day is None or regulation.late == "record":

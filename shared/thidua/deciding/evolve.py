@@ -13,13 +13,17 @@ from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import _invitations
 from thidua.deciding._read_tokens import ReadToken
 from thidua.deciding._recording_state import with_grant_change
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
-from thidua.deciding.registry_items import latest_membership, restructured, without
+from thidua.deciding.registry_items import (
+    apply_restructuring,
+    latest_membership,
+    registry_without_event,
+)
 
 OF_FRAMES: Final[frozenset[type[EventData]]] = frozenset(
     {
@@ -76,7 +80,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
         ):
             return frame
         case b.BallotEventWithdrawn() as withdrawal:
-            item = withdrawn(withdrawal)
+            item = withdrawn_event_data(withdrawal)
             if isinstance(item, b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused):
                 return _undo_officer_status_change(
                     frame, item.office, item.unit, _OFFICER_STATUS[type(item)]
@@ -147,8 +151,8 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:
     """Return *registry* after applying *event*; unrelated events leave it unchanged."""
     data = event.data
     if isinstance(data, u.RegistryEventWithdrawn):
-        item = withdrawn(data)
-        return (None if item is None else without(registry, item)) or registry
+        item = withdrawn_event_data(data)
+        return (None if item is None else registry_without_event(registry, item)) or registry
     if event.correction is None:
         return _apply_registry_event(registry, event)
     match data:
@@ -165,7 +169,7 @@ def evolve_registry(registry: Registry, event: Event) -> Registry:
             )
             return replace(registry, memberships=memberships)
         case _:
-            return _apply_registry_event(without(registry, data) or registry, event)
+            return _apply_registry_event(registry_without_event(registry, data) or registry, event)
 
 
 def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
@@ -222,7 +226,7 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
         case u.LetterheadSet():
             return replace(registry, letterheads=registry.letterheads | {data.unit})
         case u.UnitMerged() | u.UnitSplit() | u.UnitDissolved():
-            return restructured(registry, data)
+            return apply_restructuring(registry, data)
         case u.KeyRegisteredV2():
             key = Key(data.kid, data.owner, data.alg, data.spki, use=data.use)
             return replace(registry, keys={**registry.keys, key.kid: key})
@@ -236,11 +240,11 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
             keys = {**registry.keys, old.kid: replace(old, status="revoked")}
             return _invitations.without_issuer(replace(registry, keys=keys), old.kid)
         case u.InvitationIssued():
-            return _invitations.issued(registry, data, event)
+            return _invitations.with_invitation_issued(registry, data, event)
         case u.InvitationAccepted():
-            return _invitations.accepted(registry, data)
+            return _invitations.with_invitation_accepted(registry, data)
         case u.InvitationRevoked():
-            return _invitations.revoked(registry, data.invitation)
+            return _invitations.with_invitation_revoked(registry, data.invitation)
         case u.ReadTokenIssued():
             token = ReadToken(data.name, data.purpose, data.valid_to)
             return replace(registry, read_tokens={**registry.read_tokens, data.digest: token})

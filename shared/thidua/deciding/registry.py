@@ -20,7 +20,7 @@ from thidua.contracts import units as u
 from thidua.contracts.organisation import UNSAID, Organisation
 from thidua.contracts.rulebook import TitleV3
 from thidua.deciding._read_tokens import ReadToken
-from thidua.deciding._recording_state import Recording
+from thidua.deciding._recording_state import RecordingPermissions
 from thidua.words.terms import Terms, by_name
 
 __all__ = [
@@ -35,13 +35,13 @@ __all__ = [
     "acting_chair",
     "acting_deputy",
     "active_members",
+    "cycle_date_range",
     "heirs",
     "local_day",
     "more_deputies",
-    "regulation_of",
+    "regulation_in_force",
     "roles_held",
     "year_members",
-    "year_period",
 ]
 
 
@@ -89,7 +89,7 @@ class Membership:
 
 Restructuring = u.UnitMerged | u.UnitSplit | u.UnitDissolved
 
-_NO_RECORDING: Final = Recording()
+_NO_RECORDING: Final = RecordingPermissions()
 _YEAR_MEMBERS_SINCE: Final = 3
 _RESTRICTED_KEY_EVENT_TYPES: Final = {
     "prepare": wire_names(u.KeyRotated),
@@ -152,7 +152,7 @@ class Registry:
     days. ``organisations`` is keyed by cluster and first year of validity. ``judges`` holds each service's
     active judge version, and ``binding`` the services whose version applies from the very next entry.
     ``regulations`` holds each year's general regulation and ``group_regulations`` those for groups of
-    clusters, by year and group; :func:`regulation_of` returns the one that applies to a cycle.
+    clusters, by year and group; :func:`regulation_in_force` returns the one that applies to a cycle.
     ``restructurings`` lists the mergers, splits and dissolutions in force, and ``letterheads`` the units that
     have one. ``former_delegates`` keeps the commitments of withdrawn delegates, so that they can be erased.
 
@@ -216,7 +216,7 @@ class Registry:
             return self.units
         return {code: unit for code, unit in self.units.items() if code not in self.referenced}
 
-    def home_of(self, unit: str) -> str:
+    def home_authority(self, unit: str) -> str:
         """Return the authority whose registry holds the keys of *unit*, which is one of ``units``."""
         return self.referenced.get(unit, self.authority)
 
@@ -310,7 +310,7 @@ class Frame:
     extensions: Mapping[str, date] = field(default_factory=dict)
     appointments: tuple[tuple[str, Officer], ...] = field(default=(), compare=False)
     """Each office and officer status in force, in log order, from which the officers are rebuilt after a withdrawal."""
-    recording: Recording = _NO_RECORDING
+    recording: RecordingPermissions = _NO_RECORDING
     """The grants to record on a unit's behalf, and the authors of the items that the service decides."""
 
     @property
@@ -345,7 +345,7 @@ def _previous_cycle_subject(subject: str) -> str:
     return f"{cluster}/{int(year) - 1}"
 
 
-def year_period(registry: Registry, frame: Frame) -> tuple[date, date]:
+def cycle_date_range(registry: Registry, frame: Frame) -> tuple[date, date]:
     """Return the first and the last day of a cycle's year, which begins in its cluster's first month."""
     year = frame.year
     month = registry.organised(frame.cluster, year).first_month
@@ -360,7 +360,7 @@ def year_members(registry: Registry, frame: Frame, day: date, version: int) -> t
     last day. Earlier versions use *day* itself.
     """
     if version >= _YEAR_MEMBERS_SINCE:
-        first, last = year_period(registry, frame)
+        first, last = cycle_date_range(registry, frame)
         day = min(max(day, first), last)
     return registry.members(frame.cluster, day)
 
@@ -371,7 +371,7 @@ def active_members(registry: Registry, frame: Frame, day: date, version: int) ->
     return tuple(unit for unit in members if registry.units[unit].exists(day))
 
 
-def regulation_of(registry: Registry, frame: Frame) -> u.RegulationIssuedV3 | None:
+def regulation_in_force(registry: Registry, frame: Frame) -> u.RegulationIssuedV3 | None:
     """
     Return the regulation in force for a cycle, with any deadline extensions applied.
 
@@ -426,7 +426,7 @@ def acting_chair(
         outgoing = before.chair
         chair = outgoing if outgoing is not None and outgoing.status != "refused" else None
     elif chair.status == "elected" and before.chair is not None:
-        regulation = regulation_of(registry, frame)
+        regulation = regulation_in_force(registry, frame)
         if regulation is not None and regulation.acting == "outgoing":
             chair = before.chair
     if chair is not None and chair.unit in registry.members(frame.cluster, day):
@@ -443,7 +443,7 @@ def _acting_chair_v2(
     This is the chair if it is a member on *day*, or else the first deputy that is. If none is, it is the
     first member that is the only successor of one of them.
     """
-    current_chair, regulation = frame.chair, regulation_of(registry, frame)
+    current_chair, regulation = frame.chair, regulation_in_force(registry, frame)
     chairs: tuple[Officer | None, ...] = (current_chair,)
     if current_chair is None or current_chair.status == "refused":
         chairs = (before.chair,)

@@ -6,7 +6,7 @@ from functools import reduce
 from typing import TYPE_CHECKING
 
 from thidua.contracts import units as u
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 from thidua.deciding.frozen import omit, replace
 
 if TYPE_CHECKING:
@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Membership, Registry, Restructuring
 
 
-def without(registry: Registry, item: EventData) -> Registry | None:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
+def registry_without_event(registry: Registry, item: EventData) -> Registry | None:  # noqa: C901, PLR0911, PLR0912 - a flat dispatch
     """
     Return a copy of *registry* with the recorded event *item* undone, or ``None`` if no such event is in force.
 
@@ -81,7 +81,7 @@ def latest_membership(registry: Registry, cluster: str, unit: str) -> Membership
     return memberships[-1] if memberships else None
 
 
-def restructured(registry: Registry, change: Restructuring) -> Registry:
+def apply_restructuring(registry: Registry, change: Restructuring) -> Registry:
     """Return *registry* after a merger, split or dissolution."""
     units = dict(registry.units)
     match change:
@@ -103,7 +103,7 @@ def restructured(registry: Registry, change: Restructuring) -> Registry:
     return replace(registry, units=units, restructurings=(*registry.restructurings, change))
 
 
-def units_of(change: Restructuring) -> tuple[str, ...]:
+def units_in_restructuring(change: Restructuring) -> tuple[str, ...]:
     """Return every unit that a merger, split or dissolution names."""
     match change:
         case u.UnitMerged():
@@ -125,8 +125,8 @@ def _undo_unit_renaming(registry: Registry, item: u.UnitRenamedV2) -> Registry |
 
 def _undo_restructuring(registry: Registry, item: Restructuring) -> Registry | None:
     """Undo one merger, split or dissolution, by resetting all units and applying the remaining ones again."""
-    key = type(item), item_of(item)
-    others = [old for old in registry.restructurings if (type(old), item_of(old)) != key]
+    key = type(item), identifying_fields(item)
+    others = [old for old in registry.restructurings if (type(old), identifying_fields(old)) != key]
     if len(others) == len(registry.restructurings):
         return None
     reset = {
@@ -134,7 +134,7 @@ def _undo_restructuring(registry: Registry, item: Restructuring) -> Registry | N
         for code, unit in registry.own_units.items()
     }
     units = {**registry.units, **reset}
-    return reduce(restructured, others, replace(registry, units=units, restructurings=()))
+    return reduce(apply_restructuring, others, replace(registry, units=units, restructurings=()))
 
 
 def _undo_membership_event(

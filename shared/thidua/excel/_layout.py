@@ -28,7 +28,7 @@ _NUMBER: Final = re.compile(r"[\d\s.,%+-]*")
 
 
 @lru_cache(maxsize=4096)
-def plain_words(text: str) -> str:
+def normalise_words(text: str) -> str:
     """Return the words of *text* in lower case, without diacritics or punctuation."""
     letters = unicodedata.normalize("NFD", text.casefold().replace("đ", "d"))
     return " ".join(re.findall(r"[a-z0-9]+", letters.encode("ascii", "ignore").decode()))
@@ -39,14 +39,14 @@ def is_total_row(texts: Iterable[str]) -> bool:
     labels = [text for text in texts if not _NUMBER.fullmatch(text)]
     # A total may be numbered like a section, in a cell of its own.
     label = next((text for text in labels if len(text.strip(" .)")) > 3), "")  # noqa: PLR2004 - shorter cells are numbering
-    return _TOTAL.fullmatch(plain_words(label)) is not None
+    return _TOTAL.fullmatch(normalise_words(label)) is not None
 
 
 def is_signature_row(texts: Iterable[str]) -> bool:
     """Return whether every filled cell of a row belongs to a signature block: a place and date, or a signer's office."""
     first_lines = [text.strip().partition("\n")[0] for text in texts if text.strip()]
     return bool(first_lines) and all(
-        _PLACE_AND_DATE.fullmatch(line) or _SIGNATURE.fullmatch(plain_words(line))
+        _PLACE_AND_DATE.fullmatch(line) or _SIGNATURE.fullmatch(normalise_words(line))
         for line in first_lines
     )
 

@@ -19,7 +19,7 @@ _NUMERIC_FUNCTIONS: Final = frozenset(
 """COUNT, SUM, AVERAGE, MIN, MAX, ABS, INT, ROUND, COUNTA, PRODUCT, ROUNDUP, ROUNDDOWN, SUMPRODUCT, SUMIF and COUNTIF."""
 
 
-def gives_number(tokens: bytes) -> bool:
+def has_numeric_result(tokens: bytes) -> bool:
     """Return whether the result is certainly a number. A plain reference or an unknown token may give text."""
     stack: list[bool] = []
     at = 0
@@ -32,7 +32,7 @@ def gives_number(tokens: bytes) -> bool:
             return (
                 at + 3 == len(tokens) and int.from_bytes(rest[:2], "little") in _NUMERIC_FUNCTIONS
             )
-        step = _evaluate(kind, rest, stack)
+        step = _describe_token(kind, rest, stack)
         if step is None:
             return False
         size, arguments, is_number = step
@@ -41,7 +41,9 @@ def gives_number(tokens: bytes) -> bool:
     return stack == [True]
 
 
-def _evaluate(kind: int, rest: bytes, stack: list[bool]) -> tuple[int, int, bool | None] | None:
+def _describe_token(
+    kind: int, rest: bytes, stack: list[bool]
+) -> tuple[int, int, bool | None] | None:
     """Return a token's size, its number of arguments and whether it yields a number; ``None`` if it is unknown."""
     if kind in _NUMBER_SIZES or kind in _OPERAND_SIZES:
         return (_NUMBER_SIZES | _OPERAND_SIZES)[kind], 0, kind in _NUMBER_SIZES

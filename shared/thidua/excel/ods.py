@@ -72,7 +72,7 @@ class _OdsCell:
         self.lines: list[str] = []
 
     @property
-    def displayed(self) -> str:
+    def displayed_text(self) -> str:
         """The text that the cell displays."""
         return "\n".join(self.lines)
 
@@ -164,7 +164,7 @@ class _ContentParser:
 
     def _store_cell(self, sheet: Sheet, cell: _OdsCell) -> None:
         """Store a cell in the sheet, copying it to further rows and columns if the file marks it as repeated."""
-        stored = _CellValue(cell.attrs, cell.displayed)
+        stored = _CellValue(cell.attrs, cell.displayed_text)
         self._record_merged_area(sheet, cell)
         if stored.raw == "" and stored.broken is None:
             return
@@ -176,11 +176,13 @@ class _ContentParser:
             if self._is_hidden:
                 facts.hidden.add(place[0])
             if "table:formula" in cell.attrs:
-                facts.results[place] = "", cell.displayed
+                facts.results[place] = "", cell.displayed_text
             if stored.broken is not None:
                 facts.broken[place] = stored.broken
             if stored.form is None:
-                facts.unclear[place] = f"ô hiện {cell.displayed}, giá trị là {text_of(stored.raw)}"
+                facts.unclear[place] = (
+                    f"ô hiện {cell.displayed_text}, giá trị là {text_of(stored.raw)}"
+                )
             elif stored.form:
                 facts.formats[place] = stored.form
 

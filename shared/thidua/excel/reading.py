@@ -53,13 +53,13 @@ class SheetReading:
 
     def place(self, row: int, column: Column) -> Place:
         """Return the location of the cell in *row* and *column*."""
-        return self._place_at(row, self.headings.places.get(column.heading, 1))
+        return self._cell_location(row, self.headings.places.get(column.heading, 1))
 
     def column(self, key: str) -> Column:
         """Return the form's column with the given *key*."""
         return next(column for column in self.form.columns if column.key == key)
 
-    def _place_at(self, row: int, number: int) -> Place:
+    def _cell_location(self, row: int, number: int) -> Place:
         heading = str(self.sheet.raw(self.headings.row, number))
         return Place(self.sheet.name, row, number, heading)
 
@@ -68,7 +68,7 @@ class SheetReading:
         for area in self.sheet.facts.merged:
             is_footer = area.top in self._footer_rows
             if area.bottom >= self.headings.row and area.left <= last and not is_footer:
-                place = self._place_at(max(area.top, self.headings.row), area.left)
+                place = self._cell_location(max(area.top, self.headings.row), area.left)
                 given = f"{area.bottom - area.top + 1} × {area.right - area.left + 1} ô"
                 self.faults.append(place.fault(SheetCode.CELLS_MERGED, "từng ô riêng", given))
 
@@ -93,7 +93,7 @@ class SheetReading:
                 try:
                     value = self._parse_cell(column, number, at, values)
                 except CellFaultError as error:
-                    place = self._place_at(number, at)
+                    place = self._cell_location(number, at)
                     faults.append(place.fault(error.code, error.expected, error.given))
                     bad.add(column.key)
                 else:

@@ -19,7 +19,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Figure, Points, Value
 from thidua.contracts.envelope import CYCLE_SUBJECT
-from thidua.contracts.remedies import withdrawn
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import Rounding, ScoringTableV3, parents
 from thidua.errors import RejectError, ThiduaError
 from thidua.excel.faults import quoted
@@ -338,7 +338,7 @@ def _find_regulation(
     authority, cluster, year = subject.split("/")
     by_group: dict[str | None, u.RegulationIssuedV3] = {}
     for where, data in events:
-        item = withdrawn(data) if isinstance(data, u.RegistryEventWithdrawn) else data
+        item = withdrawn_event_data(data) if isinstance(data, u.RegistryEventWithdrawn) else data
         if isinstance(item, u.RegulationIssuedV3) and (where, item.year) == (authority, int(year)):
             if item is data:
                 by_group[item.group] = item
@@ -372,7 +372,7 @@ def _member_units(events: list[tuple[str, EventData]], subject: str) -> tuple[Na
         ):
             members.pop(data.unit, None)
         elif isinstance(data, u.RegistryEventWithdrawn):
-            item = withdrawn(data)
+            item = withdrawn_event_data(data)
             if isinstance(item, u.MembershipStarted) and item.cluster == cluster:
                 members.pop(item.unit, None)
             elif isinstance(item, u.MembershipEnded) and item.cluster == cluster:

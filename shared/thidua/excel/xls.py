@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeAlias
 
 import xlrd
 
-from thidua.excel._xls_formulas import gives_number
+from thidua.excel._xls_formulas import has_numeric_result
 from thidua.excel.compound import SIGNATURE, Compound
 from thidua.excel.faults import SheetCode, WorkbookError
 from thidua.excel.scanning import SHEET, Area, Bounds, SheetFacts
@@ -232,18 +232,18 @@ class _RecordScanner:
         if kind == _FORMULA:
             # LibreOffice stores zero for a text formula that it has not recalculated.
             lost = self.by_libreoffice and data[6:14] == _NO_RESULT
-            formulas[row + 1, first + 1] = not lost or self._gives_number(data[20:])
+            formulas[row + 1, first + 1] = not lost or self._has_numeric_result(data[20:])
             self._last_formula = (row + 1, first + 1), data[20:]
 
-    def _gives_number(self, formula: bytes) -> bool:
+    def _has_numeric_result(self, formula: bytes) -> bool:
         tokens = formula[2 : 2 + int.from_bytes(formula[:2], "little")]
-        return self._shared.get(tokens) or gives_number(tokens)
+        return self._shared.get(tokens) or has_numeric_result(tokens)
 
     def _scan_shared_formula(self, data: bytes, formulas: Formulas) -> None:
         """Handle the tokens that the preceding formula cell shares with later ones, which point to that cell."""
         if self._last_formula is not None:
             place, pointer = self._last_formula
-            self._shared[pointer[2:]] = is_number = self._gives_number(data[8:])
+            self._shared[pointer[2:]] = is_number = self._has_numeric_result(data[8:])
             if is_number and place in formulas:
                 formulas[place] = True
 

@@ -84,7 +84,7 @@ def write_refused(rx_ms: int, by: str, code: str, facts: Mapping[str, object], j
 
     If the details of the reason make the entry too large, they are shortened deterministically or omitted.
     """
-    shortened = {name: _shorten_fact(fact) for name, fact in facts.items()}
+    shortened = {name: _truncate_refusal_detail(fact) for name, fact in facts.items()}
     for candidate in (facts, shortened):
         refused = _encode_json({"code": code, "facts": candidate})
         raw = _encode_refused_entry(rx_ms, by, refused, jws)
@@ -172,9 +172,9 @@ def _encode_refused_entry(rx_ms: int, by: str, refused: bytes, jws: bytes) -> by
     return b'{"v":1,"rx":"%b","by":"%b","refused":%b,"jws":"%b"}' % head
 
 
-def _shorten_fact(fact: object) -> object:
+def _truncate_refusal_detail(fact: object) -> object:
     if isinstance(fact, list | tuple):
-        return [_shorten_fact(part) for part in fact[:_MAX_FACT_ITEMS]]
+        return [_truncate_refusal_detail(part) for part in fact[:_MAX_FACT_ITEMS]]
     return fact if isinstance(fact, int) else str(fact)[:_MAX_FACT_LENGTH]
 
 

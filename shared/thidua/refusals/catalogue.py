@@ -221,14 +221,17 @@ class Refusal:
         en: dict[str, str] = {}
         for name in self.facts:
             fact = facts.get(name, facts.get(ELSEWHERE.get(name, "")))
-            vi[name], en[name] = _translate_fact(
+            vi[name], en[name] = _translate_refusal_detail(
                 "" if name in quoted else name, fact, called, terms
             )
             if name not in quoted:
                 limit = in_document_form(str(fact), limit=True) if name == "deadline" else None
-                vi[name] = limit or _translate_fact(name, fact, vietnamese_display_form, terms).vi
+                vi[name] = (
+                    limit
+                    or _translate_refusal_detail(name, fact, vietnamese_display_form, terms).vi
+                )
         vi["faults"], en["faults"] = faults_in(
-            facts, lambda fact: _translate_fact("", fact, called, terms).vi
+            facts, lambda fact: _translate_refusal_detail("", fact, called, terms).vi
         )
         return Words(
             title_vi=terms.say(self.title_vi),
@@ -253,18 +256,20 @@ def _quoted_placeholders(template: str) -> frozenset[str]:
     return frozenset(_QUOTED_PLACEHOLDER.findall(template))
 
 
-def _format_fact(fact: object) -> str:
+def _format_refusal_detail(fact: object) -> str:
     if fact is None:
         return _MISSING
     if isinstance(fact, (list, tuple, set, frozenset)):
-        parts = [_format_fact(part) for part in fact]
-        return _sanitise_fact_text(
+        parts = [_format_refusal_detail(part) for part in fact]
+        return _sanitise_detail_text(
             ", ".join(sorted(parts) if isinstance(fact, (set, frozenset)) else parts)
         )
-    return _sanitise_fact_text(str(fact))
+    return _sanitise_detail_text(str(fact))
 
 
-def _translate_fact(name: str, fact: object, called: Callable[[str], str], terms: Terms) -> Said:
+def _translate_refusal_detail(
+    name: str, fact: object, called: Callable[[str], str], terms: Terms
+) -> Said:
     """
     Render one detail (fact) of a refusal in Vietnamese and English.
 
@@ -273,20 +278,20 @@ def _translate_fact(name: str, fact: object, called: Callable[[str], str], terms
     if fact is None:
         return Said(_MISSING, _MISSING)
     if isinstance(fact, (list, tuple, set, frozenset)):
-        parts = [_translate_fact(name, part, called, terms) for part in fact]
+        parts = [_translate_refusal_detail(name, part, called, terms) for part in fact]
         if isinstance(fact, (set, frozenset)):
             parts.sort()
         if name and not parts:
-            return _translate_fact(name, "", called, terms)
+            return _translate_refusal_detail(name, "", called, terms)
         vi, en = (", ".join(text) for text in ([p.vi for p in parts], [p.en for p in parts]))
-        return Said(_sanitise_fact_text(vi), _sanitise_fact_text(en))
-    text = _sanitise_fact_text(str(fact))
+        return Said(_sanitise_detail_text(vi), _sanitise_detail_text(en))
+    text = _sanitise_detail_text(str(fact))
     words = said(name, text, called, terms) if name else None
-    plain = _sanitise_fact_text(called(text)) if isinstance(fact, str) else text
+    plain = _sanitise_detail_text(called(text)) if isinstance(fact, str) else text
     return words or Said(plain, plain)
 
 
-def _sanitise_fact_text(text: str) -> str:
+def _sanitise_detail_text(text: str) -> str:
     # Facts may quote untrusted input, so remove control characters and limit the length.
     clean = "".join(char if char.isprintable() else " " for char in text[: _MAX_FACT_LENGTH + 1])
     return clean if len(clean) <= _MAX_FACT_LENGTH else f"{clean[: _MAX_FACT_LENGTH - 1]}…"
@@ -327,22 +332,22 @@ def problem(
         "detail_vi": words.detail_vi,
         "title_en": words.title_en,
         "detail_en": words.detail_en,
-        "path": path if path is not None else _format_optional_fact(facts.get("path")),
-        "given": _format_optional_fact(given if given is not None else facts.get("given")),
-        "expected": _format_optional_fact(
+        "path": path if path is not None else _format_optional_detail(facts.get("path")),
+        "given": _format_optional_detail(given if given is not None else facts.get("given")),
+        "expected": _format_optional_detail(
             expected if expected is not None else facts.get("expected")
         ),
         "fix_vi": words.fix_vi,
         "fix_en": words.fix_en,
         "retryable": refusal.retryable,
-        "rule": rule if rule is not None else _format_optional_fact(facts.get("rule")),
+        "rule": rule if rule is not None else _format_optional_detail(facts.get("rule")),
         "event": event,
         "facts": {name: _to_json_value(fact) for name, fact in facts.items()},
     }
 
 
-def _format_optional_fact(fact: object) -> str | None:
-    return None if fact is None else _format_fact(fact)
+def _format_optional_detail(fact: object) -> str | None:
+    return None if fact is None else _format_refusal_detail(fact)
 
 
 def _to_json_value(fact: object) -> str | int | bool | list[Any] | None:
@@ -350,7 +355,7 @@ def _to_json_value(fact: object) -> str | int | bool | list[Any] | None:
         return fact
     if isinstance(fact, (list, tuple)):
         return [_to_json_value(part) for part in fact]
-    return _format_fact(fact)
+    return _format_refusal_detail(fact)
 
 
 def _define_refusal(

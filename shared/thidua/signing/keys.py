@@ -271,7 +271,7 @@ def _build_verifier(public: object, alg: Algorithm) -> _Verifier:
 
 
 def _es256_verifier(key: EllipticCurvePublicKey) -> _Verifier:
-    def check(signature: bytes, message: bytes, digest: bytes | None) -> None:
+    def verify_signature(signature: bytes, message: bytes, digest: bytes | None) -> None:
         if len(signature) != 2 * _P256_BYTES:
             raise SignatureError(given=Shape.BYTES(len(signature)), expected=Shape.R_AND_S)
         r, s = signature[:_P256_BYTES], signature[_P256_BYTES:]
@@ -279,7 +279,7 @@ def _es256_verifier(key: EllipticCurvePublicKey) -> _Verifier:
             raise SignatureError(given=Shape.HIGH_S, expected=Shape.LOW_S)
         key.verify(_encode_ecdsa_der(r, s), digest or sha256(message).digest(), _ECDSA_OF_DIGEST)
 
-    return check
+    return verify_signature
 
 
 def _encode_ecdsa_der(r: bytes, s: bytes) -> bytes:
@@ -294,14 +294,14 @@ def _encode_ecdsa_der(r: bytes, s: bytes) -> bytes:
 
 
 def _eddsa_verifier(key: Ed25519PublicKey) -> _Verifier:
-    def check(signature: bytes, message: bytes, _digest: bytes | None) -> None:
+    def verify_signature(signature: bytes, message: bytes, _digest: bytes | None) -> None:
         key.verify(signature, message)
 
-    return check
+    return verify_signature
 
 
 def _rsa_verifier(key: RSAPublicKey, padding: PKCS1v15 | PSS) -> _Verifier:
-    def check(signature: bytes, message: bytes, digest: bytes | None) -> None:
+    def verify_signature(signature: bytes, message: bytes, digest: bytes | None) -> None:
         key.verify(signature, digest or sha256(message).digest(), padding, _DIGEST)
 
-    return check
+    return verify_signature

@@ -82,7 +82,7 @@ def verify_archive(raw: bytes, *, jobs: int = 1) -> Verified:
         ArchiveWriter(archive.timestamp), data, many=len(events) > _MIN_EVENTS_FOR_TABLES, jobs=jobs
     )
     for index, event in enumerate(events):
-        replay.take(event, f"event {index}")
+        replay.verify_next_record(event, f"event {index}")
     if replay.last is None or replay.writer.last_event is None:
         raise BallotFaultError("archive", Shape.SETUP, Shape.NO_EVENT)
     if bytes(replay.writer) != raw:
@@ -141,7 +141,7 @@ class _ElectionArchiveReplay:
         self._checked: dict[str, Ballot] = {}
         self._seen: set[str] = set()
 
-    def take(self, record: Record, path: str) -> None:
+    def verify_next_record(self, record: Record, path: str) -> None:
         """Verify one event and the data that it refers to, or raise BallotFaultError."""
         event = members(
             parse(record.text, path), path, "height", "type", optional=("parent", "payload")

@@ -109,7 +109,7 @@ def begun(folder: Path) -> tuple[House, Player]:
     door: Any = house
     player = Player(begun, door, house.founding.root, house.founding.root_kid)
     player.play()
-    house.now = begun.lines[-1].arrival.astimezone(UTC)
+    house.now = begun.lines[-1].arrival_time.astimezone(UTC)
     house.seal()
     return house, player
 

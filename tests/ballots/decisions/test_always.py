@@ -127,7 +127,7 @@ def invariant_5_no_award_ever_stands_without_the_authoritys_decision(story: Stor
 
 def invariant_6_no_unit_ever_holds_two_titles_that_exclude_each_other(story: Story[Cycle]) -> None:
     for unit in UNITS:
-        held = story.state.decisions.held(unit)
+        held = story.state.decisions.titles_held_by(unit)
         assert not any(other in TITLES[title].excludes for title in held for other in held)
 
 

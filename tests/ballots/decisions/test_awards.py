@@ -9,7 +9,7 @@ from typing import Final
 import pytest
 
 from services.ballots.domain.awards import reward_amount
-from services.ballots.domain.council import council_approved
+from services.ballots.domain.council import has_council_approved
 from services.ballots.domain.decisions import CouncilVote
 from tests.ballots.decisions.year_2020 import (
     CERTIFICATE,
@@ -298,25 +298,25 @@ def test_e30_units_are_notified_of_what_was_decided() -> None:
 
 def test_the_councils_threshold_is_a_share_of_all_its_members() -> None:
     rules = regulation().council
-    assert council_approved(CouncilVote(date(2021, 1, 28), 13, chair_agrees=False), rules)
-    assert not council_approved(CouncilVote(date(2021, 1, 28), 11, chair_agrees=True), rules)
+    assert has_council_approved(CouncilVote(date(2021, 1, 28), 13, chair_agrees=False), rules)
+    assert not has_council_approved(CouncilVote(date(2021, 1, 28), 11, chair_agrees=True), rules)
 
 
 def test_a_tied_council_follows_its_chair_where_the_regulation_says_so() -> None:
     rules = regulation().council
     for agrees in (True, False):
         assert (
-            council_approved(CouncilVote(date(2021, 1, 28), 12, chair_agrees=agrees), rules)
+            has_council_approved(CouncilVote(date(2021, 1, 28), 12, chair_agrees=agrees), rules)
             is agrees
         )
     strict = rules.model_copy(update={"tie": "fails"})
-    assert not council_approved(CouncilVote(date(2021, 1, 28), 12, chair_agrees=True), strict)
+    assert not has_council_approved(CouncilVote(date(2021, 1, 28), 12, chair_agrees=True), strict)
 
 
 def test_a_threshold_of_two_thirds_at_least_has_no_tie() -> None:
     rules = Council(members=24, quorum=Share(num=1, den=2), threshold=Share(num=2, den=3))
-    assert council_approved(CouncilVote(date(2021, 1, 28), 16, chair_agrees=False), rules)
-    assert not council_approved(CouncilVote(date(2021, 1, 28), 15, chair_agrees=True), rules)
+    assert has_council_approved(CouncilVote(date(2021, 1, 28), 16, chair_agrees=False), rules)
+    assert not has_council_approved(CouncilVote(date(2021, 1, 28), 15, chair_agrees=True), rules)
 
 
 def test_e28_the_figures_of_the_council_agree_with_each_other() -> None:

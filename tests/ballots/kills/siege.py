@@ -246,7 +246,7 @@ def besieged(
     home = folder / "house"
     with sandbox(scenario, home) as box:
         door = DoorClient(box.system.url("door"))
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         door.close()
         key = load_or_create_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
@@ -254,7 +254,7 @@ def besieged(
             NoteSigner(box.founding.origin, key).public,
             root_spki=box.founding.root.verifying_key.spki,
         )
-        now = scenario.lines[-1].arrival.astimezone(UTC)
+        now = scenario.lines[-1].arrival_time.astimezone(UTC)
         postbox = Postbox(box.system, now, blows(box, chance, stages, most))
         house = RealHouse(box, postbox, policy)
         with answered(postbox) as url:

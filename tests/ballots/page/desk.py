@@ -108,7 +108,7 @@ class Desk(Served):
         position = len(self.events) if self.read_to is None else self.read_to
         known = position >= len(self.events)
         vote = self.box.get(tracker) if known else None
-        return VoteLookup(self.held.election.fingerprint, position, vote).document()
+        return VoteLookup(self.held.election.fingerprint, position, vote).to_json_dict()
 
     def _accept(self, kid: str, data: Any) -> dict[str, Any] | None:
         unit = kid.partition("/")[0]
@@ -193,5 +193,5 @@ def desk(
         roll=roll,
         keys=registered,
     )
-    document = replace(setup, **changed).document(origin=ORIGIN, sandbox=False, door_url="")
+    document = replace(setup, **changed).to_json_dict(origin=ORIGIN, sandbox=False, door_url="")
     return Desk(held, keys, document)

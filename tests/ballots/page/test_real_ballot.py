@@ -62,7 +62,7 @@ class Conference:
         # The page may have signed with the same key in between.
         signer.heads["ballots"] = self.player.door.head(signer.kid, "ballots")
         jws = signer.sign(data.TYPE, subject, data.model_dump(mode="json"), time=self.now)
-        reply = self.player.deliver(jws, self.now)
+        reply = self.player.send_until_accepted(jws, self.now)
         assert reply.outcome == "recorded", reply.document
         signer.entered(data.TYPE, jws)
 
@@ -85,7 +85,7 @@ def conference(tmp_path_factory: pytest.TempPathFactory) -> Any:
     scenario = replace(whole, lines=whole.lines[:until], numbers=whole.numbers[:until])
     with browser_sandbox(scenario, tmp_path_factory.mktemp("page")) as box:
         door = DoorClient(box.system.url("door"))
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         yield Conference(box, player)
         door.close()
@@ -98,8 +98,8 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     drafted = draft(conference="tong-ket-2020")
     say("LCH", drafted)
     trustees = SimulatedTrustees(drafted, randbelow)
-    for message in trustees.key_generation():
-        say(trustees.source(message.owner).rsplit("/", 1)[-1], message)
+    for message in trustees.key_generation_events():
+        say(trustees.trustee_source_uri(message.owner).rsplit("/", 1)[-1], message)
     [fixed] = conference.events(s.ElectionFixed)
     election = read_election(fixed.data.election)
     key = tmp_path / "LCA.pem"
@@ -110,7 +110,9 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     for unit in BY_HAND:
         say(unit, voters.register(unit))
     for seat in trustees.seats:
-        passed = trustees.drill(NAME, election.uuid, election.fingerprint, seat.owner)
+        passed = trustees.prove_test_decryption(
+            NAME, election.uuid, election.fingerprint, seat.owner
+        )
         say(seat.source.rsplit("/", 1)[-1], passed)
     opening = {
         "ballot": NAME,
@@ -139,7 +141,7 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     tally = tally_in(closed.data.tally, closed.data.counted)
     for owner in (1, 3, 5):
         part = trustees.decrypt(NAME, election, tally, owner)
-        say(trustees.source(owner).rsplit("/", 1)[-1], part)
+        say(trustees.trustee_source_uri(owner).rsplit("/", 1)[-1], part)
     [result] = conference.events(s.ResultPublished)
     assert (result.data.counted, result.data.result) == (6, ((0, 6, 6, 1),))
     shown_as_checked(conference, "1/6")

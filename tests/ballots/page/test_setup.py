@@ -36,7 +36,7 @@ if TYPE_CHECKING:
 def told(held: Held, *, sandbox: bool = False) -> dict[str, Any]:
     setup = seen(held)
     assert setup is not None
-    return setup.document(origin="so/p0", sandbox=sandbox, door_url="https://so.vn")
+    return setup.to_json_dict(origin="so/p0", sandbox=sandbox, door_url="https://so.vn")
 
 
 def seen(held: Held, subject: str = CYCLE, name: str = NAME) -> BallotSetup | None:
@@ -78,7 +78,7 @@ def test_a_ballot_is_listed_while_somebody_can_do_something_for_it() -> None:
     held = drafted()
     assert running(held) == []
     for one in custody(held.draft)[1]:
-        accept(held.story, DRAFTED, one, held.hands.source(one.owner))
+        accept(held.story, DRAFTED, one, held.hands.trustee_source_uri(one.owner))
     assert running(held) == [(NAME, "registering")]
     held.drilled().registered().opened()
     assert running(held) == [(NAME, "open")]
@@ -151,7 +151,7 @@ def register(held: Held, unit: str, kid: str) -> None:
 def test_an_election_to_an_office_is_called_so(about: str, said: str) -> None:
     held = drafted(draft(about, "LCA", "HGI"))
     for one in custody(held.draft)[1]:
-        accept(held.story, VOTED, one, held.hands.source(one.owner))
+        accept(held.story, VOTED, one, held.hands.trustee_source_uri(one.owner))
     assert told(held)["matter"]["vi"] == said
 
 

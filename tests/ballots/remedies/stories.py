@@ -14,7 +14,7 @@ from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from tests.reporting.entries import Entries
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 from thidua.deciding import Recorded
 
 CYCLE = year.CYCLE
@@ -24,7 +24,7 @@ REASON = "Nhập nhầm"
 
 
 def withdrawal(data):
-    return b.BallotEventWithdrawn(event=data.word(), item=item_of(data), reason=REASON)
+    return b.BallotEventWithdrawn(event=data.word(), item=identifying_fields(data), reason=REASON)
 
 
 def withdraw(story, data, source=MINISTRY, subject=None):

@@ -7,9 +7,9 @@ from datetime import date
 import pytest
 
 from services.pledges.domain import JUDGE as PLEDGES
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.ballot_queries import ballots_of
-from services.reporting.projections.officers import officers_of
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.ballot_queries import list_ballots
+from services.reporting.projections.officers import read_officers
 from services.reporting.projections.outdated import outdated_results
 from services.units.domain import JUDGE as UNITS_JUDGE
 from tests.ballots import conference_2020 as conf
@@ -74,10 +74,10 @@ def test_only_the_authority_annuls_a_counted_ballot_and_its_proposals_lapse():
     assert answer(withdraw(story, opening)) == "ITEM_UNKNOWN"
     assert story.state.proposals == ()
     with read_models(story) as read:
-        (ballot,) = ballots_of(read, CYCLE)
+        (ballot,) = list_ballots(read, CYCLE)
         assert (ballot.state, ballot.void_reason, ballot.passed) == ("void", REASON, [])
         assert ballot.annulled
-        assert awards_of(read, CYCLE).rows == []
+        assert read_awards(read, CYCLE).rows == []
     assert opens(story, "LCA") == "recorded"
 
 
@@ -110,7 +110,7 @@ def test_an_annulled_election_vacates_next_years_office_for_every_judge():
         fold.apply_all(event for event in story.events if event.data.TYPE.encode() in fold.wanted)
         assert (fold.cycle(CYCLE).frame.chair.unit, fold.cycle(NEXT).frame.chair) == ("LCH", None)
     with read_models(story) as read:
-        assert officers_of(read, NEXT).chair is None
+        assert read_officers(read, NEXT).chair is None
     vote(story, "chair", {"LSN": 7}, "bau-lai")
     assert story.fold.cycle(NEXT).frame.chair.unit == "LSN"
 
@@ -121,9 +121,9 @@ def test_an_annulled_tie_decision_leaves_the_tie_open():
     assert answer(withdraw(story, ties.decision("SLA"), CHAIR)) == "ROLE_REQUIRED"
     assert answer(withdraw(story, ties.decision("SLA"))) == "recorded"
     assert answer(publish(story, ties.decision("HGI"), CHAIR)) == "recorded"
-    assert story.state.proposed == {("HGI", "co-bo")}
+    assert story.state.proposed_unit_titles == {("HGI", "co-bo")}
     with read_models(story) as read:
-        assert [row.unit for row in awards_of(read, CYCLE).rows] == ["HGI"]
+        assert [row.unit for row in read_awards(read, CYCLE).rows] == ["HGI"]
 
 
 def test_an_annulled_consent_is_repeated_under_another_name():

@@ -7,12 +7,12 @@ from datetime import date
 
 import pytest
 
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.ballot_queries import ballot_details, nominations_of
-from services.reporting.projections.commendations import commendations_of
-from services.reporting.projections.conferences import cluster_report, conferences_of
-from services.reporting.projections.dossiers import dossiers_of
-from services.reporting.projections.officers import officers_of
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.ballot_queries import ballot_details, list_nominations
+from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.conferences import cluster_report, list_conferences
+from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.officers import read_officers
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, OF_BOARD
 from tests.ballots.decisions import year_2020 as year
@@ -164,13 +164,13 @@ def plain(value):
 
 def shown(story):
     queries = (
-        awards_of,
-        nominations_of,
-        commendations_of,
-        conferences_of,
+        read_awards,
+        list_nominations,
+        list_commendations,
+        list_conferences,
         cluster_report,
-        dossiers_of,
-        officers_of,
+        list_dossiers,
+        read_officers,
     )
     with read_models(story) as read:
         return plain(

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from services.ballots.queries import commendation_titles
-from services.reporting.projections.ballot_queries import ballots_of
+from services.reporting.projections.ballot_queries import list_ballots
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, question
 from tests.ballots.decisions import year_2020 as year
@@ -64,7 +64,7 @@ def test_a_ballot_in_january_is_among_the_members_of_the_year(version, votes, no
     story.given("2020-12-20 08:00", MINISTRY, left)
     story.given("2021-01-08 08:00", "/services/units", year.ranking(2))
     accept(story, "2021-01-08 09:00", b.RankingApproved(ranking=2), CHAIR)
-    assert story.state.considered.eligible("LSN", "co-bo") is (version == 3)
+    assert story.state.considered.is_eligible("LSN", "co-bo") is (version == 3)
     accept(
         story,
         "2021-01-08 09:00",
@@ -139,7 +139,7 @@ def test_months_are_counted_to_the_end_of_a_school_year(version, months):
     year.join(story, "YBI", date(2020, 8, 1))
     story.given("2021-06-01 08:00", "/services/units", year.ranking())
     story.due()
-    finding = story.state.considered.row("YBI", "co-bo").findings[-1]
+    finding = story.state.considered.latest_eligibility("YBI", "co-bo").findings[-1]
     assert finding.fact.startswith(f"hoạt động {months} tháng")
 
 
@@ -176,7 +176,7 @@ def test_a_revote_that_nobody_supports_proposes_nobody(version, proposed):
     vote(story, "co-bo", {"LCA": 0, "LSN": 0}, "co-2", previous="co-bo")
     assert conf.proposed(story) == proposed
     with read_models(story) as read:
-        assert [ballot.tie_round for ballot in ballots_of(read, CYCLE)] == [False, True]
+        assert [ballot.tie_round for ballot in list_ballots(read, CYCLE)] == [False, True]
 
 
 def test_the_opener_cannot_void_a_roll_call_once_the_votes_are_in():

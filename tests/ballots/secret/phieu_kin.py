@@ -74,7 +74,7 @@ def draft(about: str = "co-bo", *nominees: str, **changed: object) -> s.Election
 def custody(drafted: s.ElectionDrafted) -> tuple[SimulatedTrustees, tuple[s.TrusteeEvent, ...]]:
     """Return a draft's simulated trustees and their key generation messages, which are the same in every test."""
     hands = SimulatedTrustees(drafted, Random(7).randrange)
-    return hands, tuple(hands.key_generation())
+    return hands, tuple(hands.key_generation_events())
 
 
 @dataclass
@@ -123,7 +123,7 @@ class Held:
     def keyed(self) -> Held:
         """Run key generation for all trustees."""
         for message in custody(self.draft)[1]:
-            accept(self.story, DRAFTED, message, self.hands.source(message.owner))
+            accept(self.story, DRAFTED, message, self.hands.trustee_source_uri(message.owner))
         return self
 
     def drilled(self) -> Held:
@@ -135,7 +135,9 @@ class Held:
     def drill(self, owner: int) -> s.TrusteeDrillPassed:
         """Build the decryption drill event of trustee number *owner*."""
         known = self.election
-        return self.hands.drill(self.draft.ballot, known.uuid, known.fingerprint, owner)
+        return self.hands.prove_test_decryption(
+            self.draft.ballot, known.uuid, known.fingerprint, owner
+        )
 
     def registered(self, units: Iterable[str] = UNITS) -> Held:
         """Register credentials for *units*."""
@@ -176,7 +178,7 @@ class Held:
     def counted(self, *owners: int) -> Held:
         """Submit the partial decryptions of *owners*, by default trustees 1, 3 and 5."""
         for owner in owners or (1, 3, 5):
-            accept(self.story, AFTER, self.decryption(owner), self.hands.source(owner))
+            accept(self.story, AFTER, self.decryption(owner), self.hands.trustee_source_uri(owner))
         return self
 
 

@@ -35,12 +35,14 @@ def test_differential_decryption_two_sums_that_differ_by_one_vote_are_never_both
     without_one = add_up(held.election, last_of_each(ballots)[1:])
     for owner in (1, 3, 5):
         other = held.hands.decrypt(NAME, held.election, without_one, owner)
-        refused = refusal(held.story, AFTER, other, held.hands.source(owner))
+        refused = refusal(held.story, AFTER, other, held.hands.trustee_source_uri(owner))
         assert refused.code is Code.BALLOT_INVALID
         assert str(refused.facts["path"]).startswith(f"trustee {owner}/decryption_proofs")
     held.counted()
     late = held.hands.decrypt(NAME, held.election, without_one, 4)
-    assert refusal(held.story, AFTER, late, held.hands.source(4)).code is Code.ALREADY_DONE
+    assert (
+        refusal(held.story, AFTER, late, held.hands.trustee_source_uri(4)).code is Code.ALREADY_DONE
+    )
     assert len(held.story.told(s.PartiallyDecrypted)) == 3
 
 

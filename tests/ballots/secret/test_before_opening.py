@@ -114,10 +114,10 @@ def test_a_round_of_the_key_generation_begins_when_the_one_before_is_complete() 
     for number, messages in enumerate(rounds):
         if number + 1 < len(rounds):
             ahead = rounds[number + 1][0]
-            source = held.hands.source(ahead.owner)
+            source = held.hands.trustee_source_uri(ahead.owner)
             assert refusal(held.story, DRAFTED, ahead, source).code is Code.STATE_FORBIDS
         for one in messages:
-            source = held.hands.source(one.owner)
+            source = held.hands.trustee_source_uri(one.owner)
             accept(held.story, DRAFTED, one, source)
             if one is not messages[-1] or number < 3:
                 again = refusal(held.story, DRAFTED, one, source)
@@ -140,7 +140,7 @@ def until(kind: type[s.TrusteeEvent]) -> tuple[Held, s.TrusteeEvent]:
     for one in custody(held.draft)[1]:
         if isinstance(one, kind):
             return held, one
-        accept(held.story, DRAFTED, one, held.hands.source(one.owner))
+        accept(held.story, DRAFTED, one, held.hands.trustee_source_uri(one.owner))
     raise AssertionError(kind)
 
 
@@ -161,7 +161,7 @@ def test_a_message_with_another_trustees_part_in_it_is_refused_and_its_trustee_n
     held, given = until(kind)
     other = [one for one in custody(held.draft)[1] if isinstance(one, kind)][-1]
     forged = given.model_copy(update={name: getattr(other, name)})
-    refused = refusal(held.story, DRAFTED, forged, held.hands.source(given.owner))
+    refused = refusal(held.story, DRAFTED, forged, held.hands.trustee_source_uri(given.owner))
     assert refused.code is Code.BALLOT_INVALID
     assert str(refused.facts["path"]).startswith(f"trustee {given.owner}/")
 

@@ -149,7 +149,7 @@ def test_too_few_trustees_of_any_group_open_nothing_and_after_the_delay_it_is_vo
 ) -> None:
     held = all_voted().closed()
     for owner in owners:
-        accept(held.story, AFTER, held.decryption(owner), held.hands.source(owner))
+        accept(held.story, AFTER, held.decryption(owner), held.hands.trustee_source_uri(owner))
     assert not held.story.told(s.ResultPublished)
     closed = refusal(held.story, AFTER, b.ConferenceClosed(conference=conf.CONFERENCE), CHAIR)
     assert closed.code is Code.STATE_FORBIDS

@@ -41,7 +41,7 @@ def test_the_longest_vote_passes_door_log_and_archive(
     nominees = CODES[:number]
     draw = Random(3).randrange
     hands = SimulatedTrustees(draft(), draw)
-    list(hands.key_generation())
+    list(hands.key_generation_events())
     assert hands.trustees is not None
     election = draft_election(
         uuid=hands.draft.uuid,

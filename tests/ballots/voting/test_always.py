@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.ballots.domain import Cycle
-from services.ballots.domain.outcome import Ranks, compute_outcome
+from services.ballots.domain.outcome import RanksByUnit, compute_outcome
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import ballot, book, boxed, question, ready, told
 from tests.ballots.decisions.year_2020 import CHAIR, NEXT, UNITS, accept, prepared, ranking
@@ -195,9 +195,9 @@ def invariant_6_no_unit_is_ever_proposed_for_two_titles_that_exclude_each_other(
     rulebook: u.RulebookAdopted, story: Story[Cycle]
 ) -> None:
     of = {title.code: title for title in titles()}
-    for unit, title in story.state.proposed:
+    for unit, title in story.state.proposed_unit_titles:
         for other in of[title].excludes:
-            assert (unit, other) not in story.state.proposed
+            assert (unit, other) not in story.state.proposed_unit_titles
 
 
 def invariant_7_no_election_ever_makes_one_unit_chair_and_deputy_or_two_of_either(
@@ -268,7 +268,7 @@ def test_an_outcome_never_passes_over_who_has_more_votes_nor_whom_the_threshold_
     story = _decidable(form, 3, rounds, question("co-bo", threshold=share))
     opened = replace(story.state.ballots["co-bo"], places=places, tie=tie)
     given_votes = dict(zip(STANDING, votes, strict=True))
-    ranks = Ranks({unit: rank for rank, unit in enumerate(UNITS, 1)})
+    ranks = RanksByUnit({unit: rank for rank, unit in enumerate(UNITS, 1)})
     found = compute_outcome(opened, given_votes, 7, ranks, version=2)
     reached = {unit for unit in STANDING if tie or share.reached(given_votes[unit], 7)}
     assert set(found.reached) == reached

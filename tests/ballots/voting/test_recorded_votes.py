@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-from services.reporting.projections.ballot_queries import ballots_of
-from services.reporting.projections.conferences import conferences_of
+from services.reporting.projections.ballot_queries import list_ballots
+from services.reporting.projections.conferences import list_conferences
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Chain
+from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import CycleEvents, RecordedEvent
 from tests.ballots import conference_2020 as conf
 from tests.ballots.decisions.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
@@ -108,7 +108,7 @@ def test_a_tie_leads_to_a_second_round_and_then_stays_open():
     accept(story, AT, counted(tied), CHAIR)
     assert conf.outcome(story, "co-bo").next == "revote"
     accept(story, AT, counted(tied, ballot="co-2", previous="co-bo"), CHAIR)
-    assert story.state.ballots["co-2"].equal == ("HGI", "SLA")
+    assert story.state.ballots["co-2"].tied_nominees == ("HGI", "SLA")
 
 
 def test_a_wrong_count_is_recorded_again_only_after_the_authority_annuls_it():
@@ -121,7 +121,7 @@ def test_a_wrong_count_is_recorded_again_only_after_the_authority_annuls_it():
     accept(story, AT, right, CHAIR)
     assert [proposal.unit for proposal in story.state.proposals] == ["LSN", "LCA", "SLA"]
     with read_models(story) as read:
-        shown = [(ballot.state, ballot.recorded.record) for ballot in ballots_of(read, CYCLE)]
+        shown = [(ballot.state, ballot.recorded.record) for ballot in list_ballots(read, CYCLE)]
     assert shown == [("void", "BB 01"), ("decided", "BB 01")]
 
 
@@ -129,7 +129,7 @@ def test_explain_recomputes_the_outcome_from_the_recorded_count():
     story = without_board()
     accept(story, AT, counted(), CHAIR)
     history = [RecordedEvent(n, event, event.data) for n, event in enumerate(story.events, 1)]
-    chain = Chain("ballot")
+    chain = Explanation("ballot")
     assert explain_ballot(CycleEvents(CYCLE, history), chain, "co-bo") is not None
     assert chain.findings == []
 
@@ -142,5 +142,5 @@ def test_later_proceedings_replace_earlier_ones_also_after_the_closing():
     accept(story, AT, b.ConferenceClosed(conference=conf.CONFERENCE), CHAIR)
     accept(story, AT, b.ProceedingsRecorded(conference=conf.CONFERENCE, conclusions="B\nC"), CHAIR)
     with read_models(story) as read:
-        [conference] = conferences_of(read, CYCLE)
+        [conference] = list_conferences(read, CYCLE)
     assert (conference.discussion, conference.conclusions) == (None, "B\nC")

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 
 from services.ballots.domain import Cycle
-from services.ballots.domain.judge import alarm
+from services.ballots.domain.judge import next_timer_deadline
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import (
     CALL_ENDS,
@@ -156,13 +156,13 @@ def test_a_paper_ballot_takes_no_vote_and_a_ballot_that_is_not_open_neither() ->
 
 def test_a_roll_call_closes_at_its_deadline_and_takes_nothing_after_it() -> None:
     story = calling()
-    assert alarm(story.fold.view(), CYCLE) == local(CALL_ENDS)
+    assert next_timer_deadline(story.fold.view(), CYCLE) == local(CALL_ENDS)
     all_cast(story, "2020-11-21 10:59", "co-bo", dict.fromkeys(FIVE, ("LCA",)))
     for data in (cast("co-bo", "LCH"), corrected("LCH")):
         assert refusal(story, CALL_ENDS, data, "/units/LCA").code is Code.BALLOT_CLOSED
     assert closed(story) == ["deadline"]
     assert conf.outcome(story, "co-bo").votes["LCH"] == 0
-    assert alarm(story.fold.view(), CYCLE) is None
+    assert next_timer_deadline(story.fold.view(), CYCLE) is None
 
 
 def test_what_arrives_at_the_very_deadline_is_late_even_before_the_closing_is_recorded() -> None:

@@ -106,7 +106,7 @@ def test_pdfsig_finds_the_same_signatures_valid(tmp_path: Path, name: str) -> No
 def test_sealing_is_no_warning_but_added_text_is(tmp_path: Path) -> None:
     assert [item.check.state for item in found_in(tmp_path, SEALED)] == ["intact", "intact"]
     [edited] = found_in(tmp_path, edited_after_signing(ONE))
-    assert (edited.check.state, edited.check.findings) == ("partial", ("intact", "partial"))
+    assert (edited.check.state, edited.check.finding_codes) == ("partial", ("intact", "partial"))
 
 
 def _validate_until_out_of_memory(pdf, moment, trust_pem):
@@ -122,7 +122,7 @@ def test_validity_and_trust_survive_a_revision_check_that_exceeds_a_limit(
     monkeypatch.setattr(signatures, "_validate_signatures", _validate_until_out_of_memory)
     (tmp_path / "roots.pem").write_bytes(ROOT)
     found = found_in(tmp_path, SEALED, tmp_path / "roots.pem")
-    assert [item.check.findings for item in found] == [("trusted", "later-unchecked")] * 2
+    assert [item.check.finding_codes for item in found] == [("trusted", "later-unchecked")] * 2
 
 
 @pytest.mark.parametrize(

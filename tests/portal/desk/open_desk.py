@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from fastapi import FastAPI
 
-from services.access.guard import Access
+from services.access.guard import AccessConfiguration
 from services.archive.store import Archive, SealedLog
 from services.door.responses import logged_event_response
 from services.portal.desk.dry_run import run_event
@@ -127,7 +127,7 @@ class OpenDesk(Served):
         self._site = FastAPI(docs_url=None, redoc_url=None)
         archive, page = SealedLog(folder / "archive"), self.voting_page
         self._ledger = LiveLedger(archive)
-        access = Access(self.members_only, origin)
+        access = AccessConfiguration(self.members_only, origin)
         add_site(
             self._site, engine, archive, sandbox=self.is_sandbox, voting_page=page, access=access
         )
@@ -210,7 +210,7 @@ class OpenDesk(Served):
         envelope = read_envelope(parsed.payload)
         arrival = envelope.time if self.is_sandbox else datetime.now(UTC)
         event = as_event(envelope, event_hash=parsed.hash, kid=parsed.kid, rx=arrival)
-        refused = run_event(self._ledger.newest(), event).refused
+        refused = run_event(self._ledger.latest_snapshot(), event).refused
         if refused is None:
             return 200, {"outcome": "recorded"}
         return 422, {**problem(refused.code, dict(refused.facts)), "outcome": "refused"}

@@ -42,7 +42,7 @@ class Stopped:
     @property
     def ledger(self) -> Ledger:
         """The log's state as the desk reads it."""
-        return LiveLedger(SealedLog(self.folder)).newest()
+        return LiveLedger(SealedLog(self.folder)).latest_snapshot()
 
     @cached_property
     def site(self) -> FastAPI:

@@ -89,7 +89,7 @@ def desks(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Desks]:
     scenario = replace(whole, lines=whole.lines[:until], numbers=whole.numbers[:until])
     with browser_sandbox(scenario, tmp_path_factory.mktemp("desk")) as box:
         door = DoorClient(box.system.url("door"))
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         yield Desks(box, player, until)
         door.close()
@@ -146,7 +146,7 @@ def stores(desks: Desks, page: Page, size: int) -> None:
         "ahead": 0,
         "root": desks.box.founding.root.verifying_key.spki,
         "origin": desks.box.founding.origin,
-        "subject": desks.box.scenario.cycle,
+        "subject": desks.box.scenario.first_cycle,
     }
     for name, value in given.items():
         page.evaluate(f"window.{name} = {value!r}; 0")
@@ -319,7 +319,7 @@ def test_a_signed_paper_comes_back_and_the_desk_alone_says_who_signed_it(
     expect(page.locator("#file-status")).to_contain_text(SIGNER)
     assert "nơi cấp chưa được kiểm chứng" in page.locator("#file-status").inner_text()
     screenshot(page, tmp_path / "11-who-signed.png")
-    page.goto(f"{desks.box.site}/nam/{desks.box.scenario.cycle}/van-ban")
+    page.goto(f"{desks.box.site}/nam/{desks.box.scenario.first_cycle}/van-ban")
     assert (
         "chữ ký số nguyên vẹn, nơi cấp chưa được kiểm chứng"
         in page.locator("#noi-dung").inner_text()

@@ -132,7 +132,9 @@ def test_members_without_a_signing_key_are_named_before_they_are_to_vote(
         for kid, key in ledger.registry("BVHTTDL").keys.items()
         if key.owner == "/units/LCA"
     ]
-    assert members_without_keys(ledger.after(revocations), "BVHTTDL", members) == ["LCA"]
+    assert members_without_keys(ledger.with_events_applied(revocations), "BVHTTDL", members) == [
+        "LCA"
+    ]
 
 
 @pytest.mark.parametrize("language", ["", "/en"])

@@ -112,7 +112,7 @@ async def test_the_authority_records_last_years_conference_corrects_it_and_sends
     annulment = b.BallotEventWithdrawn(
         event="ballot-opened", item={"ballot": "phieu-3"}, reason="Ghi nhầm số phiếu"
     )
-    desk.decides(annulment, CYCLE, desk._ledger.newest().clock)
+    desk.decides(annulment, CYCLE, desk._ledger.latest_snapshot().clock)
     again = {**meeting, **votes("bang-khen-bo", {"DBN": "6"}, 1, "paper"), "record": "BB 02"}
     steps = await user.sign("ghi-hoi-nghi", again)
     assert steps == ["ballot-event-withdrawn", "vote-recorded", "conference-closed"]

@@ -36,7 +36,7 @@ def project(engine, entries):
 
 
 def all_known(live):
-    known = live.newest()
+    known = live.latest_snapshot()
     states = {
         service: (
             {subject: fold.cycle(subject) for subject in fold.subjects()},
@@ -75,8 +75,8 @@ def test_a_year_is_read_when_it_is_asked_for_and_once(engine, archive, log, monk
     for module in (earlier_years, ledger):
         monkeypatch.setattr(module, "recorded_event", counted)
 
-    known = LiveLedger(archive, engine=engine, far=1).newest()
-    assert known.frame("BVHTTDL/BGPB/2021").opened
+    known = LiveLedger(archive, engine=engine, far=1).latest_snapshot()
+    assert known.shared_cycle_state("BVHTTDL/BGPB/2021").opened
     assert not reports
 
     for fold in known.folds.values():

@@ -34,7 +34,7 @@ def rendered(kind, typed, **options):
         typed=typed,
         **options,
     )
-    fields = builder.fields(field_specs(kind))
+    fields = builder.build_fields(field_specs(kind))
     return html.fromstring(FORM.render(fields=fields, t=lambda vi, _: vi, more=builder.more))
 
 

@@ -12,7 +12,7 @@ from lxml import html
 
 from services.portal.desk.field_specs import field_specs
 from services.portal.desk.form_parsing import to_form_input
-from services.portal.desk.form_validation import build_event, input_shapes
+from services.portal.desk.form_validation import build_event, input_field_specs
 from services.portal.desk.forms import FormBuilder
 from services.portal.desk.tasks import NON_TASK_EVENTS, Task
 from thidua.contracts import CONTRACTS, Scope
@@ -130,7 +130,9 @@ def submitted(task, typed):
         typed=typed,
         spare=1,
     )
-    page = FORM.render(fields=builder.fields(input_shapes(task)), t=lambda vi, _: vi, more="")
+    page = FORM.render(
+        fields=builder.build_fields(input_field_specs(task)), t=lambda vi, _: vi, more=""
+    )
     values = {}
     for name, text in html.fromstring(page).form_values():
         values[name] = (*values.get(name, ()), text or "")

@@ -10,7 +10,7 @@ import httpx
 import pytest
 
 from services.tools.auditing.balloting import explain_ballot
-from services.tools.auditing.chain import Chain
+from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.scenarios.format import read_scenario
 from tests.portal.journeys.played_desk import PlayedDesk, with_rules
@@ -69,7 +69,7 @@ def test_both_minutes_say_who_voted_by_hand(desk: PlayedDesk) -> None:
 
 
 def test_explain_adds_the_hands_up_to_the_tally(desk: PlayedDesk) -> None:
-    chain = Chain("ballot")
+    chain = Explanation("ballot")
     outcome = explain_ballot(
         collect_cycle_events(enumerate(desk.door.raw, 1), desk.cycle), chain, "co-2"
     )

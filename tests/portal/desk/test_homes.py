@@ -11,7 +11,7 @@ import pytest
 from lxml import html
 
 from services.portal.desk import tasks as task_module
-from services.reporting.authority_work import waiting_work
+from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.projections.cycles import all_cycles
 from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.format import read_scenario
@@ -169,7 +169,7 @@ def test_the_chair_is_not_told_that_all_is_done_while_something_is_due_or_empty(
 def test_the_work_that_waits_for_the_authority_follows_the_dossiers(tmp_path, event, work):
     year = stopped_before(tmp_path, before(event))
     with read_snapshot(year.engine) as read:
-        assert waiting_work(read, all_cycles(read))[CYCLE][work] > 0
+        assert count_pending_authority_tasks(read, all_cycles(read))[CYCLE][work] > 0
 
 
 @pytest.fixture(scope="module")

@@ -200,7 +200,7 @@ async def test_the_chair_signs_a_new_table_itself_and_the_other_rules_stay(tmp_p
     async with stopped.visitor() as client:
         preview = await client.post(path, files={"tep": ("t.docx", docx(rows_of(TABLE)))})
         [event] = events_of((await client.post(path, data=Form(preview.text).values)).text)
-    before = stopped.ledger.frame(cycle).rulebook
+    before = stopped.ledger.shared_cycle_state(cycle).rulebook
     assert "onbehalfof" not in event
     assert event["data"]["version"] == before.version + 1
     assert event["data"]["voting"] == before.voting.model_dump(mode="json", exclude_none=True)

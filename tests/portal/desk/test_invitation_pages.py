@@ -59,7 +59,7 @@ def test_units_join_by_link_and_a_successor_needs_the_inviters_confirmation(
             )
         )
     first_link = InvitationLink()
-    desk.says(first_link.invitation(ORIGIN, AUTHORITY))
+    desk.says(first_link.to_invitation_event(ORIGIN, AUTHORITY))
     inviter, clerk, successor = new_page(), new_page(), new_page()
     join(inviter, first_link.url(desk.url("")))
     expect(inviter.locator("#joined")).to_be_visible()

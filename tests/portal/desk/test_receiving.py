@@ -14,7 +14,7 @@ import pytest
 
 from services.portal.desk.answers import QUESTIONS
 from services.portal.desk.draft_migration import renumbered_criteria
-from services.portal.desk.tasks import source_of, tasks
+from services.portal.desk.tasks import available_tasks, publisher_source_uri
 from services.tools.scenarios.format import read_scenario
 from tests.conftest import THREE
 from tests.portal.desk.open_desk import OpenDesk
@@ -39,8 +39,10 @@ def open_site(folder, until, year=None):
         OpenDesk(folder, until, year) as desk,
         httpx.Client(base_url=desk.url(""), timeout=60) as client,
     ):
-        ledger = desk._site.state.ledger.newest()
-        client.tasks = lambda code: tasks(ledger, source_of(ledger, code), ledger.clock)
+        ledger = desk._site.state.ledger.latest_snapshot()
+        client.tasks = lambda code: available_tasks(
+            ledger, publisher_source_uri(ledger, code), ledger.clock
+        )
         yield client
 
 
@@ -93,7 +95,7 @@ def test_the_archive_has_every_report_under_the_name_of_its_unit(client):
 
 
 def form_of(client, unit, event):
-    task = next(task for task in client.tasks(unit) if task.event == event)
+    task = next(task for task in client.tasks(unit) if task.event_name == event)
     return f"{DESK}/{unit}/{task.name}"
 
 
@@ -109,7 +111,7 @@ def test_a_deduction_links_to_a_protest_that_shows_it_and_takes_files(client):
         (unit, task)
         for unit in ("CBG", "DBN", "HGI", "LCA", "LCH", "LSN", "SLA")
         for task in client.tasks(unit)
-        if task.event == "adjustment-protested"
+        if task.event_name == "adjustment-protested"
     )
     assert f'{task.name}">Kiến nghị</a>' in client.get(f"{DESK}/{unit}").text
     form = client.get(f"{DESK}/{unit}/{task.name}").text

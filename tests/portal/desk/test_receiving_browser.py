@@ -29,7 +29,7 @@ delete String.prototype.isWellFormed; delete Array.prototype.toSorted;
 def site(tmp_path_factory):
     with browser_sandbox(two_clusters(), tmp_path_factory.mktemp("receiving")) as box:
         door = DoorClient(box.system.url("door"))
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         yield box, player._publishers
         door.close()

@@ -57,10 +57,10 @@ def test_one_confirmation_opens_last_year_and_later_years_and_clusters_reuse_its
     page.get_by_role("link", name="Tiếp tục thiết lập").click()
     expect(page.locator(".tasks li", has_text="Mở năm thi đua")).to_contain_text("Đã xong")
 
-    cycle, ledger = f"{AUTHORITY}/BGPB/{LAST_YEAR}", desk._ledger.newest()
-    frame = ledger.frame(cycle)
+    cycle, ledger = f"{AUTHORITY}/BGPB/{LAST_YEAR}", desk._ledger.latest_snapshot()
+    frame = ledger.shared_cycle_state(cycle)
     assert (frame.chair.unit, frame.deputy.unit) == ("LCA", "HGI")
-    assert set(frame.recording.units_of(AUTHORITY)) == {"HGI", "LCA"}
+    assert set(frame.recording.units_granted_to(AUTHORITY)) == {"HGI", "LCA"}
     rules = default_rulebook(ledger, cycle)
     assert rules["by_hands"] == ["co-bo", "bang-khen-bo", "chair", "deputy"]
     rules["scoring"]["criteria"] = [
@@ -81,7 +81,7 @@ def test_one_confirmation_opens_last_year_and_later_years_and_clusters_reuse_its
     page.locator("#basis").fill("QĐ 34")
     page.locator("#recorder").select_option("")
     sign(page)
-    second = desk._ledger.newest().frame(f"{AUTHORITY}/TB/{LAST_YEAR}")
+    second = desk._ledger.latest_snapshot().shared_cycle_state(f"{AUTHORITY}/TB/{LAST_YEAR}")
     assert (second.chair.unit, second.deputy, len(second.recording.recorders)) == ("SLA", None, 0)
 
 

@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, cast
 import pytest
 
 from services.portal.desk.form_validation import validate_form
-from services.portal.desk.initial_rules import InitialRules, initial_rules, templates_for
-from services.portal.desk.ledger import Ledger, empty_ledger, installed_judges
+from services.portal.desk.initial_rules import InitialRules, initial_rules, rule_templates_for_task
+from services.portal.desk.ledger import Ledger, empty_ledger, load_service_rules
 from services.portal.desk.next_year_setup import NextYearChecklist, next_year_checklist
-from services.portal.desk.tasks import tasks
+from services.portal.desk.tasks import available_tasks
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.conftest import SEED
@@ -59,12 +59,12 @@ def regulation(year: int) -> u.RegulationIssued:
 @pytest.fixture(name="ledger")
 def founded_log(tmp_path: Path) -> Ledger:
     founding = plan_sandbox_log(read_scenario(SEED), tmp_path)
-    return said(empty_ledger(installed_judges()), *founding_events(founding))
+    return said(empty_ledger(load_service_rules()), *founding_events(founding))
 
 
 def said(ledger: Ledger, *events: EventData, subject: str = MINISTRY) -> Ledger:
     source = f"/authorities/{MINISTRY}"
-    return ledger.after(
+    return ledger.with_events_applied(
         Event(str(place), "", source, subject, NOW, NOW, "", upcast(data))
         for place, data in enumerate(events)
     )
@@ -74,11 +74,11 @@ def start_of(
     ledger: Ledger, event: type[EventData], source: str = "", **known: object
 ) -> InitialRules:
     """Where the form of that task starts."""
-    found = tasks(ledger, source or f"/authorities/{MINISTRY}", NOW)
+    found = available_tasks(ledger, source or f"/authorities/{MINISTRY}", NOW)
     task = next(
         one
         for one in found
-        if one.event == event.word() and known.items() <= dict(one.offer.data).items()
+        if one.event_name == event.word() and known.items() <= dict(one.offer.data).items()
     )
     start = initial_rules(ledger, task, NOW)
     assert start is not None
@@ -90,7 +90,7 @@ def test_a_regulation_starts_from_last_years_with_its_dates_a_year_on(ledger: Le
     later = NOW.replace(year=2027)
     task = next(
         one
-        for one in tasks(ledger, f"/authorities/{MINISTRY}", later)
+        for one in available_tasks(ledger, f"/authorities/{MINISTRY}", later)
         if isinstance(one.offer.data, u.RegulationIssued) and one.offer.data.year == 2028
     )
     start = initial_rules(ledger, task, later)
@@ -119,7 +119,7 @@ def test_lines_without_a_figure_are_to_be_mended_and_their_table_is_not_called_e
     ledger: Ledger,
 ) -> None:
     ledger = said(ledger, regulation(2026))
-    found = tasks(ledger, f"/authorities/{MINISTRY}", NOW)
+    found = available_tasks(ledger, f"/authorities/{MINISTRY}", NOW)
     task = next(one for one in found if dict(one.offer.data).get("titles") and is_next(one))
     start = initial_rules(ledger, task, NOW)
     assert start is not None
@@ -165,9 +165,12 @@ def test_the_base_salary_in_force_is_filled_in_until_it_is_set(ledger: Ledger) -
 
 def test_what_somebody_changed_or_got_wrong_is_folded_away_no_more(ledger: Ledger) -> None:
     start = start_of(said(ledger, regulation(2026)), u.RegulationIssued, year=2027)
-    assert start.untouched(start.typed, ()) == start.kept
+    assert start.unchanged_copied_fields(start.typed, ()) == start.kept
     changed = {**start.typed, "council/members": ("21",)}
-    assert start.untouched(changed, ["working_days/decide_within"]) == {"acting", "suspended"}
+    assert start.unchanged_copied_fields(changed, ["working_days/decide_within"]) == {
+        "acting",
+        "suspended",
+    }
 
 
 def test_a_first_rulebook_names_what_is_voted_and_leaves_points_and_shares_to_the_cluster(
@@ -189,7 +192,7 @@ def test_a_first_rulebook_names_what_is_voted_and_leaves_points_and_shares_to_th
 def next_year(ledger: Ledger, today: date = TODAY) -> NextYearChecklist | None:
     """What the authority sees of the next year on a day."""
     now = datetime.combine(today, NOW.timetz())
-    registry_tasks = tasks(ledger, f"/authorities/{MINISTRY}", now, MINISTRY)
+    registry_tasks = available_tasks(ledger, f"/authorities/{MINISTRY}", now, MINISTRY)
     return next_year_checklist(ledger, MINISTRY, registry_tasks, now)
 
 
@@ -221,13 +224,15 @@ def test_nothing_of_the_next_year_stands_there_before_the_reports_of_this_one_ar
 
 def test_a_form_starts_from_the_kind_of_cluster_that_was_chosen(ledger: Ledger) -> None:
     ledger = said(ledger, *seed(u.ClusterFormed))
-    found = {one.event: one for one in tasks(ledger, f"/authorities/{MINISTRY}", NOW)}
+    found = {
+        one.event_name: one for one in available_tasks(ledger, f"/authorities/{MINISTRY}", NOW)
+    }
     for event, name, expected in (
         ("regulation-issued", "titles/0/name_vi", "Cờ thi đua của Ủy ban nhân dân tỉnh"),
         ("cluster-organised", "organisation/chair_vi", "Trưởng khối"),
     ):
         task = found[event]
-        assert "khoi-xa" in templates_for(task)
+        assert "khoi-xa" in rule_templates_for_task(task)
         start = initial_rules(ledger, task, NOW, "khoi-xa")
         assert start is not None
         assert start.typed[name] == (expected,)

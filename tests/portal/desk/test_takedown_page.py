@@ -35,7 +35,7 @@ def test_text_is_withheld_shown_again_and_withheld_once_more(tmp_path, page, err
         }
         desk.says(u.ClusterFormed.model_validate_strings(fields))
         desk.sit_down(page)
-        page.goto(desk.url(f"/su-kien/{desk._ledger.newest().position}"))
+        page.goto(desk.url(f"/su-kien/{desk._ledger.latest_snapshot().position}"))
         sign(page, "Ẩn phần chữ")
         assert TEXT not in page.content()
         expect(page.locator("main")).to_contain_text("Cụm Tây Bắc")

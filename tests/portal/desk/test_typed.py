@@ -50,8 +50,8 @@ def test_empty_lines_of_a_table_are_left_out_and_faults_still_point_at_the_line_
     }
     read = parse_form(field_specs(u.ParticipationRegistered), typed)
     assert read.data == {"aims": [{"title": "co-bo", "number": 1}]}
-    assert read.field("/aims/0/number") == "aims/2/number"
-    assert read.field("/aims/0/who") == "aims/2/who"
+    assert read.field_for_json_path("/aims/0/number") == "aims/2/number"
+    assert read.field_for_json_path("/aims/0/who") == "aims/2/who"
 
 
 SAID: Final = [
@@ -111,7 +111,7 @@ def test_a_count_is_asked_for_by_unit_and_answer() -> None:
         heading=called,
         typed={"marks/LCA/yes": ("",)},
     )
-    fields = {one.name: one for one in writer.fields(field_specs(b.CountRecorded))}
+    fields = {one.name: one for one in writer.build_fields(field_specs(b.CountRecorded))}
     [(unit, cells)] = fields["marks"].rows
     assert unit == "LCA"
     assert [one.name for one in cells] == ["marks/LCA/yes", "marks/LCA/no", "marks/LCA/none"]
@@ -149,7 +149,8 @@ def test_a_table_inside_a_line_gets_more_lines_only_when_they_are_asked_for(
 ) -> None:
     typed = {f"{LADDER}/0/days": ("3",), f"{LADDER}/1/days": ("",)}
     found = {
-        one.name: one for one in _all(_writer(typed, more).fields(field_specs(u.RulebookAdopted)))
+        one.name: one
+        for one in _all(_writer(typed, more).build_fields(field_specs(u.RulebookAdopted)))
     }
     assert len(found[LADDER].rows) == lines
 
@@ -190,7 +191,9 @@ def test_lines_of_a_table_can_be_chosen_in_each_other_by_their_names() -> None:
         "titles/0/name_vi": ("Cờ thi đua của Bộ",),
         "titles/1/name_vi": ("Bằng khen của Bộ trưởng",),
     }
-    found = {one.name: one for one in _all(_writer(typed).fields(field_specs(u.RegulationIssued)))}
+    found = {
+        one.name: one for one in _all(_writer(typed).build_fields(field_specs(u.RegulationIssued)))
+    }
     assert [(one.value, one.name) for one in found["titles/1/excludes"].options] == [
         ("co-bo", "Cờ thi đua của Bộ"),
         ("danh-hieu-1", "Bằng khen của Bộ trưởng"),
@@ -198,7 +201,7 @@ def test_lines_of_a_table_can_be_chosen_in_each_other_by_their_names() -> None:
 
 
 def test_members_of_one_kind_are_the_lines_of_a_table() -> None:
-    fields = _writer({}).fields(field_specs(u.RegulationIssued))
+    fields = _writer({}).build_fields(field_specs(u.RegulationIssued))
     deadlines = next(one for one in fields if one.name == "deadlines")
     assert deadlines.heads == ("Ngày", "Nghĩa là", "Tính theo")
     assert [heading for heading, _ in deadlines.rows][:2] == ["Đăng ký thi đua", "Gửi giao ước"]

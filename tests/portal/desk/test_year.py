@@ -9,9 +9,9 @@ import pytest
 
 from services.portal.desk.dry_run import try_event
 from services.portal.desk.form_parsing import to_form_input
-from services.portal.desk.form_validation import input_shapes, validate_form
-from services.portal.desk.ledger import empty_ledger, installed_judges
-from services.portal.desk.tasks import tasks
+from services.portal.desk.form_validation import input_field_specs, validate_form
+from services.portal.desk.ledger import empty_ledger, load_service_rules
+from services.portal.desk.tasks import available_tasks
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.conftest import SEED
@@ -38,7 +38,7 @@ def test_whatever_is_said_in_the_seed_year_can_be_filled_in_on_the_desk(
     scenario = read_scenario(SEED)
     ministry = scenario.setup.authority.code
     founding = plan_sandbox_log(scenario, tmp_path)
-    ledger = empty_ledger(installed_judges()).after(
+    ledger = empty_ledger(load_service_rules()).with_events_applied(
         Event(str(place), "", f"/authorities/{ministry}", ministry, AT, AT, "", data)
         for place, data in enumerate(founding_events(founding))
     )
@@ -50,17 +50,19 @@ def test_whatever_is_said_in_the_seed_year_can_be_filled_in_on_the_desk(
         if line.expect is None and source.startswith("/units/"):
             assert want.items() <= _filled(ledger, source, line, want).items(), line
             said.add(data.word())
-        ledger = try_event(ledger, source, line.subject, data, line.arrival).ledger
+        ledger = try_event(ledger, source, line.subject, data, line.arrival_time).ledger
     assert said
 
 
 def _filled(ledger: Ledger, source: str, line: Line, want: Mapping[str, Any]) -> dict[str, Any]:
     """What the desk would have *source* sign when it types what the line says."""
-    for task in tasks(ledger, source, line.arrival):
+    for task in available_tasks(ledger, source, line.arrival_time):
         if not _is_about(task, line, want):
             continue
-        filled = validate_form(ledger, task, to_form_input(input_shapes(task), want), line.arrival)
-        if filled.event is not None and filled.refused is None:
+        filled = validate_form(
+            ledger, task, to_form_input(input_field_specs(task), want), line.arrival_time
+        )
+        if filled.event is not None and filled.refusal is None:
             free = {name: want[name] for name in FREE & want.keys()}
             return {**filled.event.data, **free, **_files(want)}
     pytest.fail(f"no form takes {line}")
@@ -69,7 +71,7 @@ def _filled(ledger: Ledger, source: str, line: Line, want: Mapping[str, Any]) ->
 def _is_about(task: Task, line: Line, want: Mapping[str, Any]) -> bool:
     known = task.offer.data.model_dump(mode="json", exclude_none=True)
     fixed = {name: one for name, one in known.items() if name not in task.offer.asked | FREE}
-    same = (task.event, task.offer.subject) == (line.type.split(".")[2], line.subject)
+    same = (task.event_name, task.offer.subject) == (line.type.split(".")[2], line.subject)
     return same and all(want.get(name, one) == one for name, one in fixed.items())
 
 

@@ -88,7 +88,7 @@ def dossier(engine: Engine) -> Dossier:
 def test_the_archive_holds_papers_and_files_with_the_fingerprints_that_its_list_names(
     dossier: Dossier,
 ) -> None:
-    with zipfile.ZipFile(io.BytesIO(dossier.archive(SENT.values()))) as made:
+    with zipfile.ZipFile(io.BytesIO(dossier.to_zip(SENT.values()))) as made:
         held = {name: made.read(name) for name in made.namelist()}
     sums = dict(line.split("  ")[::-1] for line in held.pop("SHA256SUMS").decode().splitlines())
     assert sums == {name: sha256(content).hexdigest() for name, content in held.items()}
@@ -129,7 +129,7 @@ async def test_the_page_names_what_is_missing_and_gives_the_part_that_is_public(
     assert "không gồm nội dung thêm vào" not in page.text
     assert "chưa xác minh với nơi cấp việc chứng thư có bị thu hồi hay không" in page.text
     assert "✗ tệp đã bị sửa sau khi ký số" in page.text
-    assert answer.content == dossier.archive()
+    assert answer.content == dossier.to_zip()
     assert dossier.name in answer.headers["content-disposition"]
     assert nobody.status_code == 404
 
@@ -140,7 +140,7 @@ def test_the_desk_adds_the_files_and_gets_the_archive_that_the_command_writes(
 ) -> None:
     (tmp_path / "package.json").write_text('{"type": "module"}')
     (tmp_path / "archive.js").write_bytes((STATIC / "archive.js").read_bytes())
-    (tmp_path / "public.zip").write_bytes(dossier.archive())
+    (tmp_path / "public.zip").write_bytes(dossier.to_zip())
     parts = [
         [one.name, content.decode()]
         for one, content in zip(dossier.attached, SENT.values(), strict=True)
@@ -153,7 +153,7 @@ def test_the_desk_adds_the_files_and_gets_the_archive_that_the_command_writes(
         'writeFileSync("whole.zip", new Uint8Array(await made.arrayBuffer()));\n'
     )
     subprocess.run(["node", "run.js"], cwd=tmp_path, check=True)
-    assert (tmp_path / "whole.zip").read_bytes() == dossier.archive(SENT.values())
+    assert (tmp_path / "whole.zip").read_bytes() == dossier.to_zip(SENT.values())
 
 
 def test_files_are_found_by_their_hash_in_a_copy_of_the_store_and_under_any_name(

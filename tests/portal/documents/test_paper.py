@@ -16,7 +16,7 @@ from hypothesis import strategies as st
 
 from services.portal.documents import blocks as a
 from services.portal.documents.packing import xml_safe
-from services.portal.documents.papers.facts import paragraphs
+from services.portal.documents.papers.facts import split_paragraphs
 from services.portal.documents.provenance import SANDBOX_MARK, Provenance
 from services.portal.documents.word import to_word
 from services.portal.documents.word_template import blank_document
@@ -31,18 +31,18 @@ MADE = datetime(2020, 11, 21, 2, 0, tzinfo=UTC)
 def made(text: str = "Sở", *, sandbox: bool = False) -> bytes:
     blocks = (
         a.Letterhead(text, text, text, text),
-        a.Notice(text),
+        a.DraftingInstruction(text),
         a.Title("BIÊN BẢN", text),
         a.Addressees((text,)),
         a.LegalBases((text, text)),
         a.Heading(text),
-        a.Items((text, text)),
+        a.BulletList((text, text)),
         a.CodeList(text, ("ab" * 32,)),
         a.Table(text, (a.Column("TT", 10, figures=True), a.Column(text, 100)), (("1", text),)),
         a.Signatures((a.Signature((text,), 2), a.Signature((text,))), (text,)),
         a.Annex(text, text),
     )
-    return to_word(a.Paper(text[:100], MADE, blocks, text), Provenance(7, None, sandbox))
+    return to_word(a.OfficialDocument(text[:100], MADE, blocks, text), Provenance(7, None, sandbox))
 
 
 def in_mm(length: Length | None) -> float:
@@ -98,10 +98,10 @@ def test_the_heading_of_a_table_is_repeated_and_no_row_is_torn() -> None:
 def test_to_whom_a_paper_goes_stands_in_the_row_of_who_signs_it() -> None:
     def row(*signers: str) -> list[str]:
         places = tuple(a.Signature((one,)) for one in signers)
-        blocks = (a.Line("Hết"), a.Signatures(places, ("- Như trên;", "- Lưu: VT.")))
-        return read_word(to_word(a.Paper("Thử", MADE, blocks), Provenance(7, None, False))).tables[
-            -1
-        ][0]
+        blocks = (a.Paragraph("Hết"), a.Signatures(places, ("- Như trên;", "- Lưu: VT.")))
+        return read_word(
+            to_word(a.OfficialDocument("Thử", MADE, blocks), Provenance(7, None, False))
+        ).tables[-1][0]
 
     goes = "Nơi nhận:\n- Như trên;\n- Lưu: VT."
     assert row("Giám đốc")[0] == goes
@@ -161,7 +161,7 @@ def test_a_mark_stands_under_every_sheet() -> None:
 
 
 def of_blocks(*blocks: a.Block) -> WordFile:
-    return read_word(to_word(a.Paper("Thử", MADE, blocks), Provenance(7, None, False)))
+    return read_word(to_word(a.OfficialDocument("Thử", MADE, blocks), Provenance(7, None, False)))
 
 
 def test_number_and_day_are_level_under_an_issuer_of_any_length() -> None:
@@ -170,7 +170,7 @@ def test_number_and_day_are_level_under_an_issuer_of_any_length() -> None:
 
 
 def test_the_line_that_opens_a_list_stays_on_its_sheet() -> None:
-    lines = of_blocks(a.Line("Gồm:"), a.Items(("một",))).word.paragraphs
+    lines = of_blocks(a.Paragraph("Gồm:"), a.BulletList(("một",))).word.paragraphs
     assert [line.paragraph_format.keep_with_next for line in lines] == [True, None]
 
 
@@ -183,7 +183,7 @@ def test_a_decision_opens_in_the_middle_and_its_annex_names_it() -> None:
 
 
 def test_what_somebody_wrote_keeps_its_paragraphs() -> None:
-    assert of_blocks(*paragraphs("Một.\r\n\nHai."), *paragraphs(" ")).lines == [
+    assert of_blocks(*split_paragraphs("Một.\r\n\nHai."), *split_paragraphs(" ")).lines == [
         "Một.",
         "Hai.",
         a.DOTS,
@@ -191,7 +191,7 @@ def test_what_somebody_wrote_keeps_its_paragraphs() -> None:
 
 
 def test_all_who_sign_stay_with_the_end_of_the_text_where_one_sheet_holds_them() -> None:
-    file = of_blocks(a.Line("Hết."), a.Signatures((a.Signature(("Giám đốc",)),) * 7))
+    file = of_blocks(a.Paragraph("Hết."), a.Signatures((a.Signature(("Giám đốc",)),) * 7))
     [table] = file.word.tables
     places = [cell.paragraphs[0] for row in table.rows for cell in row.cells if cell.text]
     kept = [line.paragraph_format.keep_with_next for line in (*file.word.paragraphs, *places)]

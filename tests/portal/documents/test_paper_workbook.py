@@ -30,19 +30,21 @@ def made(text: str = "Sở", figure: str = "1", rows: int = 1, *, sandbox: bool 
     )
     blocks = (
         a.Letterhead(text, text, text, text),
-        a.Notice(text),
+        a.DraftingInstruction(text),
         a.Title("DANH SÁCH", text),
         a.Addressees((text,)),
         a.LegalBases((text, text)),
         a.Heading(text),
-        a.Items((text, text)),
+        a.BulletList((text, text)),
         a.CodeList(text, ("ab" * 32,)),
         a.Table(text, columns, (("1", text, figure),) * rows),
         a.Signatures((a.Signature((text,), 2), a.Signature((text,))), (text,)),
         a.Annex(text, text),
         a.Table(text, columns[:2], (("1", text),)),
     )
-    return to_workbook(a.Paper(text[:100], MADE, blocks, text), Provenance(7, None, sandbox))
+    return to_workbook(
+        a.OfficialDocument(text[:100], MADE, blocks, text), Provenance(7, None, sandbox)
+    )
 
 
 def opened(raw: bytes) -> Any:

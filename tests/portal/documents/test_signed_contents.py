@@ -10,7 +10,7 @@ import pytest
 
 from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.papers import DOCUMENT_KINDS, build_document
-from services.portal.documents.papers.signers import head_of
+from services.portal.documents.papers.signers import signer_title_for_organisation
 from services.portal.documents.provenance import Provenance
 from services.portal.documents.word import to_word
 from services.reporting.as_of import read_models_as_of
@@ -177,7 +177,7 @@ def test_a_second_decision_on_a_title_does_not_pay_the_first_again(read: ReadSna
     ],
 )
 def test_a_decision_is_made_by_the_head_of_its_issuer(body: str, head: str) -> None:
-    assert head_of(body).in_full == head
+    assert signer_title_for_organisation(body).in_full == head
 
 
 def test_a_record_names_its_recorder_and_is_not_the_units_signature(

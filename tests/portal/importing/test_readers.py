@@ -12,7 +12,7 @@ import pytest
 from services.portal.importing import awards, criteria, targets, units
 from services.portal.importing.grids import parse_grids
 from services.portal.importing.scores import read_scores
-from services.portal.importing.tables import find_tables, likely_tables
+from services.portal.importing.tables import default_table_indexes, find_tables
 from tests.portal.importing.files import FORMATS, LETTERHEAD, docx, pasted, rows_of, xlsx
 from thidua.contracts.rulebook import ScoringTableV3
 from thidua.deciding.registry import Name, Registry, Unit
@@ -23,7 +23,7 @@ every_format = pytest.mark.parametrize("save", FORMATS.values(), ids=FORMATS)
 
 def tables_in(raw, fields):
     found = find_tables(parse_grids(raw), fields)
-    return [found[index] for index in likely_tables(found, fields, one_sheet=False)]
+    return [found[index] for index in default_table_indexes(found, fields, one_sheet=False)]
 
 
 def errors(reading):

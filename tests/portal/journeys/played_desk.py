@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 from playwright.sync_api import expect
 
-from services.ballots.app import voting_page
+from services.ballots.app import build_voting_page_routes
 from services.portal.desk.request_context import ROOT
 from tests.portal.desk.open_desk import OpenDesk
 from tests.portal.desk.sitting import open_key
@@ -55,11 +55,13 @@ class PlayedDesk(OpenDesk):
 
     def __init__(self, folder: Path, whole: Scenario, is_wanted: Callable[[Line], bool]) -> None:
         super().__init__(folder, is_wanted, whole)
-        self.cycle, self.authority = whole.cycle, whole.setup.authority.code
+        self.cycle, self.authority = whole.first_cycle, whole.setup.authority.code
         self.seated: list[Seated] = []
         ballots = self.door._drafting["ballots"]
         origin = self.founding.origin
-        self._voting = dict(voting_page(lambda: ballots.knowledge, origin=origin, sandbox=True))
+        self._voting = dict(
+            build_voting_page_routes(lambda: ballots.knowledge, origin=origin, sandbox=True)
+        )
 
     def __exit__(
         self,

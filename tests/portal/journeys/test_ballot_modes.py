@@ -77,19 +77,23 @@ def in_secret(desk: PlayedDesk, people: dict[str, Seated]) -> None:
     clock = (MORNING + timedelta(seconds=second) for second in count(1))
 
     def program(event: s.TrusteeEvent) -> None:
-        by = trustees.source(event.owner).rpartition("/")[2]
+        by = trustees.trustee_source_uri(event.owner).rpartition("/")[2]
         desk.decides(event, desk.cycle, next(clock), by)
 
     chair = people["SOA"]
     prepares(chair)
     [draft] = desk.said(s.ElectionDrafted)
     trustees = SimulatedTrustees(draft, randbelow)
-    for message in trustees.key_generation():
+    for message in trustees.key_generation_events():
         program(message)
     election = read_election(desk.said(s.ElectionFixed)[0].election)
     codes = {unit: registers(people[unit]) for unit in UNITS}
     for seat in trustees.seats:
-        program(trustees.drill(draft.ballot, election.uuid, election.fingerprint, seat.owner))
+        program(
+            trustees.prove_test_decryption(
+                draft.ballot, election.uuid, election.fingerprint, seat.owner
+            )
+        )
     # A form tells the time in minutes.
     desk.comes(MORNING + timedelta(minutes=1))
     chair.sit_down()

@@ -100,7 +100,7 @@ def box(tmp_path: Path) -> Iterator[Sandbox]:
     begun = replace(year, lines=year.lines[:until], numbers=year.numbers[:until])
     with browser_sandbox(begun, tmp_path / "box") as box:
         door = DoorClient(box.system.url("door"))
-        player = box.player(door)
+        player = box.create_player(door)
         player.play()
         (tmp_path / "van-thu.pem").write_bytes(registered(player, box.founding.origin))
         yield box
@@ -174,8 +174,8 @@ def registered(player: Player, origin: str) -> bytes:
     head = player._publishers["SLA"]
     head.heads["units"] = player.door.head(head.kid, "units")
     data = asked.key.model_dump(mode="json")
-    now = player.scenario.lines[-1].arrival
+    now = player.scenario.lines[-1].arrival_time
     jws = head.sign(asked.key.TYPE, player.scenario.setup.authority.code, data, time=now)
-    told = player.deliver(jws, now)
+    told = player.send_until_accepted(jws, now)
     assert told.outcome == "recorded", told
     return key.to_pem()

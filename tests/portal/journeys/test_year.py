@@ -15,9 +15,9 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from services.archive.store import SealedLog
-from services.portal.desk.form_validation import input_shapes
+from services.portal.desk.form_validation import input_field_specs
 from services.portal.desk.ledger import LiveLedger
-from services.portal.desk.tasks import tasks
+from services.portal.desk.tasks import available_tasks
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.player import UNIT_REGISTERED
 from tests.conftest import SEED
@@ -94,7 +94,7 @@ class Year:
                 key.write_bytes(self.player.root.to_pem())
             person = Person(self.new_page(), self.box.site, line.publisher, key, self.files)
             self.people[line.publisher] = person
-        person.says(line, task, input_shapes(task))
+        person.says(line, task, input_field_specs(task))
         if line.type in UNIT_REGISTERED:
             self._play_on([])
             self.player._register_key(line)
@@ -103,7 +103,7 @@ class Year:
         if name is not None:
             self.called[line.data[name]] = getattr(data, name)
         told = data.model_dump(mode="json")
-        for shape, made in _made(input_shapes(task)):
+        for shape, made in _made(input_field_specs(task)):
             for row, said_ in zip(line.data.get(shape, ()), told[shape], strict=False):
                 self.called[row[made]] = said_[made]
 
@@ -119,16 +119,18 @@ class Year:
 
     def _task(self, line: Line) -> Task | None:
         """The task by whose form *line* can be said, when the desk has it now."""
-        self.player.settle()
+        self.player.wait_until_caught_up()
         wait_until(
-            lambda: self.ledger.newest().position == self.player.door.status()["position"],
+            lambda: self.ledger.latest_snapshot().position == self.player.door.status()["position"],
             "the archive holds all of the log",
         )
-        ledger = self.ledger.newest()
+        ledger = self.ledger.latest_snapshot()
         source, at = self._source(line), ledger.clock
         data = upcast(CONTRACTS[line.type].data.model_validate_json(json.dumps(line.data)))
         event = said(source, line.subject, at, data)
-        return next((one for one in tasks(ledger, source, at) if is_it(one.offer, event)), None)
+        return next(
+            (one for one in available_tasks(ledger, source, at) if is_it(one.offer, event)), None
+        )
 
     def _task_later(self, line: Line) -> Task:
         """The same after the sandbox's clock was moved to the day of *line*."""
@@ -176,7 +178,7 @@ def test_the_seed_year_with_a_browser_on_each_desk_ends_as_it_did(
 
     with browser_sandbox(scenario, tmp_path / "box") as box:
         door = DoorClient(box.system.url("door"))
-        year = Year(box, box.player(door), new_page, tmp_path)
+        year = Year(box, box.create_player(door), new_page, tmp_path)
         year.play(wanted)
         outcome = box.outcome()
         door.close()

@@ -13,7 +13,7 @@ import pytest
 
 from services.archive.check_results import (
     Check,
-    check_from_report,
+    check_result_from_report,
     read_checks,
     status_indicators,
     store_check,
@@ -66,7 +66,9 @@ def checked(path: Path, **verdicts: str) -> None:
         "fails": "fails" in verdicts.values(),
         "checks": results,
     }
-    store_check(path, check_from_report(document, "2026-01-02T03:04:05.000Z", ("DBN", "LCA")))
+    store_check(
+        path, check_result_from_report(document, "2026-01-02T03:04:05.000Z", ("DBN", "LCA"))
+    )
 
 
 @pytest.fixture
@@ -242,16 +244,16 @@ async def test_few_earlier_moments_are_kept_and_none_is_taken_from_its_reader(
 ) -> None:
     moments = ReadModelProvider(engine_2020, SealedLog(sealed), most_entries=100)
     await capture_as_of("50")
-    with moments.reading() as read:
+    with moments.open_snapshot() as read:
         for position in range(1, MAX_CACHED + 3):
             await capture_as_of(str(position))
-            with moments.reading() as other:
+            with moments.open_snapshot() as other:
                 assert other.position == position
         assert len(moments._cache) == MAX_CACHED
         assert read.position == 50
         assert len(read.rows(timeline)) == 50
     await capture_as_of("101")
-    with pytest.raises(InvalidAsOfError, match="thidua replay"), moments.reading():
+    with pytest.raises(InvalidAsOfError, match="thidua replay"), moments.open_snapshot():
         pass
     await capture_as_of(None)
     moments.dispose()

@@ -11,7 +11,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.portal.documents.counting_minutes import percent_of
+from services.portal.documents.counting_minutes import format_percentage
 from tests.ballots.secret.phieu_kin import NAME
 from tests.portal.pages.conftest import followed, site_on
 from tests.portal.pages.html import Page
@@ -189,4 +189,4 @@ def test_a_percentage_is_exact_in_two_places_with_half_a_hundredth_up(
 ) -> None:
     votes, base = case
     right = (Decimal(votes) * 100 / base).quantize(Decimal("0.01"), ROUND_HALF_UP)
-    assert percent_of(votes, base) == str(right)
+    assert format_percentage(votes, base) == str(right)

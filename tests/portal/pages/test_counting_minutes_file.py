@@ -202,7 +202,7 @@ async def test_made_of_the_same_entries_it_is_the_same_file_however_far_the_log_
         assert first.status_code == 200
         assert first.content == again.content == later.content
         [foot] = {tuple(read_word(each.content).foot) for each in (first, later)}
-        files = SealedLog(sites.folder / str(position)).files()
+        files = SealedLog(sites.folder / str(position)).tile_folder()
         short = unsigned(ORIGIN, position, files.root()).short
         assert foot[1] == f"Mã xác nhận của sổ {ORIGIN}: {short}"
 

@@ -324,16 +324,16 @@ def test_a_moment_among_the_facts_of_a_refusal_is_shown_in_local_time_if_it_is_o
     fact: str, shown: str
 ) -> None:
     told = problem(Code.BALLOT_CLOSED, {"ballot": "phieu-3", "closed": fact})
-    assert shown in Formatter("vi").reason(told)["detail"]
+    assert shown in Formatter("vi").explain_refusal(told)["detail"]
 
 
 def test_a_day_inside_a_phrase_is_written_as_in_the_language_of_the_page() -> None:
     told = problem(Code.DATE_INVALID, {"given": "2021-02-01", "expected": "<= 2021-01-15"})
 
-    assert Formatter("vi").reason(told)["detail"] == (
+    assert Formatter("vi").explain_refusal(told)["detail"] == (
         "Ngày, giờ phải ghi: không muộn hơn ngày 15/01/2021. Đã ghi: 01/02/2021."
     )
-    assert Formatter("en").reason(told)["detail"] == (
+    assert Formatter("en").explain_refusal(told)["detail"] == (
         "The date should be: 2021-01-15 or earlier. Given: 2021-02-01."
     )
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.reporting.database import open_engine
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
 from services.reporting.rebuild import rebuild
 from services.tools.vault.store import Vault
@@ -65,7 +65,7 @@ def test_the_read_models_are_made_of_commitments_so_that_an_erasure_changes_no_r
     vault = Vault(f"sqlite:///{tmp_path}/vault.sqlite3")
     vault.put(row("LCA"))
     follow(engine, persons)
-    before = fingerprints(engine)
+    before = compute_fingerprints(engine)
     vault.erase(REFS["LCA"], ground="request", basis="Điều 14", today=row().keep_until)
     vault.close()
 
@@ -73,13 +73,13 @@ def test_the_read_models_are_made_of_commitments_so_that_an_erasure_changes_no_r
         return persons.log.raw[after : after + most]
 
     rebuild(engine, pages)
-    assert fingerprints(engine) == before
+    assert compute_fingerprints(engine) == before
     persons.erase("LCA")
     rebuild(engine, pages)
-    told = fingerprints(engine)
+    told = compute_fingerprints(engine)
     assert told != before
     rebuild(engine, pages)
-    assert fingerprints(engine) == told
+    assert compute_fingerprints(engine) == told
 
 
 def test_a_counters_erasure_leaves_a_delegates_row_as_it_is(

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.projections.board import board
+from services.reporting.projections.board import read_progress_board
 from services.reporting.snapshot import read_snapshot
 from tests.portal.pages.conftest import followed, site_on
 from tests.portal.pages.html import Page
@@ -115,4 +115,6 @@ def test_who_joins_in_the_spring_of_a_school_year_is_on_its_board(tmp_path: Path
         u.MembershipStarted(cluster="BGPB", unit="MOI", valid_from=date(2021, 2, 1), basis="QĐ 2"),
     )
     with followed(log, tmp_path) as engine, read_snapshot(engine) as read:
-        assert "MOI" in [row.unit for row in board(read, CYCLE, local("2021-03-01 08:00")).rows]
+        assert "MOI" in [
+            row.unit for row in read_progress_board(read, CYCLE, local("2021-03-01 08:00")).rows
+        ]

@@ -12,7 +12,7 @@ from html import unescape
 import pytest
 from pydantic import BaseModel
 
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.free_text import text_fields
 from services.reporting.projections import ALL
 from services.reporting.withholding import WITHHELD
@@ -22,7 +22,7 @@ from tests.reporting.year import founding
 from tests.rules.mistakes.years import year_named
 from thidua.clock import LOCAL
 from thidua.contracts import units as u
-from thidua.contracts.remedies import item_of
+from thidua.contracts.remedies import identifying_fields
 
 MARKER = "zzdauvet"
 NAMING = (
@@ -167,7 +167,7 @@ async def test_a_withholding_covers_one_units_text_changes_no_row_and_can_be_wit
     )
     log.says(MINISTRY, withholding)
     undo = u.RegistryEventWithdrawn(
-        event=withholding.word(), item=item_of(withholding), reason="Ẩn nhầm mục"
+        event=withholding.word(), item=identifying_fields(withholding), reason="Ẩn nhầm mục"
     )
     prints = []
     for is_withheld in (True, False):
@@ -179,7 +179,7 @@ async def test_a_withholding_covers_one_units_text_changes_no_row_and_can_be_wit
                     (await client.get(f"/su-kien/{position + n}")).text for n in (0, -1, 1)
                 ]
                 found = (await client.get("/tim", params={"q": "khien trach"})).text
-            prints.append(fingerprints(engine)["scores"])
+            prints.append(compute_fingerprints(engine)["scores"])
         assert (secret not in own, REASON in own, 'class="bytes"' not in own) == (is_withheld,) * 3
         assert secret in other
         assert (f'/{position}"' not in found, f'/{position - 1}"' in found) == (is_withheld, True)

@@ -12,11 +12,11 @@ from services.reporting.database import (
     open_engine,
     write_transaction,
 )
-from services.reporting.outcome import outcome
+from services.reporting.outcome import read_cycle_outcome
 from services.reporting.projected_entry import ProjectedEntry
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.rows import Rows
+from services.reporting.rows import BufferedRows
 from thidua.clock import format_instant
 from thidua.contracts.registry import service_of
 from thidua.deciding.judge_versions import NEWEST
@@ -38,11 +38,13 @@ def projected_outcome(log: Together, cycle: str) -> dict[str, Any]:
         stack.callback(engine.dispose)
         create_bookkeeping_tables(engine)
         with write_transaction(engine, lasting=False) as connection:
-            rows = Rows(create_generation(connection, "live", plan.version).number, plan.tables)
-            rows.begin(connection)
+            rows = BufferedRows(
+                create_generation(connection, "live", plan.version).number, plan.tables
+            )
+            rows.use_connection(connection)
             plan.project_batch([_entry(n, event) for n, event in enumerate(log.events, 1)], rows)
             rows.flush()
-        found = outcome(engine, cycle)
+        found = read_cycle_outcome(engine, cycle)
     return {
         **{
             name: found.get(name)

@@ -20,7 +20,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
 from thidua.contracts.registry import service_of
-from thidua.contracts.remedies import REMEDIES, item_of
+from thidua.contracts.remedies import REMEDIES, identifying_fields
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused
 from thidua.deciding.registry import local_day
@@ -124,7 +124,7 @@ class Repair:
         right = self.year.steps[index]
         if wrong is None:
             self._publish(index)
-        elif kind == "early" or item_of(wrong) != item_of(right.data):
+        elif kind == "early" or identifying_fields(wrong) != identifying_fields(right.data):
             self._undo(index + 0.5 if kind == "duplicate" else index)
         else:
             self.in_force.pop(index + 0.5, None)
@@ -212,13 +212,13 @@ class Repair:
     def _lapse_with(self, index: float, step: Step) -> None:
         """Forget the steps that the withdrawal of *step* took out of force too."""
         data = step.data
-        item = (step.subject, type(data), item_of(data))
+        item = (step.subject, type(data), identifying_fields(data))
         for other, held in list(self.in_force.items()):
             # A wrong key may have overwritten the item to which the key really belongs.
             if (
                 held.subject,
                 type(held.data),
-                item_of(held.data),
+                identifying_fields(held.data),
             ) == item and index == self.mistake.index:
                 del self.in_force[other]
         match data:
@@ -465,5 +465,9 @@ def _renamed(value: Any, instead: dict[str, str]) -> Any:
 
 def _describe(step: Step) -> str:
     data = step.data
-    item = {"event": data.event, **data.item} if isinstance(data, Withdrawal) else item_of(data)
+    item = (
+        {"event": data.event, **data.item}
+        if isinstance(data, Withdrawal)
+        else identifying_fields(data)
+    )
     return " ".join((step.source, data.word(), *item.values()))

@@ -20,7 +20,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.recording import RecordingEvent
-from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_type
+from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_type
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.judge_versions import NEWEST
 
@@ -221,8 +221,8 @@ def _is_remedy(event: Event, item: EventData, *, is_omitted: bool) -> bool:
     """Return whether *event* is a remedy that ``REMEDIES`` documents for *item*."""
     remedy, data = REMEDIES[type(item)], event.data
     if isinstance(data, Withdrawal):
-        annuls_its_ballot = hasattr(item, "ballot") and withdrawn_type(data) is b.BallotOpened
-        return annuls_its_ballot or withdrawn_type(data) is type(item)
+        annuls_its_ballot = hasattr(item, "ballot") and withdrawn_event_type(data) is b.BallotOpened
+        return annuls_its_ballot or withdrawn_event_type(data) is type(item)
     if type(data) is type(item) and (is_omitted or event.correction is not None):
         return True
     return isinstance(data, remedy.superseded_by)

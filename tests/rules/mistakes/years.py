@@ -61,7 +61,7 @@ class Year:
 
     @cached_property
     def cycle(self) -> str:
-        return self.scenario.cycle
+        return self.scenario.first_cycle
 
     @cached_property
     def next_cycle(self) -> str:
@@ -135,7 +135,7 @@ def year_named(name: str) -> Year:
 
     steps = [
         Step(
-            line.arrival,
+            line.arrival_time,
             source(line.publisher),
             line.subject,
             _parse(CONTRACTS[line.type].data, line.data),
@@ -150,7 +150,7 @@ def year_named(name: str) -> Year:
         fields = _merged(data.model_dump(mode="json"), update)
         steps[index] = steps[index]._replace(data=_parse(type(data), fields))
     for at, publisher, kind, fields, *subject in EXTRA_LINES[name[:-1]] if name in EXTENDED else ():
-        default = scenario.cycle if kind.SCOPE == "cycle" else authority
+        default = scenario.first_cycle if kind.SCOPE == "cycle" else authority
         steps.append(
             Step(local(at), source(publisher), next(iter(subject), default), _parse(kind, fields))
         )

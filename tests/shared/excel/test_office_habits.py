@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.shared.excel.workbooks import found, rules_2020
-from thidua.excel._xls_formulas import gives_number
+from thidua.excel._xls_formulas import has_numeric_result
 from thidua.excel.book import open_book
 from thidua.excel.cells import CellFaultError
 from thidua.excel.checking import check
@@ -96,4 +96,4 @@ def test_a_formula_that_gives_zero_has_a_result_in_an_xls_from_libreoffice():
     ],
 )
 def test_only_a_formula_that_cannot_give_text_counts_as_zero(formula, tokens, is_number):
-    assert gives_number(bytes.fromhex(tokens)) is is_number, formula
+    assert has_numeric_result(bytes.fromhex(tokens)) is is_number, formula

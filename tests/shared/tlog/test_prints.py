@@ -6,7 +6,7 @@ from functools import cache
 
 import pytest
 
-from services.reporting.fingerprint import versions
+from services.reporting.fingerprint import projection_versions
 from thidua.signing import Algorithm, SigningKey
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.notes import NoteSigner
@@ -27,7 +27,7 @@ def noted(text: str) -> str:
 
 
 def test_a_note_names_the_version_of_every_read_model_and_is_read_back() -> None:
-    of = versions()
+    of = projection_versions()
     published = PublishedPrints(ORIGIN, 7, dict.fromkeys(of, A), of)
     assert f"secret-ballots-{of['secret-ballots']} {A}\n" in published.text
     assert read_prints(published.signed(signer()), signer().public) == published

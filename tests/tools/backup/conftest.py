@@ -45,7 +45,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Played]:
         house = house_of(box, folder / "home")
         door = DoorClient(box.system.url("door"))
         during = Backups(house, folder / "backups", len(box.scenario.lines))
-        player = box.player(door, during.meet)
+        player = box.create_player(door, during.meet)
         during.make_while(player)
         _store_evidence_file(house, player, folder)
         at_rest(door)

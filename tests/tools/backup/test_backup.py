@@ -21,7 +21,11 @@ from hypothesis import strategies as st
 from typer.testing import CliRunner
 
 from services.tools.backup import create
-from services.tools.backup.atomic_folder import DiskSpaceError, Draft, TargetExistsError
+from services.tools.backup.atomic_folder import (
+    AtomicFolderWriter,
+    DiskSpaceError,
+    TargetExistsError,
+)
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.create import (
     EVIDENCE,
@@ -207,7 +211,7 @@ def test_a_disk_with_too_little_room_is_named_before_anything_is_written(tmp_pat
     free = shutil.disk_usage(tmp_path).free
     with (
         pytest.raises(DiskSpaceError, match=str(tmp_path / "new")),
-        Draft(tmp_path / "new") as draft,
+        AtomicFolderWriter(tmp_path / "new") as draft,
     ):
         draft.check_space(free)
     assert list(tmp_path.iterdir()) == []
@@ -322,7 +326,7 @@ def test_a_backup_killed_in_the_midst_leaves_none_and_the_next_one_is_whole(
     assert process.stdout is not None
     assert process.stdout.readline() == b"writing\n"
     assert not target.exists()
-    with pytest.raises(Exception, match="being written"), Draft(target):
+    with pytest.raises(Exception, match="being written"), AtomicFolderWriter(target):
         pass
     os.kill(process.pid, signal.SIGKILL)
     process.wait()
@@ -336,7 +340,7 @@ def test_a_backup_killed_in_the_midst_leaves_none_and_the_next_one_is_whole(
 
 def test_a_target_that_appears_while_the_backup_is_written_is_not_replaced(tmp_path: Path) -> None:
     manifest = KeysManifest(origin="sandbox/test", made="2026-01-01T00:00:00Z", files=[])
-    with Draft(tmp_path / "new") as draft:
+    with AtomicFolderWriter(tmp_path / "new") as draft:
         (tmp_path / "new").mkdir()
         with pytest.raises(TargetExistsError):
             draft.finish(manifest)

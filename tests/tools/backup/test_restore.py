@@ -12,7 +12,7 @@ import pytest
 import redis
 
 from services.reporting.database import open_engine
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
 from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content
 from services.tools.scenarios.sandbox import JUDGES
@@ -210,7 +210,7 @@ def test_a_backup_from_sqlite_is_brought_back_onto_postgresql_with_equal_figures
         done = restored(played.last, home, box.system.redis_url, *told)
     assert done.exit_code == 0, done.output
     engine = open_engine(postgres_url)
-    served = fingerprints(engine)
+    served = compute_fingerprints(engine)
     engine.dispose()
     assert served == prints(played.house.box)
 

@@ -18,7 +18,7 @@ from services.reporting.database import (
     read_transaction,
     write_transaction,
 )
-from services.reporting.fingerprint import fingerprints
+from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.upgrading import REPORTING, upgrade
@@ -92,12 +92,12 @@ def told(done: Result) -> dict[str, Any]:
 def test_changed_read_models_are_built_beside_switched_with_equal_figures_and_switched_back(
     old: Old, tmp_path: Path
 ) -> None:
-    before, entries = fingerprints(old.engine), old.house.box.entries()
+    before, entries = compute_fingerprints(old.engine), old.house.box.entries()
     old.made_by("older")
     done = told(old.upgrade(str(tmp_path / "backup"), "--json"))
     assert (done["changed"], done["live"], done["judged"]) == (True, True, len(entries))
     assert old.states() == [(1, "kept"), (2, "live")]
-    assert fingerprints(old.engine) == before
+    assert compute_fingerprints(old.engine) == before
     held = verify_backup(tmp_path / "backup", old.house.policy).restoration
     assert [raw for _, raw in held.entries(0)] == [entry.raw for entry in entries]
     assert told(old.upgrade("--back", "--json"))["back"] == 1

@@ -38,7 +38,7 @@ def test_a_file_is_told_now_and_then_how_far_the_year_is_and_a_terminal_always()
         seconds = count()
         progress = Progress(to, lambda seconds=seconds: float(next(seconds)))
         for done in range(1, 9):
-            progress.play(done, 8)
+            progress.report_lines_played(done, 8)
         progress.print_message("xong / done")
         told = to.getvalue()
         assert [n for n in range(1, 9) if f"{n}/8" in told] == list(lines)
@@ -70,7 +70,7 @@ def test_a_year_is_stopped_before_a_day_with_the_clock_at_its_midnight() -> None
     year, left = split_scenario_before(YEAR, "2020-03-10")
     *told, last = year.lines
     assert (*told, *left) == YEAR.lines
-    assert told[-1].arrival < last.arrival <= left[0].arrival
+    assert told[-1].arrival_time < last.arrival_time <= left[0].arrival_time
     assert last.data == {"to": "2020-03-10T00:00:00+07:00"}
 
 

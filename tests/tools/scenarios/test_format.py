@@ -33,7 +33,7 @@ def test_a_scenario_is_a_set_up_and_lines_in_order_of_arrival() -> None:
     late = {**LINE, "arrives": "2023-01-05T08:00:00+07:00"}
     scenario = parse_scenario(text(SETUP, LINE, late))
     assert scenario.setup.origin == "sandbox/thu"
-    assert [line.arrival.day for line in scenario.lines] == [3, 5]
+    assert [line.arrival_time.day for line in scenario.lines] == [3, 5]
     assert scenario.numbers == (2, 3)
 
 

@@ -128,11 +128,11 @@ class Teller:
         for path in (SEED, OTHER):
             scenario = read_scenario(path)
             authority = scenario.setup.authority.code
-            moment = to_ms(scenario.lines[0].arrival)
+            moment = to_ms(scenario.lines[0].arrival_time)
             if authority != first:
                 yield from self._established(authority, first, moment)
             for line in scenario.lines:
-                moment = to_ms(line.arrival)
+                moment = to_ms(line.arrival_time)
                 yield self.say(line.publisher, line.type, line.subject, line.data, moment)
                 if line.type == u.UnitRegistered.TYPE:
                     yield from self._key(authority, str(line.data["unit"]), moment)

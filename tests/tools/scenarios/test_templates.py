@@ -18,14 +18,14 @@ from services.portal.documents import blocks as a
 from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.papers import available_documents, build_document
 from services.reporting.database import open_engine
-from services.reporting.projections.pledge_queries import pledge
+from services.reporting.projections.pledge_queries import find_pledge
 from services.reporting.projections.pledge_terms import Term
-from services.reporting.projections.rules import conferring_bodies
+from services.reporting.projections.rules import awarding_bodies_by_title
 from services.reporting.projections.unit_queries import all_units
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
-from services.tools.auditing.chain import Chain
-from services.tools.auditing.duties import compute_duties, format_duties
+from services.tools.auditing.chain import Explanation
+from services.tools.auditing.duties import compute_task_list, format_task_list
 from services.tools.auditing.facts import collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge
 from services.tools.scenarios.demo import resolve_scenario_path
@@ -178,9 +178,9 @@ def test_refusals_at_the_door_and_duties_speak_as_the_cluster_does(
     facts = {"required": ["chair", "deputy"], "held": ["member"]}
     trial = {"outcome": "refused", "rx": "", "by": "units/2"}
     told = UnloggedAnswer("ROLE_REQUIRED", facts, trial)
-    _, refused = dry_run_response("x", told, receipts.terms(events[-1].subject))
+    _, refused = dry_run_response("x", told, receipts.terminology_for_subject(events[-1].subject))
     leading = next(one.data.unit for one in events if isinstance(one.data, b.OfficerCarriedOver))
-    duties = format_duties(compute_duties(log, leading, None, None))
+    duties = format_task_list(compute_task_list(log, leading, None, None))
     for text in (refused["detail_vi"], refused["fix_vi"], duties):
         assert re.search(FOREIGN[kind], text) is None, text
 
@@ -190,7 +190,7 @@ def test_units_and_titles_are_of_the_kinds_that_their_people_name(
 ) -> None:
     with read_snapshot(engine) as read:
         shown = {one.kind_vi for one in all_units(read)}
-        confers = conferring_bodies(read, events[-1].subject)
+        confers = awarding_bodies_by_title(read, events[-1].subject)
     known = {"khoi-so": "Sở, ngành", "khoi-xa": "Xã", "truong-hoc": "Trường tiểu học"}
     assert shown == {known.get(kind)}
     titles = templates()[kind].regulation["titles"]
@@ -203,17 +203,17 @@ def test_a_pledge_over_several_years_goes_on_with_what_was_reported_before(
     """Only the provinces' own clusters sign for more than a year."""
     next_year = events[-1].subject.replace("2024", "2025")
     with read_snapshot(engine) as read:
-        following = pledge(read, next_year)
+        following = find_pledge(read, next_year)
     if kind != "cum-tinh":
         assert following is None
         return
     assert following is not None
     assert (following.term, following.state) == (Term(2024, 2028), "concluded")
-    assert following.signed == following.members
+    assert following.signed_units == following.members
     (homes,) = (one for one in following.targets if one.results)
     assert [(one.value, one.counted) for one in homes.results] == [("300.0", "2400.0")]
     assert homes.ahead
-    explained = Chain("pledge")
+    explained = Explanation("pledge")
     explain_pledge(collect_cycle_events(log, next_year), explained)
     assert explained.findings == []
     assert explained.conclusion.en == "signed in 2024, until 2028: 4/4 signatures"
@@ -222,7 +222,7 @@ def test_a_pledge_over_several_years_goes_on_with_what_was_reported_before(
 @pytest.fixture(name="papers", scope="module")
 def written(
     engine: Engine, log: list[tuple[int, bytes]], events: list[Event]
-) -> dict[str, a.Paper]:
+) -> dict[str, a.OfficialDocument]:
     """The last paper of each kind."""
     cycle, made = events[-1].subject, {}
     with read_snapshot(engine) as read:
@@ -235,18 +235,18 @@ def written(
 
 
 def test_signatures_follow_a_paragraph_that_moves_to_their_sheet(
-    papers: dict[str, a.Paper],
+    papers: dict[str, a.OfficialDocument],
 ) -> None:
     assert [
         code
         for code, paper in papers.items()
         for above, block in pairwise(paper.blocks)
-        if isinstance(block, a.Signatures) and not isinstance(above, a.Line | a.Items)
+        if isinstance(block, a.Signatures) and not isinstance(above, a.Paragraph | a.BulletList)
     ] == []
 
 
 def test_a_submission_counts_each_unit_once_and_says_how_they_were_chosen(
-    papers: dict[str, a.Paper], events: list[Event]
+    papers: dict[str, a.OfficialDocument], events: list[Event]
 ) -> None:
     data, text = [one.data for one in events], str(papers["to-trinh"])
     units = {one.unit for one in data if isinstance(one, b.ProposalRecorded)}
@@ -255,7 +255,7 @@ def test_a_submission_counts_each_unit_once_and_says_how_they_were_chosen(
 
 
 def test_a_decision_is_that_of_who_confers_the_title_and_promises_no_money_without_any(
-    kind: str, papers: dict[str, a.Paper]
+    kind: str, papers: dict[str, a.OfficialDocument]
 ) -> None:
     """The last title of a *khối* of departments is its own rotating flag."""
     text = str(papers["quyet-dinh"])
@@ -264,7 +264,7 @@ def test_a_decision_is_that_of_who_confers_the_title_and_promises_no_money_witho
 
 
 def test_papers_keep_the_word_for_appraising_dossiers_away_from_cross_checks(
-    papers: dict[str, a.Paper],
+    papers: dict[str, a.OfficialDocument],
 ) -> None:
     for code in ("ke-hoach-kiem-tra", "bien-ban-kiem-tra", "xep-hang"):
         assert "thẩm định" not in str(papers[code]).lower()
@@ -272,7 +272,7 @@ def test_papers_keep_the_word_for_appraising_dossiers_away_from_cross_checks(
 
 @pytest.mark.system
 async def test_its_pages_and_papers_have_no_word_of_another_kind(
-    kind: str, engine: Engine, papers: dict[str, a.Paper], events: list[Event]
+    kind: str, engine: Engine, papers: dict[str, a.OfficialDocument], events: list[Event]
 ) -> None:
     year = f"/nam/{events[-1].subject}"
     texts = {code: str(paper) for code, paper in papers.items()}

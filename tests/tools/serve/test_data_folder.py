@@ -45,7 +45,7 @@ def test_only_what_was_not_given_is_asked_for(folder, redis_url):
     ensure_log(
         folder, redis_url, {ORIGIN: "thidua.test/p0"}, lambda _, given: {**given, NAME: "Bộ Nội vụ"}
     )
-    record = GenesisRecord.read(folder.home)
+    record = GenesisRecord.read(folder.keys_dir)
     assert (record.origin, record.authority) == ("thidua.test/p0", "BNV")
 
 
@@ -62,27 +62,27 @@ def test_the_identity_of_a_log_cannot_be_changed(folder, redis_url, change):
 def test_an_invalid_identity_leaves_nothing_and_can_be_corrected(folder, redis_url, mistake):
     with pytest.raises(InvalidIdentityError):
         ensure_log(folder, redis_url, IDENTITY | mistake, never_ask)
-    assert not folder.settings.exists()
+    assert not folder.settings_file.exists()
     assert ensure_log(folder, redis_url, IDENTITY, never_ask)
 
 
 def test_a_first_start_killed_before_writing_its_record_is_completed(folder, redis_url):
     ensure_log(folder, redis_url, IDENTITY, never_ask)
-    record = folder.record.read_bytes()
-    folder.record.unlink()
+    record = folder.genesis_record_file.read_bytes()
+    folder.genesis_record_file.unlink()
     ensure_log(folder, redis_url, {}, never_ask)
-    assert folder.record.read_bytes() == record
+    assert folder.genesis_record_file.read_bytes() == record
 
 
 def test_no_log_is_initialised_over_an_archive(folder, redis_url):
-    (folder.archive / "archive").mkdir()
+    (folder.archive_dir / "archive").mkdir()
     with pytest.raises(LogLostError):
         ensure_log(folder, redis_url, IDENTITY, never_ask)
 
 
 def test_settings_apply_but_cannot_lead_to_another_deployments_stores(folder, monkeypatch):
-    folder.redis_url.write_text("redis://own")
-    folder.settings.write_text("THIDUA_LOG_LEVEL=debug\nTHIDUA_DATABASE_URL=sqlite://\n")
+    folder.redis_url_file.write_text("redis://own")
+    folder.settings_file.write_text("THIDUA_LOG_LEVEL=debug\nTHIDUA_DATABASE_URL=sqlite://\n")
     monkeypatch.setenv("THIDUA_DATABASE_URL_FILE", "/elsewhere")
     monkeypatch.setenv("THIDUA_REDIS_URL", "redis://elsewhere")
     for name, value in service_environment(folder).items():
@@ -118,7 +118,7 @@ def test_a_port_in_use_is_named_and_no_log_is_initialised(tmp_path):
         port = other.getsockname()[1]
         result = thidua("serve", "--data", tmp_path, "--port", port)
     assert (result.returncode, f"port {port} is taken" in result.stderr) == (1, True)
-    assert not DataFolder(tmp_path).record.exists()
+    assert not DataFolder(tmp_path).genesis_record_file.exists()
 
 
 def test_a_mistyped_folder_is_not_created_by_an_operator_command(tmp_path):

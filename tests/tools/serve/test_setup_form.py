@@ -37,10 +37,10 @@ async def test_only_the_links_holder_names_the_authority_and_only_once():
     async with httpx.AsyncClient(transport=transport, base_url="http://setup") as client:
 
         async def submit(fields, holder=link):
-            headers = {"authorization": f"Bearer {holder.reference}"}
+            headers = {"authorization": f"Bearer {holder.public_reference}"}
             return (await client.post("/cai-dat", json=fields, headers=headers)).json()
 
-        assert link.reference not in (await client.get("/cai-dat")).text
+        assert link.public_reference not in (await client.get("/cai-dat")).text
         assert await submit({NAME: "Bộ"}, InvitationLink()) == {"error": "link"}
         assert await submit({NAME: " "}) == {"error": NAME}
         assert await submit({NAME: "Bộ", AUTHORITY: "Bộ NV"}) == {"error": AUTHORITY}

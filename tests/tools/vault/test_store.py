@@ -70,13 +70,13 @@ def test_an_erased_row_is_gone_once_and_for_all_and_its_erasure_names_nobody(vau
         vault.get(REFS["LCA"])
     with pytest.raises(DuplicateReferenceError):
         vault.put(row("LCA"))
-    assert made.data() == {
+    assert made.to_event_data() == {
         "unit": "LCA",
         "commitment": commitment("LCA"),
         "ground": "request",
         "basis": "Điều 14 Luật 91/2025/QH15",
     }
-    assert erase(vault, "HGI").data()["cycle"] == CYCLE
+    assert erase(vault, "HGI").to_event_data()["cycle"] == CYCLE
     assert vault.stored_rows() == []
 
 

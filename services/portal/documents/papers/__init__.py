@@ -22,7 +22,7 @@ from services.portal.documents.papers import (
     scoring,
     subjects,
 )
-from services.portal.documents.papers.counting import counting_minutes_paper
+from services.portal.documents.papers.counting import build_counting_minutes_document
 from services.portal.documents.papers.facts import DocumentData
 from services.portal.rendering.formatting import Formatter
 from services.reporting.projections.commendations import commendations
@@ -37,12 +37,12 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from services.portal.documents.ballot_archives import BallotArchiveCache
-    from services.portal.documents.blocks import Paper
+    from services.portal.documents.blocks import OfficialDocument
     from services.reporting.snapshot import ReadSnapshot
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
+class DocumentKind:
     """
     A kind of official document, such as an invitation or minutes.
 
@@ -57,7 +57,7 @@ class Kind:
     vi: str
     en: str
     subjects: Callable[[DocumentData], list[str]]
-    write: Callable[[DocumentData], Paper | None]
+    write: Callable[[DocumentData], OfficialDocument | None]
     is_list: bool = False
     label: Callable[[DocumentData, str], str] | None = None
     alias: Callable[[DocumentData], str | None] | None = None
@@ -67,39 +67,39 @@ class Kind:
 DOCUMENT_KINDS: Final = {
     kind.code: kind
     for kind in (
-        Kind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.year_if_officers_elected, recognition.recognition_decision),
-        Kind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", subjects.year_if_launched, launch.movement_plan, sources=recorded.rows(launches)),
-        Kind("dang-ky", "Bản đăng ký thi đua", "Registration", subjects.registered_units, launch.registration, is_list=True, sources=recorded.rows(steps, about="unit", step="registration")),
-        Kind("giao-uoc", "Giao ước thi đua", "Pledge", subjects.year_if_pledged, launch.pledge_paper, sources=recorded.pledge_answers),
-        Kind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.members, reports.half_year_report, sources=recorded.rows(report_rows, about="unit", kind="half-year")),
-        Kind("ke-hoach-kiem-tra-phong-trao", "Kế hoạch kiểm tra phong trào", "Plan of an inspection", inspection.inspection_codes, inspection.inspection_plan, sources=recorded.rows(inspections, "planned_at", about="inspection")),
-        Kind("bien-ban-kiem-tra-phong-trao", "Biên bản kiểm tra phong trào", "Minutes of an inspection", inspection.inspection_codes, inspection.inspection_minutes, sources=recorded.rows(inspections, "recorded_at", about="inspection")),
-        Kind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.members, reports.yearly_report, sources=recorded.rows(report_rows, about="unit", kind="yearly")),
-        Kind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", subjects.scoring_units, scoring.self_score_sheet, is_list=True, sources=recorded.rows(sheets, about="unit")),
-        Kind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", subjects.year_if_checks_planned, scoring.cross_check_plan, is_list=True, sources=recorded.rows(teams)),
-        Kind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", subjects.checked_units, scoring.cross_check_minutes, is_list=True, sources=recorded.unit_scores),
-        Kind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", subjects.year_if_ranked, scoring.consolidated_ranking, is_list=True, sources=recorded.unit_scores),
-        Kind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", subjects.year_if_scored, cluster_report.cluster_report, sources=recorded.yearly_results),
-        Kind("giay-moi", "Giấy mời hội nghị", "Invitation", subjects.convened_conferences, conference.invitation, sources=recorded.rows(conferences, about="conference")),
-        Kind("phieu-bau", "Phiếu bầu để in", "Ballot slip", subjects.nominated_titles, conference.ballot_slip),
-        Kind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", subjects.finished_ballots, counting_minutes_paper, sources=recorded.ballot_results),
-        Kind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", subjects.opened_conferences, minutes.conference_minutes, sources=recorded.conference_results),
-        Kind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", subjects.year_if_proposed, proposal.submission, is_list=True, sources=recorded.conference_results),
-        Kind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", subjects.proposed_units, proposal.achievement_report, sources=recorded.unit_scores),
-        Kind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", subjects.proposed_units, proposal.council_minutes),
-        Kind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", subjects.units_with_returned_dossier, proposal.return_letter),
-        Kind("thong-bao", "Thông báo kết quả", "Notice of results", subjects.year_if_decided, proposal.notice, is_list=True),
-        Kind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.award_decision, is_list=True, label=decision.decision_label),
-        Kind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.commendation_submission, is_list=True, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit, sources=recorded.rows(commendations, about="commendation")),
-        Kind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.commendation_decision, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit),
+        DocumentKind("cong-nhan", "Dự thảo quyết định công nhận Cụm trưởng, Cụm phó", "Draft of the recognition of officers", recognition.year_if_officers_elected, recognition.build_officer_recognition_decision),
+        DocumentKind("ke-hoach", "Kế hoạch phát động phong trào", "Movement plan", subjects.year_if_campaign_launched, launch.build_campaign_plan, sources=recorded.position_reader_for_table(launches)),
+        DocumentKind("dang-ky", "Bản đăng ký thi đua", "Registration", subjects.registered_units, launch.build_registration_document, is_list=True, sources=recorded.position_reader_for_table(steps, about="unit", step="registration")),
+        DocumentKind("giao-uoc", "Giao ước thi đua", "Pledge", subjects.year_if_pledge_exists, launch.build_pledge_document, sources=recorded.pledge_response_log_positions),
+        DocumentKind("bao-cao-6-thang", "Báo cáo sơ kết 6 tháng", "Half-year report", subjects.current_and_former_members, reports.half_year_report, sources=recorded.position_reader_for_table(report_rows, about="unit", kind="half-year")),
+        DocumentKind("ke-hoach-kiem-tra-phong-trao", "Kế hoạch kiểm tra phong trào", "Plan of an inspection", inspection.inspection_codes, inspection.build_inspection_plan, sources=recorded.position_reader_for_table(inspections, "planned_at", about="inspection")),
+        DocumentKind("bien-ban-kiem-tra-phong-trao", "Biên bản kiểm tra phong trào", "Minutes of an inspection", inspection.inspection_codes, inspection.build_inspection_minutes, sources=recorded.position_reader_for_table(inspections, "recorded_at", about="inspection")),
+        DocumentKind("bao-cao-nam", "Báo cáo tổng kết năm", "Yearly report", subjects.current_and_former_members, reports.yearly_report, sources=recorded.position_reader_for_table(report_rows, about="unit", kind="yearly")),
+        DocumentKind("tu-cham-diem", "Bảng tự chấm điểm", "Self-score sheet", subjects.units_with_scoring_table, scoring.self_score_sheet, is_list=True, sources=recorded.position_reader_for_table(sheets, about="unit")),
+        DocumentKind("ke-hoach-kiem-tra", "Kế hoạch kiểm tra chéo", "Cross-check plan", subjects.year_if_cross_checks_planned, scoring.cross_check_plan, is_list=True, sources=recorded.position_reader_for_table(teams)),
+        DocumentKind("bien-ban-kiem-tra", "Biên bản kiểm tra chéo", "Cross-check minutes", subjects.cross_checked_units, scoring.cross_check_minutes, is_list=True, sources=recorded.score_log_positions),
+        DocumentKind("xep-hang", "Bảng tổng hợp điểm, xếp hạng", "Consolidated ranking", subjects.year_if_ranking_exists, scoring.consolidated_ranking, is_list=True, sources=recorded.score_log_positions),
+        DocumentKind("bao-cao-tong-ket", "Báo cáo tổng kết của Cụm", "The cluster's yearly report", subjects.year_if_scores_exist, cluster_report.build_cluster_report, sources=recorded.yearly_result_log_positions),
+        DocumentKind("giay-moi", "Giấy mời hội nghị", "Invitation", subjects.convened_conferences, conference.build_conference_invitation, sources=recorded.position_reader_for_table(conferences, about="conference")),
+        DocumentKind("phieu-bau", "Phiếu bầu để in", "Ballot slip", subjects.nominated_titles, conference.build_ballot_paper),
+        DocumentKind("bien-ban-kiem-phieu", "Biên bản kiểm phiếu", "Counting minutes", subjects.finished_ballots, build_counting_minutes_document, sources=recorded.ballot_log_positions),
+        DocumentKind("bien-ban-hoi-nghi", "Biên bản hội nghị", "Conference minutes", subjects.opened_conferences, minutes.conference_minutes, sources=recorded.conference_log_positions),
+        DocumentKind("to-trinh", "Tờ trình và danh sách đề nghị", "Submission with its list", subjects.year_if_awards_proposed, proposal.build_award_proposal_letter, is_list=True, sources=recorded.conference_log_positions),
+        DocumentKind("bao-cao-thanh-tich", "Báo cáo thành tích", "Achievement report", subjects.proposed_units, proposal.achievement_report, sources=recorded.score_log_positions),
+        DocumentKind("bien-ban-hoi-dong", "Biên bản họp Hội đồng của đơn vị", "Minutes of the unit's council", subjects.proposed_units, proposal.build_council_minutes),
+        DocumentKind("bo-sung-ho-so", "Công văn đề nghị bổ sung hồ sơ", "Return of a dossier", subjects.units_with_returned_dossier, proposal.build_dossier_return_letter),
+        DocumentKind("thong-bao", "Thông báo kết quả", "Notice of results", subjects.year_if_awards_decided, proposal.build_award_notice, is_list=True),
+        DocumentKind("quyet-dinh", "Dự thảo quyết định tặng thưởng", "Draft of a decision", decision.decision_codes, decision.build_award_decision, is_list=True, label=decision.decision_label),
+        DocumentKind("to-trinh-dot-xuat", "Tờ trình đề nghị khen thưởng đột xuất, theo chuyên đề", "Submission of an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_request, is_list=True, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit, sources=recorded.position_reader_for_table(commendations, about="commendation")),
+        DocumentKind("quyet-dinh-dot-xuat", "Dự thảo quyết định khen thưởng đột xuất, theo chuyên đề", "Draft of a decision on an ad hoc or thematic commendation", commendation.proposal_codes, commendation.build_commendation_decision, label=commendation.proposal_label, alias=commendation.latest_proposal_of_unit),
     )
 }  # fmt: skip
 """The kinds of document by URL code, in the order of the year."""
 
 
 def build_document(
-    read: ReadSnapshot, boxes: BallotArchiveCache, kind: Kind, cycle: str, about: str
-) -> Paper | None:
+    read: ReadSnapshot, boxes: BallotArchiveCache, kind: DocumentKind, cycle: str, about: str
+) -> OfficialDocument | None:
     """Build a document of *cycle*, or return ``None`` if the log does not have its data yet."""
     facts = DocumentData(read, cycle, about, Formatter("vi", read, cycle), boxes)
     if about not in kind.subjects(facts):
@@ -110,7 +110,9 @@ def build_document(
     paper = kind.write(facts)
     if paper is None or kind.sources is None:
         return paper
-    note = recorded.recording_note(facts.as_on(paper.day), kind.sources(facts))
+    note = recorded.note_on_entries_recorded_from_paper(
+        facts.as_of_date(paper.day), kind.sources(facts)
+    )
     if note is None:
         return paper
     # The note follows the signatures, ahead of any annex.
@@ -118,7 +120,9 @@ def build_document(
     return replace(paper, blocks=(*body, note, *paper.blocks[len(body) :]))
 
 
-def subjects_of(read: ReadSnapshot, boxes: BallotArchiveCache, kind: Kind, cycle: str) -> list[str]:
+def list_document_subjects(
+    read: ReadSnapshot, boxes: BallotArchiveCache, kind: DocumentKind, cycle: str
+) -> list[str]:
     """Return the units, ballots or other subjects for which a cycle has a document of this kind."""
     return kind.subjects(
         DocumentData(read, cycle, subjects.YEAR, Formatter("vi", read, cycle), boxes)
@@ -127,7 +131,7 @@ def subjects_of(read: ReadSnapshot, boxes: BallotArchiveCache, kind: Kind, cycle
 
 def available_documents(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str
-) -> Iterator[tuple[Kind, list[str]]]:
+) -> Iterator[tuple[DocumentKind, list[str]]]:
     """
     Yield each kind of document that can be built for a cycle, with the units, ballots or other subjects it covers.
 

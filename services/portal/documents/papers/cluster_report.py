@@ -4,9 +4,17 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.documents.blocks import DOTS, Annex, Heading, Line, Subheading
-from services.portal.documents.papers.facts import format_date, list_with_lead, sentence
-from services.portal.documents.papers.figures import detail_table, figures_of, summary_table
+from services.portal.documents.blocks import DOTS, Annex, Heading, Paragraph, Subheading
+from services.portal.documents.papers.facts import (
+    end_with_full_stop,
+    format_date,
+    list_with_introduction,
+)
+from services.portal.documents.papers.figures import (
+    collect_reported_figures,
+    detail_table,
+    summary_table,
+)
 from services.portal.documents.papers.movement import (
     describe_commendations,
     describe_examples,
@@ -15,46 +23,46 @@ from services.portal.documents.papers.movement import (
 )
 from services.portal.documents.papers.scoring import ranking_table, tie_notes
 from services.reporting.projections import conferences
-from services.reporting.projections.inspections import inspections_of
-from services.reporting.projections.pledge_queries import movement_launch, pledge
-from services.reporting.projections.ranking import ranking
-from services.reporting.projections.score_queries import reports_of
+from services.reporting.projections.inspections import list_inspections
+from services.reporting.projections.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.score_queries import list_reports
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.portal.documents.blocks import Block, Paper
+    from services.portal.documents.blocks import Block, OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
 
 
-def cluster_report(facts: DocumentData) -> Paper:
+def build_cluster_report(facts: DocumentData) -> OfficialDocument:
     """Build the cluster's yearly report. Only the chair's own assessment is left blank."""
     submitted = conferences.cluster_report(facts.read, facts.cycle)
-    facts = facts.as_on(submitted["rx"] if submitted else None)
-    figures = figures_of(facts)
+    facts = facts.as_of_date(submitted["rx"] if submitted else None)
+    figures = collect_reported_figures(facts)
     details = [detail_table(facts, figure) for figure in figures if figure.values]
     annex: list[Block] = [
-        Annex("PHỤ LỤC", f"Số liệu của từng đơn vị năm {facts.year_named}", "Báo cáo"),
+        Annex("PHỤ LỤC", f"Số liệu của từng đơn vị năm {facts.year_label}", "Báo cáo"),
         *details,
     ]
-    subject = f"Tổng kết công tác thi đua, khen thưởng năm {facts.year_named}"
-    return facts.paper(
-        facts.own("Báo cáo tổng kết của Cụm"),
-        *facts.by_cluster("BC", "BÁO CÁO", subject, to=facts.authority_name),
-        Line(f"{facts.cluster} báo cáo kết quả công tác thi đua, khen thưởng năm {facts.year_named} như sau:"),
+    subject = f"Tổng kết công tác thi đua, khen thưởng năm {facts.year_label}"
+    return facts.assemble_document(
+        facts.apply_cluster_terms("Báo cáo tổng kết của Cụm"),
+        *facts.cluster_document_opening("BC", "BÁO CÁO", subject, to=facts.authority_name),
+        Paragraph(f"{facts.cluster_name} báo cáo kết quả công tác thi đua, khen thưởng năm {facts.year_label} như sau:"),
         Heading("I. Đặc điểm tình hình"),
         *_membership_lines(facts),
-        Line(f"Thuận lợi, khó khăn: {DOTS}"),
+        Paragraph(f"Thuận lợi, khó khăn: {DOTS}"),
         Heading("II. Kết quả thực hiện nhiệm vụ"),
         Subheading("1. Kết quả thực hiện các chỉ tiêu thi đua"),
-        *(summary_table(facts, figures) if figures else [Line(DOTS)]),
-        *([Line("Số liệu của từng đơn vị có trong Phụ lục kèm theo.")] if details else []),
+        *(summary_table(facts, figures) if figures else [Paragraph(DOTS)]),
+        *([Paragraph("Số liệu của từng đơn vị có trong Phụ lục kèm theo.")] if details else []),
         Subheading("2. Kết quả của từng đơn vị"),
         *_member_summaries(facts),
         Heading("III. Công tác thi đua, khen thưởng"),
         *list_or_blank("1. Tổ chức phong trào thi đua", _activity_sentences(facts)),
         *list_or_blank("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", _describe_all_units(facts, describe_examples)),
-        *list_with_lead(Line("3. Khen thưởng đột xuất, theo chuyên đề:"), _describe_all_units(facts, describe_commendations)),
+        *list_with_introduction(Paragraph("3. Khen thưởng đột xuất, theo chuyên đề:"), _describe_all_units(facts, describe_commendations)),
         Heading("IV. Kết quả chấm điểm, bình xét"),
         *_result_blocks(facts),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
@@ -62,36 +70,40 @@ def cluster_report(facts: DocumentData) -> Paper:
         Heading(f"VI. Phương hướng năm {facts.formatter.year(facts.year + 1)}"),
         *_next_year_section(facts),
         Heading("VII. Kiến nghị, đề xuất"),
-        Line(DOTS),
-        Line(f"{facts.cluster} trân trọng báo cáo {facts.authority_name}./."),
-        *facts.signed_by_chair("Như trên", facts.members),
+        Paragraph(DOTS),
+        Paragraph(f"{facts.cluster_name} trân trọng báo cáo {facts.authority_name}./."),
+        *facts.chair_signature_blocks("Như trên", facts.all_members_phrase),
         *(annex if details else []),
     )  # fmt: skip
 
 
-def _membership_lines(facts: DocumentData) -> list[Line]:
+def _membership_lines(facts: DocumentData) -> list[Paragraph]:
     offices = (("Cụm trưởng", facts.officers.chair), ("Cụm phó", facts.officers.deputy))
     officers = "; ".join(
-        f"{facts.own(office)} là {facts.unit(unit)}" for office, unit in offices if unit
+        f"{facts.apply_cluster_terms(office)} là {facts.unit_full_name(unit)}"
+        for office, unit in offices
+        if unit
     )
-    members = f"{facts.cluster} gồm {len(facts.units):02} đơn vị: {facts.names(facts.units)}."
-    return [Line(members), *([Line(f"{officers}.")] if officers else [])]
+    members = f"{facts.cluster_name} gồm {len(facts.units):02} đơn vị: {facts.join_unit_names(facts.units)}."
+    return [Paragraph(members), *([Paragraph(f"{officers}.")] if officers else [])]
 
 
-def _member_summaries(facts: DocumentData) -> list[Line]:
+def _member_summaries(facts: DocumentData) -> list[Paragraph]:
     reports = {
         report["unit"]: report
-        for report in reports_of(facts.read, facts.cycle)
+        for report in list_reports(facts.read, facts.cycle)
         if (report["kind"], report["state"]) == ("yearly", "submitted")
-        and facts.knows(report["rx"])
+        and facts.precedes_signing(report["rx"])
     }
     missing = [unit for unit in facts.units if unit not in reports]
     received = f"Có {len(reports)}/{len(reports) + len(missing)} đơn vị đã gửi báo cáo năm."
-    summaries = {unit: reports[unit]["summary"] for unit in facts.in_order(reports)}
+    summaries = {unit: reports[unit]["summary"] for unit in facts.sort_units_by_name(reports)}
     return [
-        Line(f"{received} Chưa gửi: {facts.names(missing)}." if missing else received),
+        Paragraph(
+            f"{received} Chưa gửi: {facts.join_unit_names(missing)}." if missing else received
+        ),
         *(
-            Line(sentence(text), f"{facts.short_name(unit)}:")
+            Paragraph(end_with_full_stop(text), f"{facts.short_name(unit)}:")
             for unit, text in summaries.items()
             if text
         ),
@@ -100,19 +112,19 @@ def _member_summaries(facts: DocumentData) -> list[Line]:
 
 def _activity_sentences(facts: DocumentData) -> tuple[str, ...]:
     lines = []
-    if launch := movement_launch(facts.read, facts.cycle):
+    if launch := find_campaign_launch(facts.read, facts.cycle):
         lines.append(f"Phát động phong trào thi đua với chủ đề “{launch['theme']}”")
-    if (agreed := pledge(facts.read, facts.cycle)) and agreed.signed:
-        signed = f"{len(agreed.signed)}/{len(agreed.members)}"
+    if (agreed := find_pledge(facts.read, facts.cycle)) and agreed.signed_units:
+        signed = f"{len(agreed.signed_units)}/{len(agreed.members)}"
         lines.append(f"Tổ chức ký kết giao ước thi đua, có {signed} đơn vị ký")
     lines += [
         f"Tổ chức hội nghị sơ kết {format_date(review['held_on'])} tại {review['place']}"
         for review in facts.read.rows(conferences.reviews, cycle=facts.cycle)
     ]
     lines += [
-        f"Kiểm tra phong trào thi đua tại {facts.names(inspection.inspected)} {format_date(inspection.held_on)}"
-        for inspection in inspections_of(facts.read, facts.cycle)
-        if facts.knows(inspection.held_on)
+        f"Kiểm tra phong trào thi đua tại {facts.join_unit_names(inspection.inspected)} {format_date(inspection.held_on)}"
+        for inspection in list_inspections(facts.read, facts.cycle)
+        if facts.precedes_signing(inspection.held_on)
     ]
     return tuple(lines)
 
@@ -128,26 +140,26 @@ def _describe_all_units(
 
 
 def _result_blocks(facts: DocumentData) -> list[Block]:
-    blocks: list[Block] = [Line(f"1. Xếp hạng: {DOTS}")]
+    blocks: list[Block] = [Paragraph(f"1. Xếp hạng: {DOTS}")]
     if facts.ranking is not None:
-        previous = ranking(facts.read, facts.other_year(-1))
+        previous = find_ranking(facts.read, facts.cycle_at_year_offset(-1))
         blocks = [
-            Line("1. Xếp hạng:"),
+            Paragraph("1. Xếp hạng:"),
             ranking_table(facts, facts.ranking, previous=previous),
             *tie_notes(facts, facts.ranking),
         ]
     proposals = tuple(
-        f"{facts.formatter.title(title)}: {facts.names(award.unit for award in facts.proposed if award.award == title)}"
-        for title in dict.fromkeys(award.award for award in facts.proposed)
+        f"{facts.formatter.title_or_office_name(title)}: {facts.join_unit_names(award.unit for award in facts.proposed_awards if award.award == title)}"
+        for title in dict.fromkeys(award.award for award in facts.proposed_awards)
     )
     return [*blocks, *list_or_blank("2. Đề nghị khen thưởng", proposals)]
 
 
 def _next_year_section(facts: DocumentData) -> list[Block]:
-    launch = movement_launch(facts.read, facts.other_year(1))
-    if launch is None or not facts.knows(launch["rx"]):
-        return [Line(DOTS)]
+    launch = find_campaign_launch(facts.read, facts.cycle_at_year_offset(1))
+    if launch is None or not facts.precedes_signing(launch["rx"]):
+        return [Paragraph(DOTS)]
     return [
-        Line(f"Tiếp tục tổ chức phong trào thi đua với chủ đề “{launch['theme']}”."),
-        *list_with_lead(Line("Nội dung trọng tâm:"), launch["contents"]),
+        Paragraph(f"Tiếp tục tổ chức phong trào thi đua với chủ đề “{launch['theme']}”."),
+        *list_with_introduction(Paragraph("Nội dung trọng tâm:"), launch["contents"]),
     ]

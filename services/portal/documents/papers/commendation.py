@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.portal.documents.blocks import PERSON, SHORT_BLANK, Line, Signature
-from services.portal.documents.papers.facts import paragraphs, sentence, signature_block
-from services.reporting.projections.commendations import commendations_of
+from services.portal.documents.blocks import PERSON, SHORT_BLANK, Paragraph, Signature
+from services.portal.documents.papers.facts import (
+    end_with_full_stop,
+    signature_block,
+    split_paragraphs,
+)
+from services.reporting.projections.commendations import list_commendations
 
 if TYPE_CHECKING:
-    from services.portal.documents.blocks import Paper
+    from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.commendations import Commendation
 
@@ -31,33 +35,33 @@ def latest_proposal_of_unit(facts: DocumentData) -> str | None:
 def proposal_label(facts: DocumentData, code: str) -> str:
     """Return the recipient and the proposing unit, which tell one proposal's documents from another's."""
     proposal = _active_proposals(facts)[code]
-    return f"{proposal.name_vi} ({facts.formatter.name(proposal.unit)}, {facts.formatter.day(proposal.rx)})"
+    return f"{proposal.name_vi} ({facts.formatter.name(proposal.unit)}, {facts.formatter.format_date(proposal.rx)})"
 
 
-def commendation_submission(facts: DocumentData) -> Paper:
+def build_commendation_request(facts: DocumentData) -> OfficialDocument:
     """Build a unit's request for one commendation, with the achievement."""
     proposal = _active_proposals(facts)[facts.about]
-    facts = facts.as_on(proposal.rx)
+    facts = facts.as_of_date(proposal.rx)
     authority, kind = facts.authority_name, _KINDS[proposal.kind]
-    return facts.paper(
+    return facts.assemble_document(
         f"Tờ trình đề nghị {kind}",
-        *facts.by_unit("TTr", "TỜ TRÌNH", f"Về việc đề nghị {kind}", to=authority, unit=proposal.unit),
-        Line(
-            f"{facts.unit(proposal.unit)} kính trình {authority} xem xét, tặng "
-            f"{facts.formatter.title(proposal.proposed)} cho {_recipient(proposal)}, đã có thành tích:"
+        *facts.unit_document_opening("TTr", "TỜ TRÌNH", f"Về việc đề nghị {kind}", to=authority, unit=proposal.unit),
+        Paragraph(
+            f"{facts.unit_full_name(proposal.unit)} kính trình {authority} xem xét, tặng "
+            f"{facts.formatter.title_or_office_name(proposal.proposed)} cho {_recipient_name(proposal)}, đã có thành tích:"
         ),
-        *paragraphs(sentence(proposal.achieved)),
-        Line(f"Kính trình {authority} xem xét, quyết định./."),
-        *signature_block(Signature((facts.head,)), recipients=("Như trên",)),
+        *split_paragraphs(end_with_full_stop(proposal.achieved)),
+        Paragraph(f"Kính trình {authority} xem xét, quyết định./."),
+        *signature_block(Signature((facts.unit_head_title,)), recipients=("Như trên",)),
     )  # fmt: skip
 
 
-def commendation_decision(facts: DocumentData) -> Paper:
+def build_commendation_decision(facts: DocumentData) -> OfficialDocument:
     """Build the draft decision on one commendation."""
     proposal = _active_proposals(facts)[facts.about]
-    facts = facts.as_on(proposal.decided_on or proposal.rx)
-    unit, kind = facts.unit(proposal.unit), _KINDS[proposal.kind]
-    award = facts.formatter.title(proposal.award or proposal.proposed)
+    facts = facts.as_of_date(proposal.decided_on or proposal.rx)
+    unit, kind = facts.unit_full_name(proposal.unit), _KINDS[proposal.kind]
+    award = facts.formatter.title_or_office_name(proposal.award or proposal.proposed)
     amount = SHORT_BLANK if proposal.reward is None else facts.formatter.number(proposal.reward)
     reward = (
         f"{award} không kèm theo tiền thưởng."
@@ -65,26 +69,26 @@ def commendation_decision(facts: DocumentData) -> Paper:
         else f"Tiền thưởng kèm theo là {amount} đồng, chi từ quỹ thi đua, khen thưởng theo quy định hiện hành."
     )
     recipient = "cá nhân" if proposal.who == "individual" else "tập thể"
-    return facts.paper(
+    return facts.assemble_document(
         f"Quyết định {kind}",
         *facts.decision_opening(f"Về việc {kind}", unit),
-        Line(f"Tặng {award} cho {_recipient(proposal)}, đã có thành tích:", "Điều 1."),
-        *paragraphs(sentence(proposal.achieved)),
-        Line(reward, "Điều 2."),
-        Line(
+        Paragraph(f"Tặng {award} cho {_recipient_name(proposal)}, đã có thành tích:", "Điều 1."),
+        *split_paragraphs(end_with_full_stop(proposal.achieved)),
+        Paragraph(reward, "Điều 2."),
+        Paragraph(
             f"Quyết định này có hiệu lực kể từ ngày ký. {unit} và {recipient} có tên tại Điều 1 "
             "chịu trách nhiệm thi hành Quyết định này./.",
             "Điều 3.",
         ),
-        *facts.signed_by_authority("Như Điều 3"),
+        *facts.authority_signature_blocks("Như Điều 3"),
     )
 
 
-def _recipient(proposal: Commendation) -> str:
+def _recipient_name(proposal: Commendation) -> str:
     """Name a commendation's recipient. A person's name is left blank, because the log has only the role."""
     return f"{PERSON}, {proposal.name_vi}" if proposal.who == "individual" else proposal.name_vi
 
 
 def _active_proposals(facts: DocumentData) -> dict[str, Commendation]:
-    proposals = reversed(commendations_of(facts.read, facts.cycle))
+    proposals = reversed(list_commendations(facts.read, facts.cycle))
     return {item.commendation: item for item in proposals if item.state in _ACTIVE_STATES}

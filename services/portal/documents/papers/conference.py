@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 from services.portal.documents.blocks import (
     DOTS,
     Column,
-    Line,
+    Paragraph,
     Signature,
     Signatures,
     Table,
@@ -16,51 +16,55 @@ from services.portal.documents.blocks import (
 from services.portal.documents.papers.facts import (
     format_date,
     format_time,
-    list_with_lead,
+    list_with_introduction,
 )
-from services.reporting.projections.conferences import conferences_of
+from services.reporting.projections.conferences import list_conferences
 
 if TYPE_CHECKING:
-    from services.portal.documents.blocks import Paper
+    from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.conferences import Conference
 
 
 def find_conference(facts: DocumentData) -> Conference | None:
     """Return the conference that a document is about."""
-    conferences = conferences_of(facts.read, facts.cycle)
+    conferences = list_conferences(facts.read, facts.cycle)
     return next((each for each in conferences if each.conference == facts.about), None)
 
 
-def invitation(facts: DocumentData) -> Paper | None:
+def build_conference_invitation(facts: DocumentData) -> OfficialDocument | None:
     """Build the chair's invitation to a conference."""
     conference = find_conference(facts)
     if conference is None or conference.starts is None:
         return None
-    facts = facts.as_on(conference.starts)
-    return facts.paper(
+    facts = facts.as_of_date(conference.starts)
+    return facts.assemble_document(
         "Giấy mời hội nghị",
-        *facts.by_cluster("GM", "GIẤY MỜI", f"Dự hội nghị của {facts.cluster}", to=DOTS)[:4],
-        Line(f"{facts.cluster} trân trọng kính mời: {DOTS}"),
-        Line(f"Tới dự: hội nghị của {facts.cluster}, năm {facts.year_named}."),
-        Line(f"Chủ trì: {facts.unit(facts.officers.chair) if facts.officers.chair else DOTS}."),
-        Line(f"Thời gian: {format_time(conference.starts)}."),
-        Line(f"Địa điểm: {conference.place or DOTS}."),
-        *list_with_lead(Line("Nội dung:"), conference.agenda),
-        Line(f"Liên hệ: {DOTS}"),
-        *facts.signed_by_chair("Như trên"),
+        *facts.cluster_document_opening(
+            "GM", "GIẤY MỜI", f"Dự hội nghị của {facts.cluster_name}", to=DOTS
+        )[:4],
+        Paragraph(f"{facts.cluster_name} trân trọng kính mời: {DOTS}"),
+        Paragraph(f"Tới dự: hội nghị của {facts.cluster_name}, năm {facts.year_label}."),
+        Paragraph(
+            f"Chủ trì: {facts.unit_full_name(facts.officers.chair) if facts.officers.chair else DOTS}."
+        ),
+        Paragraph(f"Thời gian: {format_time(conference.starts)}."),
+        Paragraph(f"Địa điểm: {conference.place or DOTS}."),
+        *list_with_introduction(Paragraph("Nội dung:"), conference.agenda),
+        Paragraph(f"Liên hệ: {DOTS}"),
+        *facts.chair_signature_blocks("Như trên"),
     )
 
 
 def _latest_conference_start(facts: DocumentData) -> str | None:
-    conferences = conferences_of(facts.read, facts.cycle)
+    conferences = list_conferences(facts.read, facts.cycle)
     return conferences[-1].starts if conferences else None
 
 
-def ballot_slip(facts: DocumentData) -> Paper | None:
+def build_ballot_paper(facts: DocumentData) -> OfficialDocument | None:
     """Build a printable ballot paper from the nominations for one title or office."""
-    facts = facts.as_on(_latest_conference_start(facts))
-    rules = facts.rulebook or facts.as_on(None).rulebook
+    facts = facts.as_of_date(_latest_conference_start(facts))
+    rules = facts.rulebook or facts.as_of_date(None).rulebook
     nominations = [
         nomination for nomination in facts.nominations if nomination["about"] == facts.about
     ]
@@ -68,7 +72,7 @@ def ballot_slip(facts: DocumentData) -> Paper | None:
         return None
     question = next((q for q in rules.rules.voting.questions if q.about == facts.about), None)
     year = facts.formatter.year(nominations[-1]["for_year"] or facts.year)
-    nominees = facts.in_order({nomination["nominee"] for nomination in nominations if nomination["for_year"] == nominations[-1]["for_year"]})  # fmt: skip
+    nominees = facts.sort_units_by_name({nomination["nominee"] for nomination in nominations if nomination["for_year"] == nominations[-1]["for_year"]})  # fmt: skip
     answered = question is None or question.form == "agree"
     if answered:
         columns: tuple[Column, ...] = (
@@ -88,12 +92,16 @@ def ballot_slip(facts: DocumentData) -> Paper | None:
         most = f"nhiều nhất {places} đơn vị" if places else "các đơn vị mình chọn"
         how = f"Đánh dấu × vào ô của {most}."
     boxes = ("☐",) * (len(columns) - 2)
-    rows = tuple((f"{at}", facts.unit(code), *boxes) for at, code in enumerate(nominees, 1))
-    return facts.paper(
+    rows = tuple(
+        (f"{at}", facts.unit_full_name(code), *boxes) for at, code in enumerate(nominees, 1)
+    )
+    return facts.assemble_document(
         f"Phiếu bầu {facts.about}",
-        Title("PHIẾU BẦU", f"{facts.formatter.title(facts.about)} năm {year}"),
-        Line(f"{facts.cluster}, hội nghị {format_date(_latest_conference_start(facts))}."),
+        Title("PHIẾU BẦU", f"{facts.formatter.title_or_office_name(facts.about)} năm {year}"),
+        Paragraph(
+            f"{facts.cluster_name}, hội nghị {format_date(_latest_conference_start(facts))}."
+        ),
         Table("Danh sách đề cử", columns, rows),
-        Line(f"Cách ghi phiếu: {how} Không ký tên, không viết gì khác lên phiếu."),
+        Paragraph(f"Cách ghi phiếu: {how} Không ký tên, không viết gì khác lên phiếu."),
         Signatures((Signature(("Ban kiểm phiếu",), 0, "(đóng dấu)"),)),
     )

@@ -9,23 +9,23 @@ from services.portal.documents.blocks import (
     PERSON,
     SHORT_BLANK,
     Block,
+    BulletList,
     CodeList,
     Column,
     Heading,
-    Items,
-    Line,
-    Paper,
+    OfficialDocument,
+    Paragraph,
     Signature,
     Table,
 )
-from services.portal.documents.counting_minutes import ballot_time, counting_minutes
+from services.portal.documents.counting_minutes import ballot_time, build_counting_minutes
 from services.portal.documents.papers.facts import (
-    absentees,
+    describe_absentees,
     format_date,
     format_time,
     signature_block,
 )
-from services.portal.rendering.conclusion import conclusion
+from services.portal.rendering.conclusion import describe_ballot_outcome
 from thidua.clock import parse_instant
 
 if TYPE_CHECKING:
@@ -44,16 +44,16 @@ _TEXT_WIDTH_MM: Final = 160
 """The text width between the margins, in millimetres."""
 
 
-def counting_minutes_paper(facts: DocumentData) -> Paper | None:
+def build_counting_minutes_document(facts: DocumentData) -> OfficialDocument | None:
     """Build the counting minutes of a counted or voided ballot."""
-    minutes = counting_minutes(facts.read, facts.boxes, facts.cycle, facts.about)
+    minutes = build_counting_minutes(facts.read, facts.boxes, facts.cycle, facts.about)
     if minutes is None:
         return None
     ballot = minutes.ballot
     source = f"mở bỏ phiếu ở mục {ballot.position}"
     if ballot.decided_at:
         source += f", kết quả ở mục {ballot.decided_at}"
-    return Paper(
+    return OfficialDocument(
         f"Biên bản kiểm phiếu {ballot.ballot}, {minutes.cycle}",
         parse_instant(ballot_time(ballot, minutes.conference)),
         (*_opening_blocks(facts, minutes), *_MinutesBody(minutes, facts.formatter).blocks),
@@ -63,11 +63,11 @@ def counting_minutes_paper(facts: DocumentData) -> Paper | None:
 
 def _opening_blocks(facts: DocumentData, minutes: CountingMinutes) -> tuple[Block, ...]:
     ballot = minutes.ballot
-    about = f"{_voting_procedure_name(minutes)}: {facts.formatter.title(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
+    about = f"{_voting_procedure_name(minutes)}: {facts.formatter.title_or_office_name(ballot.about)} năm {facts.formatter.year(ballot.for_year or facts.year)}"
     if ballot.round and ballot.round > 1:
         about += f", vòng {ballot.round}"
-    counted = facts.as_on(ballot.decided or ballot.closed or ballot.opened, minutes.rulebook)
-    return counted.by_cluster("BB", "BIÊN BẢN", about)
+    counted = facts.as_of_date(ballot.decided or ballot.closed or ballot.opened, minutes.rulebook)
+    return counted.cluster_document_opening("BB", "BIÊN BẢN", about)
 
 
 def _voting_procedure_name(minutes: CountingMinutes) -> str:
@@ -86,7 +86,7 @@ class _MinutesBody:
         self._add_results()
         self._add_conclusion()
         if minutes.secret is not None:
-            self._add_secret_box(minutes.secret)
+            self._add_secret_ballot_summary(minutes.secret)
         self._add_signatures()
 
     def _add_blocks(self, *blocks: Block) -> None:
@@ -106,15 +106,19 @@ class _MinutesBody:
             why = f" ({formatter.label('closed by', ballot.closed_by)})" if ballot.closed_by else ""
             closed = f" Kết thúc: {format_time(ballot.closed)}{why}."
         if ballot.recorded is None:
-            self._add_blocks(Line(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}"))
+            self._add_blocks(
+                Paragraph(f"1. Bắt đầu bỏ phiếu: {format_time(ballot.opened)}.{closed}")
+            )
         else:
             self._add_blocks(
-                Line(
+                Paragraph(
                     f"1. Tại hội nghị bắt đầu lúc {format_time(ballot_time(self.minutes.ballot, conference))}."
                 )
             )
         if conference is None:
-            self._add_blocks(Line(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {PERSON}."))
+            self._add_blocks(
+                Paragraph(f"2. Lấy ý kiến các thành viên, không họp. Chủ trì: {PERSON}.")
+            )
         else:
             presiding = self._unit_name(conference.presiding) if conference.presiding else DOTS
             sentence = f"2. Hội nghị tại {conference.place or DOTS}, chủ trì: {PERSON}, {presiding}"
@@ -129,30 +133,32 @@ class _MinutesBody:
                 if codes
             ]
             counted.append(
-                f"{absentees(conference.absent, self._join_unit_names(conference.absent))}."
+                f"{describe_absentees(conference.absent, self._join_unit_names(conference.absent))}."
             )
             known = conference.present or conference.remote or conference.absent
-            self._add_blocks(Line(" ".join([f"{sentence}.", *(counted if known else [])])))
-        self._add_counters()
+            self._add_blocks(Paragraph(" ".join([f"{sentence}.", *(counted if known else [])])))
+        self._add_vote_counters()
 
-    def _add_counters(self) -> None:
+    def _add_vote_counters(self) -> None:
         secret = self.minutes.secret
         if self.ballot.mode == "paper":
             blank = (f"{PERSON}, {DOTS}, Trưởng ban", f"{PERSON}, {DOTS}")
             named = tuple(
                 f"{PERSON}, {self._describe_board_member(each['member'])}" for each in self.board
             )
-            self._add_blocks(Line(f"3. Ban kiểm phiếu gồm {len(self.board) or SHORT_BLANK} người:"))
-            self._add_blocks(Items(named or blank))
+            self._add_blocks(
+                Paragraph(f"3. Ban kiểm phiếu gồm {len(self.board) or SHORT_BLANK} người:")
+            )
+            self._add_blocks(BulletList(named or blank))
         elif secret is not None:
             self._add_blocks(
-                Line("3. Người giữ khóa kiểm phiếu (phiếu kín không qua ban kiểm phiếu):")
+                Paragraph("3. Người giữ khóa kiểm phiếu (phiếu kín không qua ban kiểm phiếu):")
             )
             self._add_blocks(
-                Items(tuple(self._describe_trustee(holder) for holder in secret.holders))
+                BulletList(tuple(self._describe_trustee(holder) for holder in secret.holders))
             )
         else:
-            self._add_blocks(Line(f"3. Thư ký: {PERSON}."))
+            self._add_blocks(Paragraph(f"3. Thư ký: {PERSON}."))
 
     def _describe_board_member(self, code: str, name_of: Callable[[str], str] | None = None) -> str:
         """Describe a counting board member by role and unit, numbered if the unit sent several."""
@@ -168,7 +174,7 @@ class _MinutesBody:
         office = "Trưởng ban" if member["head"] else "Ủy viên"
         return f"{office}{number}, {(name_of or self._unit_name)(member['unit'])}"
 
-    def _members(self, codes: Iterable[str] | None) -> str:
+    def _describe_board_members(self, codes: Iterable[str] | None) -> str:
         return (
             "; ".join(
                 self._describe_board_member(code, self.formatter.name) for code in codes or ()
@@ -201,42 +207,44 @@ class _MinutesBody:
         )
         self._add_blocks(
             Heading("II. Nội dung bỏ phiếu"),
-            Line(
-                f"1. {formatter.title(ballot.about)}, hình thức: {method}{after}. "
+            Paragraph(
+                f"1. {formatter.title_or_office_name(ballot.about)}, hình thức: {method}{after}. "
                 f"Danh sách: {self._join_unit_names(ballot.nominees)}."
             ),
-            Line(f"2. {' '.join(lines) or f'Danh sách có quyền bỏ phiếu: {DOTS}.'}"),
+            Paragraph(f"2. {' '.join(lines) or f'Danh sách có quyền bỏ phiếu: {DOTS}.'}"),
         )
         if ballot.needed is not None:
             rules = self.minutes.rulebook
             by = f" ({self.formatter.terms.say('quy chế của Cụm')}, bản {rules})" if rules else ""
-            self._add_blocks(Line(f"3. {formatter.threshold(ballot)}{by}."))
+            self._add_blocks(Paragraph(f"3. {formatter.describe_vote_threshold(ballot)}{by}."))
 
     def _add_results(self) -> None:
         ballot = self.ballot
         self._add_blocks(Heading(f"III. Kết quả {_voting_procedure_name(self.minutes).lower()}"))
         if ballot.valid is None:
-            self._add_blocks(Line("Không có kết quả."))
+            self._add_blocks(Paragraph("Không có kết quả."))
         else:
             self._add_blocks(
-                Items(self._ballot_figure_lines(ballot.valid)),
+                BulletList(self._ballot_figure_lines(ballot.valid)),
                 self._nominee_table(self.minutes.lines),
             )
         if ballot.recorded is not None and ballot.recorded.method == "paper":
             cited = f": {ballot.recorded.record}" if ballot.recorded.record else ""
-            self._add_blocks(Line(f"Số liệu ghi theo biên bản kiểm phiếu đã ký{cited}."))
+            self._add_blocks(Paragraph(f"Số liệu ghi theo biên bản kiểm phiếu đã ký{cited}."))
         if self.minutes.counts:
             self._add_blocks(self._count_table())
         if by_hand := self.minutes.by_hand:
             units = f"{len(by_hand)} đơn vị: {self._join_unit_names(by_hand)}"
-            self._add_blocks(Line(f"Biểu quyết bằng hình thức giơ tay, do thư ký ghi, có {units}."))
+            self._add_blocks(
+                Paragraph(f"Biểu quyết bằng hình thức giơ tay, do thư ký ghi, có {units}.")
+            )
         if self.minutes.written:
             lines = [
                 self._unit_name(each.unit) + ("" if each.counted else " (đến muộn, không tính)")
                 for each in self.minutes.written
             ]
             self._add_blocks(
-                Line(f"Ý kiến bằng văn bản (có ký tên, nên không kín): {'; '.join(lines)}.")
+                Paragraph(f"Ý kiến bằng văn bản (có ký tên, nên không kín): {'; '.join(lines)}.")
             )
 
     def _ballot_figure_lines(self, valid: int) -> tuple[str, ...]:
@@ -304,10 +312,10 @@ class _MinutesBody:
             rows.append(
                 (
                     f"{count['count']}{again}",
-                    self._members(count["counters"]),
+                    self._describe_board_members(count["counters"]),
                     self.formatter.number(count["returned"]),
                     self.formatter.number(count["valid"]),
-                    self._members(count["signed_by"]),
+                    self._describe_board_members(count["signed_by"]),
                     "; ".join(unsigned) or "–",
                 )
             )
@@ -319,13 +327,15 @@ class _MinutesBody:
         if ballot.state == "void":
             why = ballot.void_reason or DOTS
             how = "cơ quan chủ trì đã hủy" if ballot.annulled else "đã hủy"
-            self._add_blocks(Line(f"Cuộc bỏ phiếu không có kết quả ({how}): {why}."))
+            self._add_blocks(Paragraph(f"Cuộc bỏ phiếu không có kết quả ({how}): {why}."))
             return
-        self._add_blocks(Line(conclusion(ballot, self.formatter, self._unit_name)))
+        self._add_blocks(
+            Paragraph(describe_ballot_outcome(ballot, self.formatter, self._unit_name))
+        )
         if ballot.tie is not None and ballot.tie.reason:
-            self._add_blocks(Line(f"Cách quyết định: {ballot.tie.reason}."))
+            self._add_blocks(Paragraph(f"Cách quyết định: {ballot.tie.reason}."))
 
-    def _add_secret_box(self, secret: SecretBox) -> None:
+    def _add_secret_ballot_summary(self, secret: SecretBox) -> None:
         self._add_blocks(
             Heading("V. Hòm phiếu kín"), CodeList("Mã băm nội dung phiếu:", (secret.fingerprint,))
         )
@@ -340,7 +350,7 @@ class _MinutesBody:
         self._add_blocks(CodeList(label, tuple(secret.trackers)))
         if secret.checked and secret.checked.of:
             self._add_blocks(
-                Line(
+                Paragraph(
                     "Phiếu được tính mà chính đơn vị bỏ phiếu đã ký xác nhận là tìm thấy trong hòm: "
                     f"{secret.checked.checked}/{secret.checked.of}."
                 )
@@ -348,7 +358,7 @@ class _MinutesBody:
 
     def _add_signatures(self) -> None:
         self._add_blocks(
-            Line(
+            Paragraph(
                 f"Biên bản được lập xong lúc {SHORT_BLANK} giờ {SHORT_BLANK} phút, {format_date(None)}, "
                 f"thành {SHORT_BLANK} bản, đã đọc lại cho những người có tên trên cùng nghe và ký."
             )

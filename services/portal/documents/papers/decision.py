@@ -5,12 +5,12 @@ from __future__ import annotations
 import sys
 from typing import TYPE_CHECKING
 
-from services.portal.documents.blocks import SHORT_BLANK, Annex, Column, Line, Table
-from services.portal.documents.papers.facts import list_with_lead
-from services.reporting.projections.rules import conferring_bodies
+from services.portal.documents.blocks import SHORT_BLANK, Annex, Column, Paragraph, Table
+from services.portal.documents.papers.facts import list_with_introduction
+from services.reporting.projections.rules import awarding_bodies_by_title
 
 if TYPE_CHECKING:
-    from services.portal.documents.blocks import Paper
+    from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.awards import Award
 
@@ -23,7 +23,7 @@ def decision_codes(facts: DocumentData) -> list[str]:
 def decision_label(facts: DocumentData, code: str) -> str:
     """Return the title that a decision confers, with its number or the fact that it is still open."""
     award = _awards_by_decision(facts)[code][0]
-    return f"{facts.formatter.title(award.award)} ({award.decision or facts.formatter.t('chưa quyết định', 'not decided yet')})"
+    return f"{facts.formatter.title_or_office_name(award.award)} ({award.decision or facts.formatter.t('chưa quyết định', 'not decided yet')})"
 
 
 def _awards_by_decision(facts: DocumentData) -> dict[str, list[Award]]:
@@ -40,14 +40,14 @@ def _awards_by_decision(facts: DocumentData) -> dict[str, list[Award]]:
     }
 
 
-def award_decision(facts: DocumentData) -> Paper:
+def build_award_decision(facts: DocumentData) -> OfficialDocument:
     """Build a draft decision on one title, with the recipients and their rewards in an annex."""
     awards = _awards_by_decision(facts)[facts.about]
     code = awards[0].award
-    facts = facts.as_on(awards[0].decided_on or awards[-1].proposed)
+    facts = facts.as_of_date(awards[0].decided_on or awards[-1].proposed)
     title, issuer = (
-        facts.formatter.title(code),
-        conferring_bodies(facts.read, facts.cycle).get(code),
+        facts.formatter.title_or_office_name(code),
+        awarding_bodies_by_title(facts.read, facts.cycle).get(code),
     )
     titles = facts.regulation.titles if facts.regulation else ()
     is_paid = not any(item.code == code and not item.multiple for item in titles)
@@ -57,33 +57,38 @@ def award_decision(facts: DocumentData) -> Paper:
         else f"{title} không kèm theo tiền thưởng."
     )
     proposer = (
-        facts.authority_name if issuer else f"{facts.cluster} và Hội đồng Thi đua - Khen thưởng"
+        facts.authority_name
+        if issuer
+        else f"{facts.cluster_name} và Hội đồng Thi đua - Khen thưởng"
     )
     ended = (
         f"{facts.short_name(award.unit)}: {facts.formatter.label('award state', award.state)} ({award.ended_by})"
         for award in awards
         if award.ended_by
     )
-    return facts.paper(
+    return facts.assemble_document(
         f"Quyết định tặng {title}",
-        *facts.decision_opening(f"Về việc tặng {title} năm {facts.year_named}", proposer, issuer),
-        Line(
-            f"Tặng {title} cho {len(awards):02} tập thể thuộc {facts.cluster} (có danh sách kèm theo), "
-            f"đã có thành tích xuất sắc trong phong trào thi đua năm {facts.year_named}.",
+        *facts.decision_opening(f"Về việc tặng {title} năm {facts.year_label}", proposer, issuer),
+        Paragraph(
+            f"Tặng {title} cho {len(awards):02} tập thể thuộc {facts.cluster_name} (có danh sách kèm theo), "
+            f"đã có thành tích xuất sắc trong phong trào thi đua năm {facts.year_label}.",
             "Điều 1.",
         ),
-        Line(reward, "Điều 2."),
-        Line(
+        Paragraph(reward, "Điều 2."),
+        Paragraph(
             "Quyết định này có hiệu lực kể từ ngày ký. Thủ trưởng các đơn vị có liên quan và các tập thể "
             "có tên tại Điều 1 chịu trách nhiệm thi hành Quyết định này./.",
             "Điều 3.",
         ),
-        *facts.signed_by_authority(
-            "Như Điều 3", *([facts.authority_name] if issuer else []), facts.cluster, issuer=issuer
+        *facts.authority_signature_blocks(
+            "Như Điều 3",
+            *([facts.authority_name] if issuer else []),
+            facts.cluster_name,
+            issuer=issuer,
         ),
-        Annex("DANH SÁCH", f"Các tập thể được tặng {title} năm {facts.year_named}", "Quyết định"),
+        Annex("DANH SÁCH", f"Các tập thể được tặng {title} năm {facts.year_label}", "Quyết định"),
         _recipient_table(facts, awards),
-        *list_with_lead(Line("Thay đổi sau ngày ký:"), ended),
+        *list_with_introduction(Paragraph("Thay đổi sau ngày ký:"), ended),
     )
 
 
@@ -92,7 +97,7 @@ def _recipient_table(facts: DocumentData, awards: list[Award]) -> Table:
     rows = [
         (
             f"{number}",
-            facts.unit(award.unit),
+            facts.unit_full_name(award.unit),
             SHORT_BLANK if award.reward is None else facts.formatter.number(award.reward),
         )
         for number, award in enumerate(awards, 1)

@@ -12,30 +12,30 @@ from services.portal.documents.blocks import (
     SHORT_BLANK,
     Addressees,
     Block,
+    BulletList,
+    DraftingInstruction,
     Heading,
-    Items,
     LegalBases,
     Letterhead,
-    Line,
-    Notice,
-    Paper,
+    OfficialDocument,
+    Paragraph,
     Signature,
     Signatures,
     Title,
     place_and_date,
 )
-from services.portal.documents.papers.signers import head_of
+from services.portal.documents.papers.signers import signer_title_for_organisation
 from services.reporting.name_order import name_key
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.ballot_queries import nominations_of
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.ballot_queries import list_nominations
 from services.reporting.projections.conferences import cluster_report
 from services.reporting.projections.cycles import steps
 from services.reporting.projections.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.letterheads import letterhead
-from services.reporting.projections.ranking import Ranking, ranking, rankings
-from services.reporting.projections.rules import cycle_regulation, rulebook, rulebooks
+from services.reporting.projections.ranking import Ranking, find_ranking, rankings
+from services.reporting.projections.rules import cycle_regulation, find_rulebook, rulebooks
 from services.reporting.projections.timeline import last_arrival_time
-from services.reporting.projections.unit_queries import members, names
+from services.reporting.projections.unit_queries import get_name_lookup, list_cluster_members
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
 from thidua.contracts.base import next_year
 from thidua.text import document_date
@@ -49,12 +49,14 @@ if TYPE_CHECKING:
     from services.reporting.projections.awards import Award
     from services.reporting.projections.pledge_queries import PledgeTarget
     from services.reporting.projections.rules import Rulebook
-    from services.reporting.projections.unit_queries import Names
+    from services.reporting.projections.unit_queries import UnitNameLookup
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import units as u
 
-_DRAFT_NOTICE: Final = Notice("BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này.")
+_DRAFT_NOTICE: Final = DraftingInstruction(
+    "BẢN NHÁP, chưa có giá trị: điền các chỗ chấm, ký, rồi xóa dòng này."
+)
 _LEGAL_DOCUMENT_TYPES: Final = {
     "CT": "Chỉ thị",
     "HD": "Hướng dẫn",
@@ -75,7 +77,7 @@ class DocumentData:
     The field ``about`` names the document's subject: a unit, a ballot, a title or the whole year. The field
     ``formatter`` formats values in Vietnamese.
 
-    A document shows what was true when it was signed, so a builder first calls :meth:`as_on` with the date of
+    A document shows what was true when it was signed, so a builder first calls :meth:`as_of_date` with the date of
     the act that the document records.
     """
 
@@ -87,7 +89,7 @@ class DocumentData:
     signed_on: date | None = None
     rulebook_version: int | None = None
 
-    def as_on(self, moment: date | str | None, rulebook: int | None = None) -> DocumentData:
+    def as_of_date(self, moment: date | str | None, rulebook: int | None = None) -> DocumentData:
         """
         Return the data with the names, members, officers, targets and rulebook of a date or timestamp.
 
@@ -97,20 +99,20 @@ class DocumentData:
             self, signed_on=to_day(moment) if moment else None, rulebook_version=rulebook
         )
 
-    def knows(self, moment: date | str | None) -> bool:
+    def precedes_signing(self, moment: date | str | None) -> bool:
         """Return whether something that is dated *moment* had happened when the document was signed."""
         return moment is not None and (self.signed_on is None or to_day(moment) <= self.signed_on)
 
     @cached_property
-    def day(self) -> date:
+    def document_date(self) -> date:
         """The date that the document describes: its signing date, or else today, but within the cycle's year."""
-        return self.signed_on or self._within_year(local_day(self.now))
+        return self.signed_on or self._clamp_to_cycle_year(local_day(self.latest_entry_time))
 
-    def _within_year(self, day: date) -> date:
+    def _clamp_to_cycle_year(self, day: date) -> date:
         terms = self.formatter.terms
         return min(max(day, date(self.year, terms.first_month, 1)), terms.last_day(self.year))
 
-    def other_year(self, offset: int) -> str:
+    def cycle_at_year_offset(self, offset: int) -> str:
         """Return the same cluster's cycle *offset* years later."""
         return next_year(self.cycle, self.year + offset)
 
@@ -125,7 +127,7 @@ class DocumentData:
         return self.formatter.full_name(self.authority)
 
     @cached_property
-    def cluster(self) -> str:
+    def cluster_name(self) -> str:
         """The cluster's name."""
         return self.formatter.full_name(self.cycle.rpartition("/")[0])
 
@@ -135,11 +137,11 @@ class DocumentData:
         return int(self.cycle.split("/")[2])
 
     @cached_property
-    def year_named(self) -> str:
+    def year_label(self) -> str:
         """The cycle's year as printed after the word *năm* (year): a calendar year or a school year."""
         return self.formatter.year(self.year)
 
-    def own(self, ours: str) -> str:
+    def apply_cluster_terms(self, ours: str) -> str:
         """
         Replace the standard terms in built-in Vietnamese text with the cluster's own terms.
 
@@ -148,17 +150,17 @@ class DocumentData:
         return self.formatter.terms.say(ours)
 
     @cached_property
-    def members(self) -> str:
+    def all_members_phrase(self) -> str:
         """The phrase that stands for all member units in a document's list of recipients."""
-        return self.own("Các đơn vị trong Cụm")
+        return self.apply_cluster_terms("Các đơn vị trong Cụm")
 
     @cached_property
-    def head(self) -> str:
+    def unit_head_title(self) -> str:
         """The job title of the person who signs for a member unit."""
         return self.formatter.terms.head
 
     @cached_property
-    def now(self) -> datetime:
+    def latest_entry_time(self) -> datetime:
         """The time at which the latest log entry was received."""
         return last_arrival_time(self.read) or start_of_local_day(date(self.year, 1, 1))
 
@@ -171,90 +173,103 @@ class DocumentData:
     def rulebook(self) -> Rulebook | None:
         """The version of the cluster's rulebook that applies to the document."""
         if self.rulebook_version is not None:
-            return rulebook(self.read, self.cycle, self.rulebook_version)
+            return find_rulebook(self.read, self.cycle, self.rulebook_version)
         versions = reversed(self.read.rows(rulebooks, cycle=self.cycle))
-        adopted = (rulebook(self.read, self.cycle, row["version"]) for row in versions)
-        return next((book for book in adopted if book and self.knows(book.rules.adopted_on)), None)
+        adopted = (find_rulebook(self.read, self.cycle, row["version"]) for row in versions)
+        return next(
+            (book for book in adopted if book and self.precedes_signing(book.rules.adopted_on)),
+            None,
+        )
 
     @cached_property
     def officers(self) -> ActingOfficers:
         """The cluster's chair and deputy on the document's date."""
-        officers = acting_officers(self.read, self.cycle, self.day)
+        officers = acting_officers(self.read, self.cycle, self.document_date)
         # The first chair of a year that was entered afterwards may be dated later than its documents.
         return officers if officers.chair else acting_officers(self.read, self.cycle)
 
     @cached_property
     def units(self) -> list[str]:
         """The cluster's members on the document's date, or on the nearest day of the year, sorted by name."""
-        day = self._within_year(self.day)
-        return self.in_order(members(self.read, self.authority, self.cycle.split("/")[1], day))
+        day = self._clamp_to_cycle_year(self.document_date)
+        return self.sort_units_by_name(
+            list_cluster_members(self.read, self.authority, self.cycle.split("/")[1], day)
+        )
 
     @cached_property
     def ranking(self) -> Ranking | None:
         """The ranking that the cluster reported, or else the latest that it approved, or else the latest."""
         if report := cluster_report(self.read, self.cycle):
-            return ranking(self.read, self.cycle, report["ranking"])
+            return find_ranking(self.read, self.cycle, report["ranking"])
         rows = self.read.rows(rankings, cycle=self.cycle)
         approved = max((row["version"] for row in rows if row["approved"]), default=None)
-        return ranking(self.read, self.cycle, approved)
+        return find_ranking(self.read, self.cycle, approved)
 
     @cached_property
     def awards(self) -> list[Award]:
         """The cycle's award proposals and decisions."""
-        return awards_of(self.read, self.cycle).rows
+        return read_awards(self.read, self.cycle).rows
 
     @cached_property
-    def proposed(self) -> list[Award]:
+    def proposed_awards(self) -> list[Award]:
         """The awards that the cluster itself proposed."""
         return [award for award in self.awards if award.order is not None]
 
     @cached_property
     def nominations(self) -> list[dict[str, Any]]:
         """The cycle's nominations for titles and offices."""
-        return nominations_of(self.read, self.cycle)
+        return list_nominations(self.read, self.cycle)
 
     @cached_property
-    def _display_names(self) -> Names:
-        return names(self.read)
+    def _display_names(self) -> UnitNameLookup:
+        return get_name_lookup(self.read)
 
-    def unit(self, code: str) -> str:
+    def unit_full_name(self, code: str) -> str:
         """Return a unit's full name on the document's date."""
-        return self._display_names.full(code, self.day)
+        return self._display_names.full_name(code, self.document_date)
 
     def short_name(self, code: str) -> str:
         """Return a unit's short name on the document's date."""
-        return self._display_names.short(code, self.day)
+        return self._display_names.short_name(code, self.document_date)
 
-    def in_order(self, codes: Iterable[str]) -> list[str]:
+    def sort_units_by_name(self, codes: Iterable[str]) -> list[str]:
         """Return the codes of units, sorted by their short names on the document's date."""
         return sorted(codes, key=lambda code: (name_key(self.short_name(code)), code))
 
-    def names(self, codes: Iterable[str]) -> str:
+    def join_unit_names(self, codes: Iterable[str]) -> str:
         """Return the short names of units, separated by commas."""
         return ", ".join(map(self.short_name, codes))
 
-    def target(self, target: PledgeTarget) -> str:
+    def format_target(self, target: PledgeTarget) -> str:
         """Format a pledge target as it was on the document's date."""
-        return self.formatter.target(target.sense, self.target_value(target), target.measure)
+        return self.formatter.format_pledge_target(
+            target.sense, self.target_value(target), target.measure
+        )
 
     def target_value(self, target: PledgeTarget) -> str:
         """Return the value of a pledge target on the document's date."""
-        revised = [revision["value"] for revision in target.revisions if self.knows(revision["rx"])]
+        revised = [
+            revision["value"]
+            for revision in target.revisions
+            if self.precedes_signing(revision["rx"])
+        ]
         return str(revised[-1]) if revised else target.first_value
 
-    def step(self, unit: str, step: str) -> Row | None:
+    def find_completed_step(self, unit: str, step: str) -> Row | None:
         """Return the record that a unit completed a step of the year, such as its registration, or ``None``."""
         return self.read.first(steps, cycle=self.cycle, unit=unit, step=step)
 
-    def paper(self, title: str, *blocks: Block, source: str = "") -> Paper:
+    def assemble_document(self, title: str, *blocks: Block, source: str = "") -> OfficialDocument:
         """
         Assemble a document from its parts, such as headings, paragraphs and tables.
 
         The document's creation time is the time of the latest log entry.
         """
-        return Paper(f"{title}, {self.cycle}", self.now, blocks, source, self.signed_on)
+        return OfficialDocument(
+            f"{title}, {self.cycle}", self.latest_entry_time, blocks, source, self.signed_on
+        )
 
-    def by_cluster(
+    def cluster_document_opening(
         self, sign: str, kind: str, subject: str, *, to: str | None = None, dated: bool = False
     ) -> tuple[Block, ...]:
         """
@@ -266,10 +281,10 @@ class DocumentData:
         place = place_and_date(
             letterhead(self.read, self.officers.chair).place, self.signed_on if dated else None
         )
-        head = Letterhead(self.authority_name, self.cluster, number, place=place)
+        head = Letterhead(self.authority_name, self.cluster_name, number, place=place)
         return self._opening_blocks(head, kind, subject, to)
 
-    def by_unit(
+    def unit_document_opening(
         self, sign: str, kind: str, subject: str, *, to: str | None = None, unit: str | None = None
     ) -> tuple[Block, ...]:
         """
@@ -283,13 +298,15 @@ class DocumentData:
             details.parent or SHORT_BLANK * 5,
             f"Số: {SHORT_BLANK}/{sign}-{details.symbol or SHORT_BLANK}",
         )
-        head = Letterhead(parent, self.unit(unit), number, place=place_and_date(details.place))
+        head = Letterhead(
+            parent, self.unit_full_name(unit), number, place=place_and_date(details.place)
+        )
         return self._opening_blocks(head, kind, subject, to)
 
-    def by_authority(self, sign: str, kind: str, subject: str) -> tuple[Block, ...]:
+    def authority_document_opening(self, sign: str, kind: str, subject: str) -> tuple[Block, ...]:
         """Return the letterhead, title and legal bases that start a document issued by the authority."""
         head = Letterhead("", self.authority_name, f"Số: {SHORT_BLANK}/{sign}-{SHORT_BLANK}")
-        return head, _DRAFT_NOTICE, Title(kind, subject), LegalBases(self._authority_bases)
+        return head, _DRAFT_NOTICE, Title(kind, subject), LegalBases(self._authority_legal_bases)
 
     def decision_opening(
         self, subject: str, proposer: str, issuer: str | None = None
@@ -302,21 +319,25 @@ class DocumentData:
             Letterhead("", issuer, number),
             _DRAFT_NOTICE,
             Title("QUYẾT ĐỊNH", subject),
-            Heading(head_of(issuer).in_full.upper(), centred=True),
-            LegalBases((powers, "Luật Thi đua, khen thưởng", *self._authority_bases), proposer),
+            Heading(signer_title_for_organisation(issuer).in_full.upper(), centred=True),
+            LegalBases(
+                (powers, "Luật Thi đua, khen thưởng", *self._authority_legal_bases), proposer
+            ),
             Heading("QUYẾT ĐỊNH:", centred=True),
         )
 
     @cached_property
-    def _authority_bases(self) -> tuple[str, ...]:
-        return (expand_reference(self.regulation.basis) if self.regulation else DOTS,)
+    def _authority_legal_bases(self) -> tuple[str, ...]:
+        return (expand_legal_reference(self.regulation.basis) if self.regulation else DOTS,)
 
-    def signed_by_authority(self, *recipients: str, issuer: str | None = None) -> tuple[Block, ...]:
+    def authority_signature_blocks(
+        self, *recipients: str, issuer: str | None = None
+    ) -> tuple[Block, ...]:
         """Return the signature area of a document that the head of the authority, or of *issuer*, signs."""
-        title = head_of(issuer or self.authority_name).title
+        title = signer_title_for_organisation(issuer or self.authority_name).title
         return signature_block(Signature((title,)), recipients=recipients)
 
-    def letter(self, about: str, to: str) -> tuple[Block, ...]:
+    def letter_opening(self, about: str, to: str) -> tuple[Block, ...]:
         """Return the letterhead and addressee that start a letter from the authority."""
         number = f"Số: {SHORT_BLANK}/{SHORT_BLANK}-{SHORT_BLANK}"
         return (
@@ -331,21 +352,21 @@ class DocumentData:
         blocks: list[Block] = [head, _DRAFT_NOTICE, Title(kind, subject)]
         if to is not None:
             blocks.append(Addressees((to,)))
-        if self.bases:
-            blocks.append(LegalBases(self.bases))
+        if self.legal_bases:
+            blocks.append(LegalBases(self.legal_bases))
         return tuple(blocks)
 
     @cached_property
-    def bases(self) -> tuple[str, ...]:
+    def legal_bases(self) -> tuple[str, ...]:
         """The legal bases of the year: the regulation and the rulebook."""
         sources = (self.regulation, self.rulebook and self.rulebook.rules)
-        return tuple(expand_reference(each.basis) for each in sources if each)
+        return tuple(expand_legal_reference(each.basis) for each in sources if each)
 
-    def signed_by_chair(self, *recipients: str) -> tuple[Block, ...]:
+    def chair_signature_blocks(self, *recipients: str) -> tuple[Block, ...]:
         """Return the signature area of a document that the chair signs for the cluster."""
         chair = self.officers.chair
-        ours = map(self.own, ("TM. Cụm thi đua", "Cụm trưởng"))
-        roles = (*ours, *([self.unit(chair)] if chair else []))
+        ours = map(self.apply_cluster_terms, ("TM. Cụm thi đua", "Cụm trưởng"))
+        roles = (*ours, *([self.unit_full_name(chair)] if chair else []))
         return signature_block(Signature(roles), recipients=recipients)
 
 
@@ -355,25 +376,25 @@ def signature_block(*places: Signature, recipients: Iterable[str] = ()) -> tuple
     return (Signatures(places, (*lines, f"- Lưu: VT, {SHORT_BLANK}.")),)
 
 
-def list_with_lead(lead: Line | Heading, texts: Iterable[str]) -> tuple[Block, ...]:
+def list_with_introduction(lead: Paragraph | Heading, texts: Iterable[str]) -> tuple[Block, ...]:
     """Return an introductory line and a list of items for a document, or nothing if there are no items."""
     items = tuple(texts)
-    return (lead, Items(items)) if items else ()
+    return (lead, BulletList(items)) if items else ()
 
 
-def paragraphs(written: str | None) -> tuple[Line, ...]:
+def split_paragraphs(written: str | None) -> tuple[Paragraph, ...]:
     """Split user-entered text into paragraphs. If there is no text, return a blank to fill in by hand."""
     lines = (line.strip() for line in (written or "").splitlines())
-    return tuple(Line(line) for line in lines if line) or (Line(DOTS),)
+    return tuple(Paragraph(line) for line in lines if line) or (Paragraph(DOTS),)
 
 
-def sentence(text: str) -> str:
+def end_with_full_stop(text: str) -> str:
     """Add a full stop unless the text already ends a sentence."""
     text = text.rstrip()
     return text if text.endswith((".", "!", "?", "…")) else f"{text}."
 
 
-def expand_reference(basis: str) -> str:
+def expand_legal_reference(basis: str) -> str:
     """Expand the document type in a legal reference, such as ``TT 07/2019`` to ``Thông tư số 07/2019``."""
     kind, _, number = basis.partition(" ")
     return (
@@ -383,7 +404,7 @@ def expand_reference(basis: str) -> str:
     )
 
 
-def absentees(units: Iterable[str], named: str) -> str:
+def describe_absentees(units: Iterable[str], named: str) -> str:
     """Return the line that lists the absent units, given their names, or states that none were absent."""
     count = len(tuple(units))
     return f"Vắng {count} đơn vị: {named}" if count else "Vắng: không"

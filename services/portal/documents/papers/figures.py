@@ -6,10 +6,10 @@ from dataclasses import dataclass
 from decimal import ROUND_HALF_UP, Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.portal.documents.blocks import Column, Line, Table
+from services.portal.documents.blocks import Column, Paragraph, Table
 from services.portal.rendering.formatting import NOTHING
-from services.reporting.projections.pledge_queries import meets_target, pledge
-from services.reporting.projections.score_queries import reports_of
+from services.reporting.projections.pledge_queries import find_pledge, meets_target
+from services.reporting.projections.score_queries import list_reports
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
@@ -35,7 +35,7 @@ class Figure:
         """Whether the figure is a percentage, which cannot be added up."""
         return self.target is not None and "%" in self.target.measure
 
-    def overall(self, values: Collection[Decimal]) -> Decimal | None:
+    def sum_or_mean(self, values: Collection[Decimal]) -> Decimal | None:
         """Return the sum of *values*, or their mean if the figure is a rate."""
         if not values:
             return None
@@ -43,10 +43,10 @@ class Figure:
         return (total / len(values)).quantize(_HUNDREDTH, ROUND_HALF_UP) if self.is_rate else total
 
     @property
-    def change(self) -> Decimal | None:
+    def year_on_year_change(self) -> Decimal | None:
         """The overall change, counting only the units that reported in both years."""
         both = self.values.keys() & self.previous.keys()
-        return self.overall([self.values[unit] - self.previous[unit] for unit in both])
+        return self.sum_or_mean([self.values[unit] - self.previous[unit] for unit in both])
 
 
 def figure_name(code: str, target: PledgeTarget | None) -> str:
@@ -54,10 +54,10 @@ def figure_name(code: str, target: PledgeTarget | None) -> str:
     return target.name_vi if target else code.replace("-", " ").capitalize()
 
 
-def figures_of(facts: DocumentData) -> list[Figure]:
+def collect_reported_figures(facts: DocumentData) -> list[Figure]:
     """Return the pledge's targets, followed by the other figures in the members' yearly reports."""
-    targets, values = _year_figures(facts, facts.cycle, facts.knows)
-    old_targets, old_values = _year_figures(facts, facts.other_year(-1), lambda _: True)
+    targets, values = _year_figures(facts, facts.cycle, facts.precedes_signing)
+    old_targets, old_values = _year_figures(facts, facts.cycle_at_year_offset(-1), lambda _: True)
     figures = []
     for code in dict.fromkeys([*targets, *values]):
         target, old_target = targets.get(code), old_targets.get(code)
@@ -71,11 +71,11 @@ def _year_figures(
     facts: DocumentData, cycle: str, is_known: Callable[[str], bool]
 ) -> tuple[dict[str, PledgeTarget], dict[str, dict[str, Decimal]]]:
     """Return a year's targets, and its values by figure and unit. Of a report and a result, the later one counts."""
-    agreed = pledge(facts.read, cycle)
+    agreed = find_pledge(facts.read, cycle)
     targets = {target.target: target for target in agreed.targets} if agreed else {}
     reported = [
         (report["position"], code, report["unit"], value)
-        for report in reports_of(facts.read, cycle)
+        for report in list_reports(facts.read, cycle)
         if (report["kind"], report["state"]) == ("yearly", "submitted") and is_known(report["rx"])
         for code, value in report["figures"].items()
     ] + [
@@ -96,17 +96,17 @@ def summary_table(facts: DocumentData, figures: list[Figure]) -> list[Block]:
     rows = []
     for number, figure in enumerate(figures, 1):
         target = figure.target
-        met = sum(_is_met(facts, figure, unit) for unit in figure.values)
+        met = sum(_is_target_met(facts, figure, unit) for unit in figure.values)
         comparison = (
-            _format_number(facts, figure.overall(figure.previous.values())),
-            _format_change(facts, figure.change),
+            _format_number(facts, figure.sum_or_mean(figure.previous.values())),
+            _format_change(facts, figure.year_on_year_change),
         )
         rows.append(
             (
                 f"{number}",
                 _figure_heading(figure),
-                facts.target(target) if target else NOTHING,
-                _format_number(facts, figure.overall(figure.values.values())),
+                facts.format_target(target) if target else NOTHING,
+                _format_number(facts, figure.sum_or_mean(figure.values.values())),
                 *(comparison if compares else ()),
                 f"{met}/{len(figure.values)}" if target and figure.values else NOTHING,
             )
@@ -116,21 +116,23 @@ def summary_table(facts: DocumentData, figures: list[Figure]) -> list[Block]:
         Column("TT", 11, figures=True),
         Column("Chỉ tiêu", 45 if compares else 65),
         Column("Mức phấn đấu", 26 if compares else 36),
-        Column(facts.own("Toàn Cụm"), 21 if compares else 24, figures=True),
+        Column(facts.apply_cluster_terms("Toàn Cụm"), 21 if compares else 24, figures=True),
         *(earlier if compares else ()),
         Column("Số đơn vị đạt", 18 if compares else 24, figures=True),
     )
-    note = facts.own("Số liệu toàn Cụm là tổng của các đơn vị đã báo cáo; tỷ lệ phần trăm là số bình quân của các đơn vị.")  # fmt: skip
+    note = facts.apply_cluster_terms("Số liệu toàn Cụm là tổng của các đơn vị đã báo cáo; tỷ lệ phần trăm là số bình quân của các đơn vị.")  # fmt: skip
     if any(f.previous and f.previous.keys() != f.values.keys() for f in figures):
         note += " Mức tăng, giảm chỉ tính các đơn vị có số liệu cả hai năm."
     table = Table("Kết quả từng chỉ tiêu", columns, tuple(rows), is_introduced=True)
-    return [table, Line(note)] if any(figure.values for figure in figures) else [table]
+    return [table, Paragraph(note)] if any(figure.values for figure in figures) else [table]
 
 
 def detail_table(facts: DocumentData, figure: Figure) -> Table:
     """Return the table of one figure with a row for each unit."""
 
-    def cells(now: Decimal | None, before: Decimal | None, change: Decimal | None) -> list[str]:
+    def comparison_cells(
+        now: Decimal | None, before: Decimal | None, change: Decimal | None
+    ) -> list[str]:
         comparison = (
             [_format_number(facts, before), _format_change(facts, change)]
             if figure.previous
@@ -140,15 +142,22 @@ def detail_table(facts: DocumentData, figure: Figure) -> Table:
 
     expected = (figure.target and figure.target.of) or facts.units
     rows = []
-    for number, unit in enumerate(facts.in_order({*expected, *figure.values, *figure.previous}), 1):
+    for number, unit in enumerate(
+        facts.sort_units_by_name({*expected, *figure.values, *figure.previous}), 1
+    ):
         now, before = figure.values.get(unit), figure.previous.get(unit)
         change = None if now is None or before is None else now - before
         verdict = "Chưa báo cáo" if unit in expected else ""
         if now is not None:
             verdict = _target_status_text(facts, figure, unit)
-        rows.append((f"{number}", facts.short_name(unit), *cells(now, before, change), verdict))
-    overall = (figure.overall(figure.values.values()), figure.overall(figure.previous.values()))
-    rows.append(("", "Bình quân" if figure.is_rate else "Tổng cộng", *cells(*overall, figure.change), ""))  # fmt: skip
+        rows.append(
+            (f"{number}", facts.short_name(unit), *comparison_cells(now, before, change), verdict)
+        )
+    overall = (
+        figure.sum_or_mean(figure.values.values()),
+        figure.sum_or_mean(figure.previous.values()),
+    )
+    rows.append(("", "Bình quân" if figure.is_rate else "Tổng cộng", *comparison_cells(*overall, figure.year_on_year_change), ""))  # fmt: skip
     earlier = (
         Column(f"Năm {facts.formatter.year(facts.year - 1)}", 24, figures=True),
         Column("Tăng, giảm", 22, figures=True),
@@ -156,7 +165,7 @@ def detail_table(facts: DocumentData, figure: Figure) -> Table:
     columns = (
         Column("TT", 11, figures=True),
         Column("Đơn vị", 51 if figure.previous else 81),
-        Column(f"Năm {facts.year_named}", 24 if figure.previous else 34, figures=True),
+        Column(f"Năm {facts.year_label}", 24 if figure.previous else 34, figures=True),
         *(earlier if figure.previous else ()),
         Column("Đánh giá", 28 if figure.previous else 34),
     )
@@ -166,12 +175,12 @@ def detail_table(facts: DocumentData, figure: Figure) -> Table:
 def _target_status_text(facts: DocumentData, figure: Figure, unit: str) -> str:
     if figure.target is None:
         return ""
-    if _is_met(facts, figure, unit):
+    if _is_target_met(facts, figure, unit):
         return "Đạt"
     return "Đang thực hiện" if figure.target.ahead else "Chưa đạt"
 
 
-def _is_met(facts: DocumentData, figure: Figure, unit: str) -> bool:
+def _is_target_met(facts: DocumentData, figure: Figure, unit: str) -> bool:
     target = figure.target
     if target is None:
         return False

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.documents.blocks import Column, Line, Table
-from services.portal.documents.counting_minutes import percent_of
-from services.portal.documents.papers.facts import sentence
-from services.portal.rendering.conclusion import conclusion
+from services.portal.documents.blocks import Column, Paragraph, Table
+from services.portal.documents.counting_minutes import format_percentage
+from services.portal.documents.papers.facts import end_with_full_stop
+from services.portal.rendering.conclusion import describe_ballot_outcome
 from services.reporting.projections.ballot_queries import ballot_details
 
 if TYPE_CHECKING:
@@ -29,29 +29,31 @@ def winners(ballot: Ballot) -> list[str]:
 def question_name(facts: DocumentData, ballot: Ballot) -> str:
     """Return the title or office that a ballot is about, with the year of an office."""
     year = f" năm {facts.formatter.year(ballot.for_year)}" if ballot.for_year else ""
-    return f"{facts.formatter.title(ballot.about)}{year}"
+    return f"{facts.formatter.title_or_office_name(ballot.about)}{year}"
 
 
 def describe_ballot(facts: DocumentData, ballot: Ballot) -> list[Block]:
     """Return the paragraphs and the table that record one ballot."""
     name = question_name(facts, ballot) + (f", vòng {ballot.round}" if ballot.round > 1 else "")
-    no_result = Line(sentence(f"Cuộc bỏ phiếu này đã bị hủy. Lý do: {ballot.void_reason}"))
+    no_result = Paragraph(
+        end_with_full_stop(f"Cuộc bỏ phiếu này đã bị hủy. Lý do: {ballot.void_reason}")
+    )
     if ballot.valid is None:
         text = no_result.text if ballot.state == "void" else "Chưa có kết quả."
-        return [Line(text, f"{name}:")]
+        return [Paragraph(text, f"{name}:")]
     procedure = [_describe_voting_method(facts, ballot), _describe_vote_counts(ballot)]
     if ballot.needed is not None:
-        procedure.append(f"{facts.formatter.threshold(ballot)}.")
+        procedure.append(f"{facts.formatter.describe_vote_threshold(ballot)}.")
     blocks: list[Block] = [
-        Line(f"{' '.join(procedure)} Kết quả:", f"{name}:"),
+        Paragraph(f"{' '.join(procedure)} Kết quả:", f"{name}:"),
         _result_table(facts, ballot, name),
     ]
     if ballot.state == "void":
         blocks.append(no_result)
     elif ballot.state == "decided" and (ballot.tie or ballot.tie_by or ballot.next != "done"):
-        blocks.append(Line(conclusion(ballot, facts.formatter, facts.short_name)))
+        blocks.append(Paragraph(describe_ballot_outcome(ballot, facts.formatter, facts.short_name)))
     if ballot.tie is not None and ballot.tie.reason:
-        blocks.append(Line(sentence(f"Cách quyết định: {ballot.tie.reason}")))
+        blocks.append(Paragraph(end_with_full_stop(f"Cách quyết định: {ballot.tie.reason}")))
     return blocks
 
 
@@ -64,8 +66,10 @@ def _describe_voting_method(facts: DocumentData, ballot: Ballot) -> str:
     if ballot.recorded:
         return "Hội nghị biểu quyết bằng hình thức giơ tay."
     details = ballot_details(facts.read, facts.cycle, ballot.ballot)
-    hands = facts.in_order(details.hands) if details else []
-    by_hand = f" (biểu quyết giơ tay, do thư ký ghi: {facts.names(hands)})" if hands else ""
+    hands = facts.sort_units_by_name(details.hands) if details else []
+    by_hand = (
+        f" (biểu quyết giơ tay, do thư ký ghi: {facts.join_unit_names(hands)})" if hands else ""
+    )
     return f"Hội nghị biểu quyết công khai{by_hand}."
 
 
@@ -83,11 +87,11 @@ def _result_table(facts: DocumentData, ballot: Ballot, name: str) -> Table:
     base = ballot.base or ballot.valid or 0
     votes = {unit: ballot.marks.get(unit, {}).get("yes", 0) for unit in ballot.nominees}
     chosen = winners(ballot)
-    order = [*chosen, *sorted((u for u in facts.in_order(votes) if u not in chosen), key=lambda u: -votes[u])]  # fmt: skip
+    order = [*chosen, *sorted((u for u in facts.sort_units_by_name(votes) if u not in chosen), key=lambda u: -votes[u])]  # fmt: skip
     rows = []
     for number, unit in enumerate(order, 1):
-        share = f"{facts.formatter.number(percent_of(votes[unit], base))}%" if base else "–"
-        outcome = facts.formatter.label("nominee outcome", ballot.outcome_of(unit))
+        share = f"{facts.formatter.number(format_percentage(votes[unit], base))}%" if base else "–"
+        outcome = facts.formatter.label("nominee outcome", ballot.nominee_outcome(unit))
         if unit in chosen:
             outcome = "trúng cử" if is_election(ballot) else "đề nghị tặng"
         outcome = outcome[:1].upper() + outcome[1:]

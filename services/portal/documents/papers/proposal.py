@@ -10,37 +10,37 @@ from services.portal.documents.blocks import (
     PERSON,
     SHORT_BLANK,
     Annex,
+    BulletList,
     Column,
     Heading,
-    Items,
-    Line,
+    Paragraph,
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import format_date, sentence, signature_block
-from services.reporting.projections.awards import awards_of
-from services.reporting.projections.classes import classes_of
-from services.reporting.projections.dossiers import dossiers_of
-from services.reporting.projections.rules import conferring_bodies
+from services.portal.documents.papers.facts import end_with_full_stop, format_date, signature_block
+from services.reporting.projections.awards import read_awards
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.rules import awarding_bodies_by_title
 
 if TYPE_CHECKING:
-    from services.portal.documents.blocks import Block, Paper
+    from services.portal.documents.blocks import Block, OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.awards import Award
 
 _YEARS_BACK: Final = 5
 
 
-def submission(facts: DocumentData) -> Paper | None:
+def build_award_proposal_letter(facts: DocumentData) -> OfficialDocument | None:
     """Build the cluster's submission of its award proposals to the authority, with the list as an annex."""
-    proposed = facts.proposed
+    proposed = facts.proposed_awards
     if not proposed:
         return None
     facts = _data_on_proposal_date(facts)
     counted = Counter(item.award for item in proposed)
-    others = conferring_bodies(facts.read, facts.cycle)
+    others = awarding_bodies_by_title(facts.read, facts.cycle)
     asked = tuple(
-        f"{facts.formatter.title(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number:02} đơn vị"
+        f"{facts.formatter.title_or_office_name(title)}{f' (do {others[title]} quyết định)' if title in others else ''}: {number:02} đơn vị"
         for title, number in counted.items()
     )
     authority = facts.authority_name
@@ -49,28 +49,28 @@ def submission(facts: DocumentData) -> Paper | None:
         word for voted, word in ((True, "bỏ phiếu"), (False, "thống nhất")) if voted in balloted
     )
     counting = " và biên bản kiểm phiếu" if any(balloted) else ""
-    return facts.paper(
+    return facts.assemble_document(
         "Tờ trình đề nghị khen thưởng",
-        *facts.by_cluster(
-            "TTr", "TỜ TRÌNH", f"Về việc đề nghị khen thưởng năm {facts.year_named}", to=authority
+        *facts.cluster_document_opening(
+            "TTr", "TỜ TRÌNH", f"Về việc đề nghị khen thưởng năm {facts.year_label}", to=authority
         ),
-        Line(
-            f"{facts.cluster} đã họp bình xét và {how} suy tôn, trân trọng đề nghị {authority} "
-            f"khen thưởng {len({item.unit for item in proposed}):02} đơn vị có thành tích xuất sắc năm {facts.year_named}:"
+        Paragraph(
+            f"{facts.cluster_name} đã họp bình xét và {how} suy tôn, trân trọng đề nghị {authority} "
+            f"khen thưởng {len({item.unit for item in proposed}):02} đơn vị có thành tích xuất sắc năm {facts.year_label}:"
         ),
-        Items(asked),
-        Line(f"(Danh sách, biên bản hội nghị{counting} kèm theo)."),
-        Line(f"Kính trình {authority} xem xét, quyết định./."),
-        *facts.signed_by_chair("Như trên", facts.members),
-        Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {facts.year_named}", "Tờ trình"),
+        BulletList(asked),
+        Paragraph(f"(Danh sách, biên bản hội nghị{counting} kèm theo)."),
+        Paragraph(f"Kính trình {authority} xem xét, quyết định./."),
+        *facts.chair_signature_blocks("Như trên", facts.all_members_phrase),
+        Annex("DANH SÁCH", f"Các đơn vị đề nghị khen thưởng năm {facts.year_label}", "Tờ trình"),
         _proposal_table(facts, proposed),
     )
 
 
 def _data_on_proposal_date(facts: DocumentData) -> DocumentData:
     """Return the data on the day of the cluster's last proposal, with the rulebook of its ranking."""
-    last = max(award.proposed or "" for award in facts.proposed)
-    return facts.as_on(last, facts.ranking.rulebook if facts.ranking else None)
+    last = max(award.proposed or "" for award in facts.proposed_awards)
+    return facts.as_of_date(last, facts.ranking.rulebook if facts.ranking else None)
 
 
 def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
@@ -82,7 +82,13 @@ def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
         votes = "–" if item.votes is None else f"{item.votes}"
         score = (facts.formatter.points(line.total), f"{line.rank}") if line else ("–", "–")
         rows.append(
-            (f"{place}", facts.unit(item.unit), facts.formatter.title(item.award), *score, votes)
+            (
+                f"{place}",
+                facts.unit_full_name(item.unit),
+                facts.formatter.title_or_office_name(item.award),
+                *score,
+                votes,
+            )
         )
     columns = (
         Column("TT", 10, figures=True),
@@ -96,56 +102,58 @@ def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
 
 
 def _unit_proposals(facts: DocumentData) -> list[Award]:
-    return [item for item in facts.proposed if item.unit == facts.about]
+    return [item for item in facts.proposed_awards if item.unit == facts.about]
 
 
-def achievement_report(facts: DocumentData) -> Paper | None:
+def achievement_report(facts: DocumentData) -> OfficialDocument | None:
     """Build a unit's achievement report, prefilled with figures from the log."""
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
     facts = _data_on_proposal_date(facts)
-    titles = ", ".join(facts.formatter.title(item.award) for item in proposed)
+    titles = ", ".join(facts.formatter.title_or_office_name(item.award) for item in proposed)
     ranked = facts.ranking
     line = (
         next((item for item in ranked.rows if item.unit == facts.about), None) if ranked else None
     )
     achievements = [
-        f"{facts.own('Được hội nghị Cụm suy tôn đề nghị tặng')} {facts.formatter.title(item.award)}"
+        f"{facts.apply_cluster_terms('Được hội nghị Cụm suy tôn đề nghị tặng')} {facts.formatter.title_or_office_name(item.award)}"
         + ("" if item.votes is None else f", {item.votes} phiếu")
         for item in proposed
     ]
-    classes = classes_of(facts.read, facts.cycle, ranked.version if ranked else None)
-    if classes and (classed := classes.of(facts.about)):
-        achievements.insert(0, f"Xếp loại năm {facts.year_named}: {classed.unit_class}")
+    classes = read_performance_classes(facts.read, facts.cycle, ranked.version if ranked else None)
+    if classes and (classed := classes.class_for_unit(facts.about)):
+        achievements.insert(0, f"Xếp loại năm {facts.year_label}: {classed.unit_class}")
     if line is not None:
-        achievements.insert(0, f"Điểm thi đua năm {facts.year_named}: {facts.formatter.points(line.total)}, xếp hạng {line.rank} {facts.own('trong Cụm')}")  # fmt: skip
-    return facts.paper(
+        achievements.insert(0, f"Điểm thi đua năm {facts.year_label}: {facts.formatter.points(line.total)}, xếp hạng {line.rank} {facts.apply_cluster_terms('trong Cụm')}")  # fmt: skip
+    return facts.assemble_document(
         f"Báo cáo thành tích của {facts.about}",
-        *facts.by_unit("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=facts.authority_name),
+        *facts.unit_document_opening("BC", "BÁO CÁO THÀNH TÍCH", f"Đề nghị tặng {titles}", to=facts.authority_name),
         Heading("I. Sơ lược đặc điểm, tình hình"),
-        Items((f"Tên đơn vị: {facts.unit(facts.about)}", f"Địa điểm trụ sở: {DOTS}", f"Quá trình thành lập, tổ chức bộ máy: {DOTS}", f"Chức năng, nhiệm vụ: {DOTS}")),
+        BulletList((f"Tên đơn vị: {facts.unit_full_name(facts.about)}", f"Địa điểm trụ sở: {DOTS}", f"Quá trình thành lập, tổ chức bộ máy: {DOTS}", f"Chức năng, nhiệm vụ: {DOTS}")),
         Heading("II. Thành tích đạt được"),
-        Items(tuple(achievements)) if achievements else Line(DOTS),
-        Line(f"Kết quả thực hiện nhiệm vụ, giải pháp, hiệu quả: {DOTS}"),
+        BulletList(tuple(achievements)) if achievements else Paragraph(DOTS),
+        Paragraph(f"Kết quả thực hiện nhiệm vụ, giải pháp, hiệu quả: {DOTS}"),
         Heading("III. Các hình thức đã được khen thưởng"),
-        _earlier_awards(facts),
-        Line(f"Trên đây là báo cáo thành tích của {facts.unit(facts.about)}."),
-        *signature_block(Signature(("Xác nhận", "của cấp trên trực tiếp")), Signature((facts.head,)), recipients=("Như trên",)),
+        _earlier_awards_table(facts),
+        Paragraph(f"Trên đây là báo cáo thành tích của {facts.unit_full_name(facts.about)}."),
+        *signature_block(Signature(("Xác nhận", "của cấp trên trực tiếp")), Signature((facts.unit_head_title,)), recipients=("Như trên",)),
     )  # fmt: skip
 
 
-def _earlier_awards(facts: DocumentData) -> Table:
+def _earlier_awards_table(facts: DocumentData) -> Table:
     """Build the table of the unit's awards in earlier years, with a blank row for awards not in the log."""
     authority, cluster, _ = facts.cycle.split("/")
     rows = [
         (
             facts.formatter.terms.span(year),
-            facts.formatter.for_cycle(f"{authority}/{cluster}/{year}").title(item.award),
+            facts.formatter.for_cycle(f"{authority}/{cluster}/{year}").title_or_office_name(
+                item.award
+            ),
             item.decision or SHORT_BLANK,
         )
         for year in range(facts.year - _YEARS_BACK, facts.year)
-        for item in awards_of(facts.read, f"{authority}/{cluster}/{year}").rows
+        for item in read_awards(facts.read, f"{authority}/{cluster}/{year}").rows
         if item.unit == facts.about and item.paid
     ]
     rows.append((SHORT_BLANK, DOTS, DOTS))
@@ -153,14 +161,14 @@ def _earlier_awards(facts: DocumentData) -> Table:
     return Table("Khen thưởng các năm trước", columns, tuple(rows))
 
 
-def council_minutes(facts: DocumentData) -> Paper | None:
+def build_council_minutes(facts: DocumentData) -> OfficialDocument | None:
     """Build the blank minutes of a meeting of the unit's own emulation council."""
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
     facts = _data_on_proposal_date(facts)
     rows = tuple(
-        (f"{place}", facts.formatter.title(item.award), SHORT_BLANK, SHORT_BLANK)
+        (f"{place}", facts.formatter.title_or_office_name(item.award), SHORT_BLANK, SHORT_BLANK)
         for place, item in enumerate(proposed, 1)
     )
     columns = (
@@ -169,62 +177,64 @@ def council_minutes(facts: DocumentData) -> Paper | None:
         Column("Số phiếu tán thành", 32, figures=True),
         Column("Tỷ lệ", 32, figures=True),
     )
-    return facts.paper(
+    return facts.assemble_document(
         f"Biên bản họp Hội đồng của {facts.about}",
-        *facts.by_unit(
-            "BB", "BIÊN BẢN", f"Họp Hội đồng Thi đua - Khen thưởng năm {facts.year_named}"
+        *facts.unit_document_opening(
+            "BB", "BIÊN BẢN", f"Họp Hội đồng Thi đua - Khen thưởng năm {facts.year_label}"
         ),
-        Line(f"Thời gian: {SHORT_BLANK} giờ {SHORT_BLANK}, {format_date(None)}. Địa điểm: {DOTS}."),
-        Line(f"Chủ trì: {PERSON}, Chủ tịch Hội đồng. Thư ký: {PERSON}."),
-        Line(f"Có mặt: {SHORT_BLANK}/{SHORT_BLANK} thành viên. Vắng: {DOTS}."),
-        Line("Hội đồng đã nghe báo cáo thành tích, thảo luận và bỏ phiếu:"),
+        Paragraph(
+            f"Thời gian: {SHORT_BLANK} giờ {SHORT_BLANK}, {format_date(None)}. Địa điểm: {DOTS}."
+        ),
+        Paragraph(f"Chủ trì: {PERSON}, Chủ tịch Hội đồng. Thư ký: {PERSON}."),
+        Paragraph(f"Có mặt: {SHORT_BLANK}/{SHORT_BLANK} thành viên. Vắng: {DOTS}."),
+        Paragraph("Hội đồng đã nghe báo cáo thành tích, thảo luận và bỏ phiếu:"),
         Table("Kết quả bỏ phiếu của Hội đồng", columns, rows),
-        Line(f"Hội đồng kết luận: {DOTS}"),
+        Paragraph(f"Hội đồng kết luận: {DOTS}"),
         *signature_block(Signature(("Thư ký",)), Signature(("Chủ tịch Hội đồng",))),
     )
 
 
-def return_letter(facts: DocumentData) -> Paper | None:
+def build_dossier_return_letter(facts: DocumentData) -> OfficialDocument | None:
     """Build the authority's letter that returns a dossier and lists the missing documents."""
-    dossier = next((candidate for candidate in dossiers_of(facts.read, facts.cycle) if candidate.unit == facts.about), None)  # fmt: skip
+    dossier = next((candidate for candidate in list_dossiers(facts.read, facts.cycle) if candidate.unit == facts.about), None)  # fmt: skip
     if dossier is None or dossier.returned is None:
         return None
-    facts, rules = facts.as_on(dossier.returned), facts.regulation
+    facts, rules = facts.as_of_date(dossier.returned), facts.regulation
     within = (
         f"{rules.working_days.complete_within} ngày làm việc" if rules else f"{SHORT_BLANK} ngày"
     )
-    unit = facts.unit(facts.about)
-    about = f"bổ sung hồ sơ đề nghị khen thưởng năm {facts.year_named}"
+    unit = facts.unit_full_name(facts.about)
+    about = f"bổ sung hồ sơ đề nghị khen thưởng năm {facts.year_label}"
     blocks: list[Block] = [
-        *facts.letter(about, unit),
-        Line(f"{facts.authority_name} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
-        Items(tuple(dossier.missing)) if dossier.missing else Line(DOTS),
+        *facts.letter_opening(about, unit),
+        Paragraph(f"{facts.authority_name} đã nhận hồ sơ đề nghị khen thưởng của {unit}. Hồ sơ còn thiếu:"),
+        BulletList(tuple(dossier.missing)) if dossier.missing else Paragraph(DOTS),
     ]  # fmt: skip
     if dossier.return_reason:
-        blocks.append(Line(sentence(f"Lý do: {dossier.return_reason}")))
-    return facts.paper(
+        blocks.append(Paragraph(end_with_full_stop(f"Lý do: {dossier.return_reason}")))
+    return facts.assemble_document(
         f"Công văn đề nghị bổ sung hồ sơ {facts.about}",
         *blocks,
-        Line(
+        Paragraph(
             f"Đề nghị {unit} bổ sung và gửi lại trong {within}, kể từ {format_date(dossier.returned)}."
         ),
-        *facts.signed_by_authority("Như trên"),
+        *facts.authority_signature_blocks("Như trên"),
     )
 
 
-def notice(facts: DocumentData) -> Paper | None:
+def build_award_notice(facts: DocumentData) -> OfficialDocument | None:
     """Build the authority's notice of its award decisions."""
     decided = [item for item in facts.awards if item.state != "proposed"]
     if not decided:
         return None
-    facts = facts.as_on(max(item.notified_on or item.decided_on or "" for item in decided))
+    facts = facts.as_of_date(max(item.notified_on or item.decided_on or "" for item in decided))
     rows = tuple(
         (
             f"{place}",
-            facts.unit(item.unit),
-            facts.formatter.title(item.award),
+            facts.unit_full_name(item.unit),
+            facts.formatter.title_or_office_name(item.award),
             facts.formatter.label("award state", item.state),
-            facts.formatter.decision(item.decision, item.decided_on).striptags(),
+            facts.formatter.format_decision(item.decision, item.decided_on).striptags(),
         )
         for place, item in enumerate(decided, 1)
     )
@@ -235,10 +245,10 @@ def notice(facts: DocumentData) -> Paper | None:
         Column("Kết quả", 24),
         Column("Quyết định", 36),
     )
-    return facts.paper(
+    return facts.assemble_document(
         "Thông báo kết quả khen thưởng",
-        *facts.by_authority("TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {facts.year_named}, {facts.cluster}"),
+        *facts.authority_document_opening("TB", "THÔNG BÁO", f"Kết quả xét khen thưởng năm {facts.year_label}, {facts.cluster_name}"),
         Table("Kết quả xét khen thưởng", columns, rows),
-        Line(f"{facts.authority_name} thông báo để các đơn vị biết và thực hiện."),
-        *facts.signed_by_authority(facts.members),
+        Paragraph(f"{facts.authority_name} thông báo để các đơn vị biết và thực hiện."),
+        *facts.authority_signature_blocks(facts.all_members_phrase),
     )  # fmt: skip

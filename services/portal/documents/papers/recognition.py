@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.portal.documents.blocks import Items, Line
+from services.portal.documents.blocks import BulletList, Paragraph
 from services.portal.documents.papers.subjects import YEAR
-from services.reporting.projections.officers import officers_of
+from services.reporting.projections.officers import read_officers
 
 if TYPE_CHECKING:
-    from services.portal.documents.blocks import Paper
+    from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.officers import OfficerStep
 
@@ -23,32 +23,34 @@ def year_if_officers_elected(facts: DocumentData) -> list[str]:
     return [YEAR] if _officers_to_recognise(facts) else []
 
 
-def recognition_decision(facts: DocumentData) -> Paper:
+def build_officer_recognition_decision(facts: DocumentData) -> OfficialDocument:
     """Build the draft decision that recognises the year's chair and deputies."""
     officers = _officers_to_recognise(facts)
-    facts = facts.as_on(max(officer.on or "" for officer in officers))
+    facts = facts.as_of_date(max(officer.on or "" for officer in officers))
     named = [
-        (facts.formatter.label("office", officer.office), facts.unit(officer.unit))
+        (facts.formatter.label("office", officer.office), facts.unit_full_name(officer.unit))
         for officer in officers
     ]
     offices = ", ".join(dict.fromkeys(office for office, _ in named))
-    return facts.paper(
+    return facts.assemble_document(
         "Quyết định công nhận",
         *facts.decision_opening(
-            f"Về việc công nhận {offices} năm {facts.year_named}", facts.cluster
+            f"Về việc công nhận {offices} năm {facts.year_label}", facts.cluster_name
         ),
-        Line(f"Công nhận {offices} của {facts.cluster} năm {facts.year_named}:", "Điều 1."),
-        Items(tuple(f"{office}: {unit}" for office, unit in named)),
-        Line(
-            f"Quyết định này có hiệu lực kể từ ngày ký. {facts.members} chịu trách nhiệm thi hành Quyết định này./.",
+        Paragraph(
+            f"Công nhận {offices} của {facts.cluster_name} năm {facts.year_label}:", "Điều 1."
+        ),
+        BulletList(tuple(f"{office}: {unit}" for office, unit in named)),
+        Paragraph(
+            f"Quyết định này có hiệu lực kể từ ngày ký. {facts.all_members_phrase} chịu trách nhiệm thi hành Quyết định này./.",
             "Điều 2.",
         ),
-        *facts.signed_by_authority("Như Điều 2"),
+        *facts.authority_signature_blocks("Như Điều 2"),
     )
 
 
 def _officers_to_recognise(facts: DocumentData) -> list[OfficerStep]:
-    officers = officers_of(facts.read, facts.cycle)
+    officers = read_officers(facts.read, facts.cycle)
     return [
         officer
         for officer in (officers.chair, *officers.deputies)

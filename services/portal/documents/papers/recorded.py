@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from services.portal.documents.blocks import Note
 from services.portal.documents.papers.facts import DocumentData, format_date
-from services.reporting.projections.ballot_queries import ballots_of
+from services.reporting.projections.ballot_queries import list_ballots
 from services.reporting.projections.conferences import conferences
 from services.reporting.projections.cycles import steps
-from services.reporting.projections.pledge_queries import pledge
-from services.reporting.projections.records import records_of
+from services.reporting.projections.pledge_queries import find_pledge
+from services.reporting.projections.records import read_paper_records
 from services.reporting.projections.scores import reports
 
 if TYPE_CHECKING:
@@ -26,12 +26,14 @@ if TYPE_CHECKING:
 Sources: TypeAlias = Callable[[DocumentData], Iterable[int | None]]
 
 
-def recording_note(facts: DocumentData, positions: Iterable[int | None]) -> Note | None:
+def note_on_entries_recorded_from_paper(
+    facts: DocumentData, positions: Iterable[int | None]
+) -> Note | None:
     """Return the note on the records among *positions*, or ``None`` if the units signed everything themselves."""
     wanted = set(positions)
     records = [
         record
-        for record in records_of(facts.read, facts.cycle).values()
+        for record in read_paper_records(facts.read, facts.cycle).values()
         if record.position in wanted and record.unit
     ]
     if not records:
@@ -60,21 +62,25 @@ def _describe_records(facts: DocumentData, records: list[Record]) -> str:
 
 
 def _unit_names(facts: DocumentData, records: Iterable[Record]) -> str:
-    return facts.names(facts.in_order({record.unit for record in records if record.unit}))
+    return facts.join_unit_names(
+        facts.sort_units_by_name({record.unit for record in records if record.unit})
+    )
 
 
-def rows(table: Table, *columns: str, about: str | None = None, **equals: str) -> Sources:
+def position_reader_for_table(
+    table: Table, *columns: str, about: str | None = None, **equals: str
+) -> Sources:
     """Return the positions in some *columns* of the cycle's rows. *about* is the column of the document's subject."""
 
-    def positions(facts: DocumentData) -> list[int | None]:
+    def read_positions(facts: DocumentData) -> list[int | None]:
         subject = {about: facts.about} if about else {}
         found = facts.read.rows(table, cycle=facts.cycle, **subject, **equals)
         return [row[column] for row in found for column in columns or ("position",)]
 
-    return positions
+    return read_positions
 
 
-def unit_scores(facts: DocumentData) -> list[int | None]:
+def score_log_positions(facts: DocumentData) -> list[int | None]:
     """Return the positions of the self-score and cross-check of the document's unit, or else of all units."""
     found = facts.read.rows(steps, cycle=facts.cycle)
     scored = [row for row in found if row["step"] in ("self-score", "cross-check")]
@@ -82,26 +88,30 @@ def unit_scores(facts: DocumentData) -> list[int | None]:
     return [row["position"] for row in own or scored]
 
 
-def yearly_results(facts: DocumentData) -> list[int | None]:
+def yearly_result_log_positions(facts: DocumentData) -> list[int | None]:
     """Return the positions of all yearly reports and scores."""
-    return [*rows(reports, kind="yearly")(facts), *unit_scores(facts)]
+    return [*position_reader_for_table(reports, kind="yearly")(facts), *score_log_positions(facts)]
 
 
-def pledge_answers(facts: DocumentData) -> list[int | None]:
+def pledge_response_log_positions(facts: DocumentData) -> list[int | None]:
     """Return the positions of the pledge's text and of the members' answers."""
-    agreed = pledge(facts.read, facts.cycle)
+    agreed = find_pledge(facts.read, facts.cycle)
     return [agreed.position, *(item.position for item in agreed.signatures)] if agreed else []
 
 
-def ballot_results(facts: DocumentData) -> list[int | None]:
+def ballot_log_positions(facts: DocumentData) -> list[int | None]:
     """Return the positions that opened or recorded the document's ballot, or the ballots of its conference."""
     return [
         ballot.recorded.position if ballot.recorded else ballot.position
-        for ballot in ballots_of(facts.read, facts.cycle)
+        for ballot in list_ballots(facts.read, facts.cycle)
         if facts.about in (ballot.ballot, ballot.conference)
     ]
 
 
-def conference_results(facts: DocumentData) -> list[int | None]:
+def conference_log_positions(facts: DocumentData) -> list[int | None]:
     """Return the positions of the conferences' openings, the document's ballots and the scores."""
-    return [*rows(conferences, "opened_at")(facts), *ballot_results(facts), *unit_scores(facts)]
+    return [
+        *position_reader_for_table(conferences, "opened_at")(facts),
+        *ballot_log_positions(facts),
+        *score_log_positions(facts),
+    ]

@@ -10,11 +10,11 @@ from services.portal.documents.blocks import (
     SHORT_BLANK,
     Column,
     Heading,
-    Line,
+    Paragraph,
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import paragraphs, signature_block
+from services.portal.documents.papers.facts import signature_block, split_paragraphs
 from services.portal.documents.papers.figures import figure_name
 from services.portal.documents.papers.movement import (
     describe_commendations,
@@ -22,11 +22,11 @@ from services.portal.documents.papers.movement import (
     describe_shortcomings,
     list_or_blank,
 )
-from services.reporting.projections.pledge_queries import meets_target, pledge
-from services.reporting.projections.score_queries import reports_of
+from services.reporting.projections.pledge_queries import find_pledge, meets_target
+from services.reporting.projections.score_queries import list_reports
 
 if TYPE_CHECKING:
-    from services.portal.documents.blocks import Block, Paper
+    from services.portal.documents.blocks import Block, OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.pledge_queries import PledgeTarget, TargetResult
 
@@ -36,27 +36,27 @@ _HEADINGS_BY_KIND: Final = {
 }
 
 
-def half_year_report(facts: DocumentData) -> Paper:
+def half_year_report(facts: DocumentData) -> OfficialDocument:
     """Build a unit's half-year report."""
     return _unit_report(facts, "half-year")
 
 
-def yearly_report(facts: DocumentData) -> Paper:
+def yearly_report(facts: DocumentData) -> OfficialDocument:
     """Build a unit's yearly report."""
     return _unit_report(facts, "yearly")
 
 
-def _unit_report(facts: DocumentData, kind: str) -> Paper:
+def _unit_report(facts: DocumentData, kind: str) -> OfficialDocument:
     """Build a report prefilled with the summary, figures and target results; the unit writes the rest."""
     sent = next(
         (
             each
-            for each in reports_of(facts.read, facts.cycle, facts.about)
+            for each in list_reports(facts.read, facts.cycle, facts.about)
             if each["kind"] == kind and each["state"] == "submitted"
         ),
         None,
     )
-    facts = facts.as_on(sent["rx"] if sent else None)
+    facts = facts.as_of_date(sent["rx"] if sent else None)
     about, ahead = _HEADINGS_BY_KIND[kind]
     # These items are not tracked per half-year, so only the yearly report lists them.
     examples, commended, lacking = (
@@ -68,21 +68,23 @@ def _unit_report(facts: DocumentData, kind: str) -> Paper:
         if kind == "yearly"
         else ((), (), ())
     )
-    blocks: list[Block] = [*paragraphs(sent["summary"] if sent else None)]
+    blocks: list[Block] = [*split_paragraphs(sent["summary"] if sent else None)]
     if sent and sent["figures"]:
         columns = (Column("Số liệu", 110), Column("Giá trị", 50, figures=True))
-        agreed = pledge(facts.read, facts.cycle)
+        agreed = find_pledge(facts.read, facts.cycle)
         targets = {target.target: target for target in agreed.targets} if agreed else {}
         rows = tuple(
             (figure_name(code, targets.get(code)), facts.formatter.number(value))
             for code, value in sent["figures"].items()
         )
         blocks.append(Table("Số liệu đã báo cáo", columns, rows))
-    return facts.paper(
+    return facts.assemble_document(
         f"Báo cáo của {facts.about}",
-        *facts.by_unit("BC", "BÁO CÁO", f"{about} {facts.year_named}", to=facts.cluster),
+        *facts.unit_document_opening(
+            "BC", "BÁO CÁO", f"{about} {facts.year_label}", to=facts.cluster_name
+        ),
         Heading("I. Đặc điểm tình hình"),
-        Line(DOTS),
+        Paragraph(DOTS),
         Heading("II. Kết quả thực hiện nhiệm vụ"),
         *blocks,
         Heading("III. Kết quả thực hiện giao ước thi đua"),
@@ -90,17 +92,17 @@ def _unit_report(facts: DocumentData, kind: str) -> Paper:
             facts, facts.signed_on or (_half_year_ends(facts) if kind == "half-year" else date.max)
         ),
         Heading("IV. Công tác thi đua, khen thưởng"),
-        Line(f"1. Tổ chức phong trào thi đua: {DOTS}"),
+        Paragraph(f"1. Tổ chức phong trào thi đua: {DOTS}"),
         *list_or_blank("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", examples),
         *list_or_blank("3. Công tác khen thưởng", commended),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
         *list_or_blank("Qua kiểm tra phong trào thi đua", lacking, empty=DOTS),
         Heading(f"VI. {ahead}"),
-        Line(DOTS),
+        Paragraph(DOTS),
         Heading("VII. Kiến nghị, đề xuất"),
-        Line(DOTS),
+        Paragraph(DOTS),
         *signature_block(
-            Signature((facts.head,)),
+            Signature((facts.unit_head_title,)),
             recipients=("Như trên", facts.authority_name),
         ),
     )
@@ -124,14 +126,14 @@ def _format_result(facts: DocumentData, target: PledgeTarget, result: TargetResu
 
 
 def _target_results(facts: DocumentData, until: date) -> list[Block]:
-    agreed = pledge(facts.read, facts.cycle)
+    agreed = find_pledge(facts.read, facts.cycle)
     if agreed is None:
-        return [Line(DOTS)]
+        return [Paragraph(DOTS)]
     rows = []
     for place, target in enumerate(agreed.targets, 1):
         if target.of and facts.about not in target.of:
             continue
-        asked = facts.target(target)
+        asked = facts.format_target(target)
         own = [
             item
             for item in target.results

@@ -13,19 +13,23 @@ from services.portal.documents.blocks import (
     SHORT_BLANK,
     Column,
     Heading,
-    Line,
+    Paragraph,
     Signature,
     Table,
 )
-from services.portal.documents.papers.facts import format_date, list_with_lead, signature_block
+from services.portal.documents.papers.facts import (
+    format_date,
+    list_with_introduction,
+    signature_block,
+)
 from services.portal.rendering.formatting import NOTHING
-from services.reporting.projections.classes import classes_of
-from services.reporting.projections.ranking import ranking
-from services.reporting.projections.score_queries import scores
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.score_queries import read_unit_scores
 from services.reporting.projections.scores import point_changes, sheets, teams
 
 if TYPE_CHECKING:
-    from services.portal.documents.blocks import Paper
+    from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
     from services.reporting.projections.ranking import Ranking
     from services.reporting.rows import Row
@@ -41,14 +45,14 @@ _POINT_COLUMNS: Final = {
 _UNBROKEN_TIES: Final = (None, "conference", "lots", "equal")
 
 
-def self_score_sheet(facts: DocumentData) -> Paper | None:
+def self_score_sheet(facts: DocumentData) -> OfficialDocument | None:
     """Build a unit's self-score sheet, which is blank until the unit submits its scores."""
     sheet = facts.read.first(sheets, cycle=facts.cycle, unit=facts.about)
-    facts = facts.as_on(sheet["rx"], sheet["rulebook"]) if sheet else facts
+    facts = facts.as_of_date(sheet["rx"], sheet["rulebook"]) if sheet else facts
     rules = facts.rulebook
     if rules is None:
         return None
-    own = scores(facts.read, facts.cycle, facts.about)
+    own = read_unit_scores(facts.read, facts.cycle, facts.about)
     by_criterion = {line.criterion: line for line in own.criteria}
     rows: list[tuple[str, ...]] = []
     for criterion in rules.rules.scoring.criteria:
@@ -70,13 +74,13 @@ def self_score_sheet(facts: DocumentData) -> Paper | None:
         Column("Tự chấm", 20, figures=True),
         Column("Ghi chú, minh chứng", 40),
     )
-    return facts.paper(
+    return facts.assemble_document(
         f"Bảng tự chấm điểm của {facts.about}",
-        *facts.by_unit("BC", "BẢNG TỰ CHẤM ĐIỂM", f"Thi đua năm {facts.year_named}"),
+        *facts.unit_document_opening("BC", "BẢNG TỰ CHẤM ĐIỂM", f"Thi đua năm {facts.year_label}"),
         Table("Điểm từng tiêu chí", columns, tuple(rows), has_total=True),
-        *_scaling_note(facts, rules.rules.scoring, facts.about),
-        Line("Trên đây là kết quả tự chấm điểm của đơn vị./."),
-        *signature_block(Signature(("Người lập biểu",)), Signature((facts.head,)), recipients=(facts.cluster,)),
+        *_score_scaling_note(facts, rules.rules.scoring, facts.about),
+        Paragraph("Trên đây là kết quả tự chấm điểm của đơn vị./."),
+        *signature_block(Signature(("Người lập biểu",)), Signature((facts.unit_head_title,)), recipients=(facts.cluster_name,)),
     )  # fmt: skip
 
 
@@ -88,29 +92,30 @@ def _describe_criterion(facts: DocumentData, criterion: CriterionV3) -> str:
     return f"{criterion.name_vi} ({details})" if details else criterion.name_vi
 
 
-def _scaling_note(facts: DocumentData, table: ScoringTableV3, unit: str) -> list[Line]:
+def _score_scaling_note(facts: DocumentData, table: ScoringTableV3, unit: str) -> list[Paragraph]:
     """Return a note on how the unit's total is scaled when some scoring criteria do not apply to it."""
-    exempt = ", ".join(code for code in table.lines if code not in table.lines_of(unit))
+    exempt = ", ".join(code for code in table.lines if code not in table.criteria_for_unit(unit))
     own, total = (
-        facts.formatter.points(str(each)) for each in (table.maximum_of(unit), table.total)
+        facts.formatter.points(str(each))
+        for each in (table.maximum_points_for_unit(unit), table.total)
     )
-    text = f"{facts.unit(unit)} không áp dụng tiêu chí {exempt}; khi xếp hạng, điểm được quy đổi từ thang {own} sang thang {total}."
-    return [Line(text)] if exempt else []
+    text = f"{facts.unit_full_name(unit)} không áp dụng tiêu chí {exempt}; khi xếp hạng, điểm được quy đổi từ thang {own} sang thang {total}."
+    return [Paragraph(text)] if exempt else []
 
 
-def cross_check_plan(facts: DocumentData) -> Paper | None:
+def cross_check_plan(facts: DocumentData) -> OfficialDocument | None:
     """Build the cross-check plan: the teams, the units that they check, the place and the dates."""
     planned = facts.read.rows(teams, cycle=facts.cycle)
     if not planned:
         return None
     first = planned[0]
-    facts = facts.as_on(first["starts"])
+    facts = facts.as_of_date(first["starts"])
     rows = tuple(
         (
             f"{place}",
             facts.short_name(team["lead"]),
-            facts.names(unit for unit in team["members"] if unit != team["lead"]),
-            facts.names(team["checks"]),
+            facts.join_unit_names(unit for unit in team["members"] if unit != team["lead"]),
+            facts.join_unit_names(team["checks"]),
         )
         for place, team in enumerate(planned, 1)
     )
@@ -120,30 +125,30 @@ def cross_check_plan(facts: DocumentData) -> Paper | None:
         Column("Thành viên", 52),
         Column("Đơn vị được kiểm tra", 52),
     )
-    return facts.paper(
+    return facts.assemble_document(
         "Kế hoạch kiểm tra chéo",
-        *facts.by_cluster("KH", "KẾ HOẠCH", f"Kiểm tra chéo công tác thi đua năm {facts.year_named}"),
+        *facts.cluster_document_opening("KH", "KẾ HOẠCH", f"Kiểm tra chéo công tác thi đua năm {facts.year_label}"),
         Heading("I. Mục đích, yêu cầu"),
-        Line(facts.own("Đối chiếu điểm tự chấm của các đơn vị theo bảng điểm của Cụm, công khai, đúng minh chứng.")),
+        Paragraph(facts.apply_cluster_terms("Đối chiếu điểm tự chấm của các đơn vị theo bảng điểm của Cụm, công khai, đúng minh chứng.")),
         Heading("II. Thời gian, địa điểm"),
-        Line(f"Từ {format_date(first['starts'])} đến {format_date(first['ends'])}, tại {first['place'] or DOTS}."),
+        Paragraph(f"Từ {format_date(first['starts'])} đến {format_date(first['ends'])}, tại {first['place'] or DOTS}."),
         Heading("III. Các đoàn kiểm tra"),
         Table("Các đoàn kiểm tra", columns, rows),
         Heading("IV. Tổ chức thực hiện"),
-        Line("Đơn vị được kiểm tra chuẩn bị bảng tự chấm điểm và minh chứng; Trưởng đoàn gửi kết quả vào sổ thi đua, ghi lý do từng điểm thay đổi."),
-        *facts.signed_by_chair(facts.members),
+        Paragraph("Đơn vị được kiểm tra chuẩn bị bảng tự chấm điểm và minh chứng; Trưởng đoàn gửi kết quả vào sổ thi đua, ghi lý do từng điểm thay đổi."),
+        *facts.chair_signature_blocks(facts.all_members_phrase),
     )  # fmt: skip
 
 
-def cross_check_minutes(facts: DocumentData) -> Paper | None:
+def cross_check_minutes(facts: DocumentData) -> OfficialDocument | None:
     """Build the minutes of a unit's cross-check, with points per criterion and both sides' signature fields."""
     planned = facts.read.rows(teams, cycle=facts.cycle)
     team = next((each for each in planned if facts.about in each["checks"]), None)
     sheet = facts.read.first(sheets, cycle=facts.cycle, unit=facts.about)
     if team is None or sheet is None:
         return None
-    facts = facts.as_on(team["ends"], sheet["rulebook"])
-    rules, own = facts.rulebook, scores(facts.read, facts.cycle, facts.about)
+    facts = facts.as_of_date(team["ends"], sheet["rulebook"])
+    rules, own = facts.rulebook, read_unit_scores(facts.read, facts.cycle, facts.about)
     if rules is None:
         return None
     criterion_names = {each.code: each.name_vi for each in rules.rules.scoring.criteria}
@@ -164,7 +169,7 @@ def cross_check_minutes(facts: DocumentData) -> Paper | None:
         rows.append((line.criterion, name, *points, finding["reason"] or ""))
     totals = (facts.formatter.points(own.self_total), facts.formatter.points(str(total)))
     rows.append(("", "Tổng cộng", *totals, ""))
-    others = facts.names(each for each in team["members"] if each != team["lead"])
+    others = facts.join_unit_names(each for each in team["members"] if each != team["lead"])
     columns = (
         Column("Mục", 14),
         Column("Tiêu chí", 56),
@@ -172,20 +177,20 @@ def cross_check_minutes(facts: DocumentData) -> Paper | None:
         Column("Chấm chéo", 22, figures=True),
         Column("Lý do thay đổi", 48),
     )
-    return facts.paper(
+    return facts.assemble_document(
         f"Biên bản kiểm tra chéo {facts.about}",
-        *facts.by_cluster("BB", "BIÊN BẢN", f"Kiểm tra chéo tại {facts.unit(facts.about)}"),
+        *facts.cluster_document_opening("BB", "BIÊN BẢN", f"Kiểm tra chéo tại {facts.unit_full_name(facts.about)}"),
         Heading("I. Thời gian, địa điểm, thành phần"),
-        Line(_time_and_place(team)),
-        Line(f"2. Đoàn kiểm tra: {PERSON}, {facts.unit(team['lead'])}, Trưởng đoàn; thành viên: {others or DOTS}."),
-        Line(f"3. Đơn vị được kiểm tra: {PERSON}, {facts.unit(facts.about)}."),
+        Paragraph(_time_and_place(team)),
+        Paragraph(f"2. Đoàn kiểm tra: {PERSON}, {facts.unit_full_name(team['lead'])}, Trưởng đoàn; thành viên: {others or DOTS}."),
+        Paragraph(f"3. Đơn vị được kiểm tra: {PERSON}, {facts.unit_full_name(facts.about)}."),
         Heading("II. Kết quả chấm chéo"),
         Table("Điểm tự chấm và điểm chấm chéo", columns, tuple(rows), has_total=True),
-        *_scaling_note(facts, rules.rules.scoring, facts.about),
+        *_score_scaling_note(facts, rules.rules.scoring, facts.about),
         Heading("III. Ý kiến của đơn vị được kiểm tra"),
-        Line(DOTS),
-        Line(f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."),
-        *signature_block(Signature(("Đại diện đơn vị", "được kiểm tra")), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster,)),
+        Paragraph(DOTS),
+        Paragraph(f"Biên bản được lập thành {SHORT_BLANK} bản, đã đọc lại cho các bên cùng nghe và ký."),
+        *signature_block(Signature(("Đại diện đơn vị", "được kiểm tra")), Signature(("Trưởng đoàn kiểm tra",)), recipients=(facts.cluster_name,)),
     )  # fmt: skip
 
 
@@ -206,7 +211,7 @@ def ranking_table(
 
     It shows the classes that were assigned *before* a log position.
     """
-    classes = classes_of(facts.read, facts.cycle, ranked.version)
+    classes = read_performance_classes(facts.read, facts.cycle, ranked.version)
     classed = {
         c.unit: c.unit_class for c in (classes.units if classes else ()) if c.position < before
     }
@@ -235,7 +240,7 @@ def ranking_table(
     return Table("Điểm và xếp hạng", (rank, unit, *figures), rows, is_introduced=True)
 
 
-def tie_notes(facts: DocumentData, ranked: Ranking) -> list[Line]:
+def tie_notes(facts: DocumentData, ranked: Ranking) -> list[Paragraph]:
     """Explain why units with equal points have different ranks."""
     notes = []
     for _, group in groupby(ranked.rows, key=lambda line: line.total):
@@ -244,19 +249,19 @@ def tie_notes(facts: DocumentData, ranked: Ranking) -> list[Line]:
         if rules:
             grounds = ", ".join(facts.formatter.label("tie", rule) for rule in rules)
             notes.append(
-                Line(
-                    f"{facts.names(line.unit for line in tied)} bằng điểm; thứ hạng phân định theo {grounds}."
+                Paragraph(
+                    f"{facts.join_unit_names(line.unit for line in tied)} bằng điểm; thứ hạng phân định theo {grounds}."
                 )
             )
     return notes
 
 
-def consolidated_ranking(facts: DocumentData) -> Paper | None:
+def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
     """Build the table of all units' points and ranks."""
-    ranked = ranking(facts.read, facts.cycle)
+    ranked = find_ranking(facts.read, facts.cycle)
     if ranked is None:
         return None
-    facts, formatter = facts.as_on(ranked.rx, ranked.rulebook), facts.formatter
+    facts, formatter = facts.as_of_date(ranked.rx, ranked.rulebook), facts.formatter
     reasons = tuple(
         f"{facts.short_name(line.unit)}: {formatter.label('ground', each['kind'])} {formatter.points(each['points'])}, {each['reason']}"
         for line in ranked.rows
@@ -268,31 +273,33 @@ def consolidated_ranking(facts: DocumentData) -> Paper | None:
         note
         for line in ranked.rows
         if rules
-        for note in _scaling_note(facts, rules.rules.scoring, line.unit)
+        for note in _score_scaling_note(facts, rules.rules.scoring, line.unit)
     ]
     if (
-        replaced := ranking(facts.read, facts.cycle, ranked.version - 1)
+        replaced := find_ranking(facts.read, facts.cycle, ranked.version - 1)
     ) and replaced.change_reason:
         notes.append(
-            Line(f"Bảng này thay cho bản số {replaced.version}. Lý do: {replaced.change_reason}")
+            Paragraph(
+                f"Bảng này thay cho bản số {replaced.version}. Lý do: {replaced.change_reason}"
+            )
         )
     if ranked.reopened:
         notes.append(
-            Line(
+            Paragraph(
                 f"Việc chấm điểm đã được mở lại {format_date(ranked.reopened)}. Lý do: {ranked.change_reason}"
             )
         )
-    return facts.paper(
+    return facts.assemble_document(
         "Bảng tổng hợp điểm, xếp hạng",
-        *facts.by_cluster(
-            "BC", "BẢNG TỔNG HỢP", f"Điểm thi đua và xếp hạng năm {facts.year_named}"
+        *facts.cluster_document_opening(
+            "BC", "BẢNG TỔNG HỢP", f"Điểm thi đua và xếp hạng năm {facts.year_label}"
         ),
         ranking_table(facts, ranked),
         *tie_notes(facts, ranked),
         *notes,
-        *([Line(f"Không xếp hạng: {facts.names(out)}.")] if out else []),
-        *list_with_lead(Heading("Điểm thưởng, điểm trừ"), reasons),
-        Line(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(ranked.rows)} đơn vị."),
-        *facts.signed_by_chair(facts.authority_name, facts.members),
+        *([Paragraph(f"Không xếp hạng: {facts.join_unit_names(out)}.")] if out else []),
+        *list_with_introduction(Heading("Điểm thưởng, điểm trừ"), reasons),
+        Paragraph(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(ranked.rows)} đơn vị."),
+        *facts.chair_signature_blocks(facts.authority_name, facts.all_members_phrase),
         source=f"bảng xếp hạng ở mục {ranked.position}",
     )

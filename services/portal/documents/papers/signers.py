@@ -21,22 +21,22 @@ _TITLE_BY_KIND: Final = {
 """The title of a body's head, by the words that begin its name. A longer beginning precedes a shorter one."""
 
 
-class Head(NamedTuple):
+class SignerTitle(NamedTuple):
     """The head of a body: the *title* above the signature, and the title with the body's name."""
 
     title: str
     in_full: str
 
 
-def head_of(body: str) -> Head:
+def signer_title_for_organisation(body: str) -> SignerTitle:
     """Return the head of a body. A name that already denotes the official, such as ``Thủ tướng Chính phủ``, is kept."""
     name = f"{body.casefold()} "
     for title in _TITLE_BY_KIND.values():
         if name.startswith(f"{title.casefold()} "):
-            return Head(title, body)
+            return SignerTitle(title, body)
     for kind, title in _TITLE_BY_KIND.items():
         if name.startswith(f"{kind.casefold()} "):
             # "Trưởng phòng" and "Phòng Giáo dục" share a word, which is written once.
             prefix = title.removesuffix(f" {kind.casefold()}")
-            return Head(title, f"{prefix} {body}")
-    return Head("Thủ trưởng cơ quan", f"Thủ trưởng {body}")
+            return SignerTitle(title, f"{prefix} {body}")
+    return SignerTitle("Thủ trưởng cơ quan", f"Thủ trưởng {body}")

@@ -26,7 +26,7 @@ YEAR: Final = "ca-nam"
 """The subject of a document that covers the whole year."""
 
 
-def _year_subject_if(condition: object) -> list[str]:
+def _year_as_subject_if_true(condition: object) -> list[str]:
     return [YEAR] if condition else []
 
 
@@ -34,73 +34,73 @@ def _without_duplicates(codes: Iterable[str]) -> list[str]:
     return list(dict.fromkeys(codes))
 
 
-def year_if_launched(facts: DocumentData) -> list[str]:
+def year_if_campaign_launched(facts: DocumentData) -> list[str]:
     """
     List the subjects of a document that needs the year's emulation campaign to have been launched.
 
     The result is the whole year once the campaign is launched, and is empty before that.
     """
-    return _year_subject_if(facts.read.first(launches, cycle=facts.cycle))
+    return _year_as_subject_if_true(facts.read.first(launches, cycle=facts.cycle))
 
 
 def registered_units(facts: DocumentData) -> list[str]:
     """Return the units that have registered for the cycle."""
     rows = facts.read.rows(steps, cycle=facts.cycle, step="registration")
-    return facts.in_order(row["unit"] for row in rows)
+    return facts.sort_units_by_name(row["unit"] for row in rows)
 
 
-def year_if_pledged(facts: DocumentData) -> list[str]:
+def year_if_pledge_exists(facts: DocumentData) -> list[str]:
     """
     List the subjects of a document that needs the cluster's pledge.
 
     The result is the whole year once the pledge is drafted, and is empty before that.
     """
-    return _year_subject_if(facts.read.first(pledges, cycle=facts.cycle))
+    return _year_as_subject_if_true(facts.read.first(pledges, cycle=facts.cycle))
 
 
-def members(facts: DocumentData) -> list[str]:
+def current_and_former_members(facts: DocumentData) -> list[str]:
     """Return the members, including those that took part in the year and have since left."""
     took_part = (row["unit"] for row in facts.read.rows(steps, cycle=facts.cycle))
-    return facts.in_order({*facts.units, *took_part})
+    return facts.sort_units_by_name({*facts.units, *took_part})
 
 
-def scoring_units(facts: DocumentData) -> list[str]:
+def units_with_scoring_table(facts: DocumentData) -> list[str]:
     """Return all member units if the cycle has a scoring table."""
-    return members(facts) if facts.rulebook else []
+    return current_and_former_members(facts) if facts.rulebook else []
 
 
-def year_if_scored(facts: DocumentData) -> list[str]:
+def year_if_scores_exist(facts: DocumentData) -> list[str]:
     """
     List the subjects of a document that needs member units and a scoring table.
 
     The result is the whole year if both exist, and is empty otherwise.
     """
-    return _year_subject_if(scoring_units(facts))
+    return _year_as_subject_if_true(units_with_scoring_table(facts))
 
 
-def year_if_checks_planned(facts: DocumentData) -> list[str]:
+def year_if_cross_checks_planned(facts: DocumentData) -> list[str]:
     """
     List the subjects of a document that needs the plan for units to check each other's scores.
 
     The result is the whole year once that plan exists, and is empty before that.
     """
-    return _year_subject_if(facts.read.rows(teams, cycle=facts.cycle))
+    return _year_as_subject_if_true(facts.read.rows(teams, cycle=facts.cycle))
 
 
-def checked_units(facts: DocumentData) -> list[str]:
+def cross_checked_units(facts: DocumentData) -> list[str]:
     """Return the units that have a cross-check team and have submitted their self-score."""
     scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
     checks = (team["checks"] for team in facts.read.rows(teams, cycle=facts.cycle))
-    return facts.in_order({unit for units in checks for unit in units} & scored)
+    return facts.sort_units_by_name({unit for units in checks for unit in units} & scored)
 
 
-def year_if_ranked(facts: DocumentData) -> list[str]:
+def year_if_ranking_exists(facts: DocumentData) -> list[str]:
     """
     List the subjects of a document that needs the ranking of units.
 
     The result is the whole year once there is a ranking, and is empty before that.
     """
-    return _year_subject_if(
+    return _year_as_subject_if_true(
         [row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]]
     )
 
@@ -128,18 +128,18 @@ def finished_ballots(facts: DocumentData) -> list[str]:
     return [row["ballot"] for row in rows if row["state"] in ("decided", "void")]
 
 
-def year_if_proposed(facts: DocumentData) -> list[str]:
+def year_if_awards_proposed(facts: DocumentData) -> list[str]:
     """
     List the subjects of a document that needs an award proposal.
 
     The result is the whole year once the cluster has proposed an award, and is empty before that.
     """
-    return _year_subject_if(facts.proposed)
+    return _year_as_subject_if_true(facts.proposed_awards)
 
 
 def proposed_units(facts: DocumentData) -> list[str]:
     """Return the units that the cluster proposed for an award."""
-    return facts.in_order({award.unit for award in facts.proposed})
+    return facts.sort_units_by_name({award.unit for award in facts.proposed_awards})
 
 
 def units_with_returned_dossier(facts: DocumentData) -> list[str]:
@@ -148,10 +148,10 @@ def units_with_returned_dossier(facts: DocumentData) -> list[str]:
     return [row["unit"] for row in rows if row["returned"]]
 
 
-def year_if_decided(facts: DocumentData) -> list[str]:
+def year_if_awards_decided(facts: DocumentData) -> list[str]:
     """
     List the subjects of a document that needs an award decision.
 
     The result is the whole year once the authority has decided on an award, and is empty before that.
     """
-    return _year_subject_if([award for award in facts.awards if award.state != "proposed"])
+    return _year_as_subject_if_true([award for award in facts.awards if award.state != "proposed"])

@@ -21,7 +21,15 @@ if TYPE_CHECKING:
     from thidua.contracts.base import EventData
     from thidua.contracts.withdrawal import Withdrawal
 
-__all__ = ["REMEDIES", "Bilingual", "NoRemedy", "Remedy", "item_of", "withdrawn", "withdrawn_type"]
+__all__ = [
+    "REMEDIES",
+    "Bilingual",
+    "NoRemedy",
+    "Remedy",
+    "identifying_fields",
+    "withdrawn_event_data",
+    "withdrawn_event_type",
+]
 
 REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
     **registry.REMEDIES,
@@ -38,7 +46,7 @@ _WITHDRAWABLE: Final = {
 }
 
 
-def item_of(data: EventData) -> dict[str, str]:
+def identifying_fields(data: EventData) -> dict[str, str]:
     """
     Return the fields that identify an event's *data*.
 
@@ -51,18 +59,18 @@ def item_of(data: EventData) -> dict[str, str]:
     }
 
 
-def withdrawn_type(withdrawal: Withdrawal) -> type[EventData] | None:
+def withdrawn_event_type(withdrawal: Withdrawal) -> type[EventData] | None:
     """Return the type of the event that *withdrawal* withdraws, or ``None`` if it cannot withdraw that type."""
     return _WITHDRAWABLE.get((service_of(withdrawal.TYPE), withdrawal.SCOPE, withdrawal.event))
 
 
-def withdrawn(withdrawal: Withdrawal) -> EventData | None:
+def withdrawn_event_data(withdrawal: Withdrawal) -> EventData | None:
     """
     Return the data that identifies the event that *withdrawal* withdraws; only its identifying fields are valid.
 
     Return ``None`` if events of that type cannot be withdrawn, or if ``item`` does not identify one properly.
     """
-    kind = withdrawn_type(withdrawal)
+    kind = withdrawn_event_type(withdrawal)
     if kind is None:
         return None
     key, given = set(_identifying_field_names(kind)), withdrawal.item
