@@ -1,0 +1,60 @@
+"""The checks of a signed statement that authorises a request. These are pure functions of the key and the time."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import TYPE_CHECKING, Final
+
+from services.access.readers import Denied
+from thidua.client.evidence import MOST_SECONDS
+from thidua.errors import SignatureError
+from thidua.refusals import Code
+from thidua.signing import VerifyingKey
+
+if TYPE_CHECKING:
+    from thidua.client.evidence import DownloadStatement, RequestStatement, UploadStatement
+    from thidua.deciding.registry import Key
+    from thidua.signing import ParsedJws
+
+_SKEW_SECONDS: Final = 300
+"""The allowed clock skew in seconds. Publishers' clocks can be wrong, and the log sets its own time."""
+
+
+def check_statement(
+    statement: UploadStatement | DownloadStatement | RequestStatement,
+    jws: ParsedJws,
+    key: Key,
+    *,
+    origin: str,
+    now: int,
+) -> Denied | None:
+    """Deny a statement unless *key* is active and signed it for this log, and it is valid at the Unix time *now*."""
+    if key.status != "active":
+        return Denied(Code.KEY_EXPIRED, {"kid": jws.kid, "status": key.status})
+    try:
+        jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
+    except SignatureError as error:
+        return Denied(
+            Code.SIGNATURE_INVALID,
+            {"kid": jws.kid, "given": error.given, "expected": error.expected},
+        )
+    if statement.aud != origin:
+        return Denied(Code.AUDIENCE_WRONG, {"given": statement.aud, "expected": origin})
+    if not now - _SKEW_SECONDS <= statement.exp <= now + MOST_SECONDS + _SKEW_SECONDS:
+        expected = f"{now} … {now + MOST_SECONDS}"
+        return Denied(Code.STATEMENT_EXPIRED, {"given": statement.exp, "expected": expected})
+    return None
+
+
+def check_request(statement: RequestStatement, request: str, body: bytes) -> Denied | None:
+    """Deny a statement that was signed for another body, or for another *request* such as ``GET /v1/drafts``."""
+    for field, given, expected in (
+        ("request", statement.request, request),
+        ("hash", statement.hash, hashlib.sha256(body).hexdigest()),
+    ):
+        if given != expected:
+            return Denied(
+                Code.REQUEST_INVALID,
+                {"path": f"Authorization/{field}", "given": given, "expected": expected},
+            )
+    return None
