@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 from typing import TYPE_CHECKING, Final
 
-from services.access.readers import Denied
+from services.access.readers import AccessDenial
 from thidua.client.evidence import MOST_SECONDS
 from thidua.errors import SignatureError
 from thidua.refusals import Code
@@ -27,33 +27,33 @@ def check_statement(
     *,
     origin: str,
     now: int,
-) -> Denied | None:
+) -> AccessDenial | None:
     """Deny a statement unless *key* is active and signed it for this log, and it is valid at the Unix time *now*."""
     if key.status != "active":
-        return Denied(Code.KEY_EXPIRED, {"kid": jws.kid, "status": key.status})
+        return AccessDenial(Code.KEY_EXPIRED, {"kid": jws.kid, "status": key.status})
     try:
         jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
     except SignatureError as error:
-        return Denied(
+        return AccessDenial(
             Code.SIGNATURE_INVALID,
             {"kid": jws.kid, "given": error.given, "expected": error.expected},
         )
     if statement.aud != origin:
-        return Denied(Code.AUDIENCE_WRONG, {"given": statement.aud, "expected": origin})
+        return AccessDenial(Code.AUDIENCE_WRONG, {"given": statement.aud, "expected": origin})
     if not now - _SKEW_SECONDS <= statement.exp <= now + MOST_SECONDS + _SKEW_SECONDS:
         expected = f"{now} … {now + MOST_SECONDS}"
-        return Denied(Code.STATEMENT_EXPIRED, {"given": statement.exp, "expected": expected})
+        return AccessDenial(Code.STATEMENT_EXPIRED, {"given": statement.exp, "expected": expected})
     return None
 
 
-def check_request(statement: RequestStatement, request: str, body: bytes) -> Denied | None:
+def check_request(statement: RequestStatement, request: str, body: bytes) -> AccessDenial | None:
     """Deny a statement that was signed for another body, or for another *request* such as ``GET /v1/drafts``."""
     for field, given, expected in (
         ("request", statement.request, request),
         ("hash", statement.hash, hashlib.sha256(body).hexdigest()),
     ):
         if given != expected:
-            return Denied(
+            return AccessDenial(
                 Code.REQUEST_INVALID,
                 {"path": f"Authorization/{field}", "given": given, "expected": expected},
             )

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import hashlib
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from fastapi import APIRouter, Header, Path, Request, Response
 from pydantic import BaseModel, ConfigDict, ValidationError
 
+from services.access.statements import check_request
 from services.door.admission import NotAdmittedError
 from services.door.drafts import DRAFT_ID_PATTERN, Draft, DraftStore, HandedOver
 from services.door.openapi import problem_responses, schema_ref
@@ -69,16 +69,8 @@ def draft_routes(door: Door, drafts: DraftStore, settings: DoorSettings) -> APIR
     async def authenticate(request: Request, header: str | None, body: bytes = b"") -> Key:
         """Return the key that signed this exact request, or raise :class:`NotAdmittedError`."""
         statement, key = await verify_signed_request(door, clock, header, RequestStatement)
-        signed = (statement.request, statement.hash)
-        actual = (f"{request.method} {request.url.path}", hashlib.sha256(body).hexdigest())
-        for path, given, expected in zip(("request", "hash"), signed, actual, strict=True):
-            if given != expected:
-                facts: dict[str, object] = {
-                    "path": f"Authorization/{path}",
-                    "given": given,
-                    "expected": expected,
-                }
-                raise NotAdmittedError(Code.REQUEST_INVALID, facts)
+        if denied := check_request(statement, f"{request.method} {request.url.path}", body):
+            raise NotAdmittedError(*denied)
         return key
 
     def with_key_status(draft: Draft) -> Draft:

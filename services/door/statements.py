@@ -2,22 +2,21 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final, TypeVar
+from typing import TYPE_CHECKING, TypeVar
 
 from services.access.credentials import CURRENT
 from services.access.readers import check_client_token, check_unit_active
+from services.access.statements import check_statement
 from services.door.admission import NotAdmittedError
 from thidua.client.evidence import (
-    MOST_SECONDS,
     DownloadStatement,
     RequestStatement,
     UploadStatement,
     heard,
 )
 from thidua.clock import local_day
-from thidua.errors import MalformedError, SignatureError
+from thidua.errors import MalformedError
 from thidua.refusals import Code
-from thidua.signing import VerifyingKey
 
 if TYPE_CHECKING:
     from services.door.door import Door
@@ -25,8 +24,6 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Key
 
 S = TypeVar("S", UploadStatement, DownloadStatement, RequestStatement)
-_SKEW_SECONDS: Final = 300
-"""The allowed clock skew in seconds. Publishers' clocks can be wrong, and the log sets its own time."""
 
 
 async def verify_signed_request(
@@ -52,23 +49,10 @@ async def verify_signed_request(
     key = door.receipts.find_key(jws.kid)
     if key is None:
         raise NotAdmittedError(Code.KEY_UNKNOWN, {"kid": jws.kid})
-    if key.status != "active":
-        raise NotAdmittedError(Code.KEY_EXPIRED, {"kid": jws.kid, "status": key.status})
-    try:
-        jws.verify(VerifyingKey.from_spki(key.spki, key.alg))
-    except SignatureError as error:
-        facts = {"kid": jws.kid, "given": error.given, "expected": error.expected}
-        raise NotAdmittedError(Code.SIGNATURE_INVALID, facts) from None
-    if statement.aud != door.origin:
-        facts = {"given": statement.aud, "expected": door.origin}
-        raise NotAdmittedError(Code.AUDIENCE_WRONG, facts)
-    now = clock.now_ms() // 1000
-    if not now - _SKEW_SECONDS <= statement.exp <= now + MOST_SECONDS + _SKEW_SECONDS:
-        facts = {"given": statement.exp, "expected": f"{now} … {now + MOST_SECONDS}"}
-        raise NotAdmittedError(Code.STATEMENT_EXPIRED, facts)
     directory = door.cached_key_directory()
     if denied := (
-        check_unit_active(key.owner, directory.registries, local_day(directory.now))
+        check_statement(statement, jws, key, origin=door.origin, now=clock.now_ms() // 1000)
+        or check_unit_active(key.owner, directory.registries, local_day(directory.now))
         or check_client_token(key.owner, door.proofs.tokens, credentials.client_token)
     ):
         raise NotAdmittedError(*denied)

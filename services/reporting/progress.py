@@ -124,6 +124,14 @@ class Board:
         """Return the number of units that have completed *step*."""
         return sum(row.cell(step).state in {"done", "late"} for row in self.rows)
 
+    def due_steps_of(self, unit: str) -> list[PendingStep]:
+        """Return the steps of which to remind a unit. Its cross-check is another unit's task."""
+        return [
+            step
+            for step in self.next
+            if step.due and unit in step.units and step.step != "cross-check"
+        ]
+
 
 @dataclass(frozen=True, slots=True)
 class CycleRecords:

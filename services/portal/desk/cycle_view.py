@@ -204,10 +204,8 @@ class CycleView:
         return [step for step in self.progress_board.next if step.due and self.is_running]
 
     def due_steps_for_unit(self, unit: str) -> list[PendingStep]:
-        """Return the steps of which to remind a unit. Its cross-check is another unit's task."""
-        return [
-            step for step in self.due_steps if unit in step.units and step.step != "cross-check"
-        ]
+        """Return the steps of which to remind a unit; none unless the year is running."""
+        return self.progress_board.due_steps_of(unit) if self.is_running else []
 
     def days_overdue(self, until: str) -> int:
         """Return the number of days since a last day."""

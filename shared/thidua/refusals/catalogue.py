@@ -30,7 +30,7 @@ class Stage(StrEnum):
     ANSWERED = "answered"
     """Reported to the sender only: the event is not logged and does not consume its ``seq``."""
     FILE = "file"
-    """A refusal of an evidence file or a draft; no event is involved."""
+    """A refusal of an evidence file, a draft or a request about mail; no event is involved."""
     FORM = "form"
     """Failed schema validation: the log stores the event's hash and the error paths, never the values."""
     RULE = "rule"
@@ -93,6 +93,9 @@ class Code(StrEnum):
     DRAFT_CHANGED = "DRAFT_CHANGED"
     DRAFT_SIGNED = "DRAFT_SIGNED"
     DRAFTS_FULL = "DRAFTS_FULL"
+    ADDRESS_INVALID = "ADDRESS_INVALID"
+    ADDRESSES_FULL = "ADDRESSES_FULL"
+    MAIL_FORBIDDEN = "MAIL_FORBIDDEN"
 
     SCHEMA_INVALID = "SCHEMA_INVALID"
     TYPE_UNKNOWN = "TYPE_UNKNOWN"
@@ -1226,6 +1229,55 @@ _ROWS: Final = (
             "Your office has too many pending drafts",
             "The door keeps at most {expected} per office, 1 MB in total.",
             "Sign or remove some under “To be signed”, then hand it over again. This browser still has it.",
+        ),
+    ),
+    _define_refusal(
+        Code.ADDRESS_INVALID,
+        Stage.FILE,
+        400,
+        vi=(
+            "Địa chỉ thư điện tử chưa đúng",
+            "Mỗi lần chỉ ghi một địa chỉ, không có dấu tiếng Việt và dấu cách.",
+            "Ghi theo mẫu vanthu@laocai.gov.vn.",
+        ),
+        en=(
+            "The e-mail address is not valid",
+            "Enter one address at a time, without accents or spaces.",
+            "Write it like office@example.gov.vn.",
+        ),
+    ),
+    _define_refusal(
+        Code.ADDRESSES_FULL,
+        Stage.FILE,
+        409,
+        "expected",
+        "count",
+        vi=(
+            "Không thêm được địa chỉ nữa",
+            "Mỗi cơ quan có nhiều nhất {expected} địa chỉ, và thêm không quá {count} lần trong một ngày.",
+            "Xóa bớt địa chỉ không dùng, hoặc thêm vào ngày mai.",
+        ),
+        en=(
+            "No more addresses can be added",
+            "An office may have {expected} addresses, and may add {count} in a day.",
+            "Erase an unused address, or add this one tomorrow.",
+        ),
+    ),
+    _define_refusal(
+        Code.MAIL_FORBIDDEN,
+        Stage.FILE,
+        403,
+        vi=(
+            "Khóa này không làm được việc đó",
+            "Địa chỉ thư do chính cơ quan quản lý; Cụm trưởng, Cụm phó và bên nhập thay chỉ quản lý giúp đơn vị "
+            "chưa có khóa. Thư nhắc do các bên đó hoặc cơ quan chủ trì gửi, khi năm thi đua đang mở.",
+            "Mở khóa ký của cơ quan có quyền; khóa chỉ để soạn không dùng được.",
+        ),
+        en=(
+            "This key may not do that",
+            "An office manages its own addresses; officers and recorders do so only for a unit without a key. "
+            "They and the authority send reminders while the year is open.",
+            "Open a signing key of an entitled office; a key for drafts only is not enough.",
         ),
     ),
     # Schema validation: logged with the hash and error paths only.
