@@ -45,10 +45,9 @@ def library(released: Json | None = None) -> Json:
 
 
 def modules() -> list[str]:
-    """Return the names of all modules except those of the CLI, whose API is its commands."""
+    """Return the names of all modules of ``thidua``."""
     package = import_module("thidua")
-    found = (one.name for one in pkgutil.walk_packages(package.__path__, "thidua."))
-    return sorted(name for name in found if not name.startswith("thidua.cli."))
+    return sorted(module.name for module in pkgutil.walk_packages(package.__path__, "thidua."))
 
 
 def _public(path: str) -> list[str]:

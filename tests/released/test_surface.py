@@ -10,6 +10,8 @@ from tests.released.breaks import breaks
 from tests.released.library import library
 from tests.released.opened import RELEASES
 from tests.released.surface import surface
+from thidua.cli.keygen import keygen
+from thidua.cli.outline import outline
 
 PARTS = ("commands", "events", "exits", "library", "routes", "settings")
 
@@ -21,6 +23,17 @@ def test_the_api_of_a_release_is_still_supported(release: str) -> None:
     }
 
     assert list(breaks(released, surface(released))) == []
+
+
+def test_the_cli_modules_of_0_2_0_are_still_supported() -> None:
+    """The ``library.json`` of 0.2.0 omits ``thidua.cli.*``, so those modules have their own file."""
+    released = json.loads((RELEASES / "0.2.0" / "cli_library.json").read_text(encoding="utf-8"))
+
+    assert list(breaks(released, library(released))) == []
+
+
+def test_a_command_is_found_by_the_lookup_that_0_2_0_offered() -> None:
+    assert outline("thidua.cli.keygen:keygen") is keygen
 
 
 @pytest.mark.parametrize(

@@ -44,6 +44,7 @@ if TYPE_CHECKING:
 
 MAX_EVENTS = 1000
 """The maximum number of events in one file."""
+MOST_EVENTS = MAX_EVENTS  # the name in 0.2.0
 _ATTRIBUTES = ("correction", "onbehalfof", "document", "stated")
 
 app = typer.Typer(help="Ký và gửi sự kiện. / Sign and send events.", no_args_is_help=True)

@@ -56,6 +56,13 @@ RuleFiles = Annotated[
 ]
 AsJson = Annotated[bool, typer.Option("--json", help="Kết quả dạng JSON. / Machine-readable.")]
 
+# The names in 0.2.0.
+MOST_BYTES = MAX_FILE_BYTES
+KindOf = KindArgument
+Out = OutputFile
+From = EventFiles
+RulesFrom = RuleFiles
+
 
 class FileError(RejectError):
     """A file cannot be read or written."""

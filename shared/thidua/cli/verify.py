@@ -33,6 +33,7 @@ VERDICT_LABELS = {
     Verdict.NOTHING: "– không có gì / nothing to check",
     Verdict.NOT_CHECKED: "? CHƯA KIỂM / NOT CHECKED",
 }
+SIGNS = VERDICT_LABELS  # the name in 0.2.0
 
 
 def verify_folder(
