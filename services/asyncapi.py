@@ -132,7 +132,7 @@ _MANUAL_OPERATIONS: Final = (
 
 def build_asyncapi_document() -> Json:
     """Build the combined AsyncAPI document of all processes. The result is deterministic."""
-    specs = {name: _process_spec(broker) for name, broker in _create_brokers().items()}
+    specs = {name: _asyncapi_spec_of_process(broker) for name, broker in _create_brokers().items()}
     operations = [
         *(
             operation
@@ -179,7 +179,7 @@ def _create_brokers() -> dict[str, Any]:
     }
 
 
-def _process_spec(broker: Any) -> Json:
+def _asyncapi_spec_of_process(broker: Any) -> Json:
     """Return the AsyncAPI document that FastStream generates for one process's broker."""
     title = "Thi đua: các luồng sự kiện / the streams"
     generator = AsyncAPI(broker, title=title, version="1", description=DESCRIPTION)

@@ -60,7 +60,7 @@ async def problem_response(_scope: Scope, document: dict[str, Any]) -> Response:
     return JSONResponse(document, document["status"], media_type="application/problem+json")
 
 
-class Guard:
+class AccessControlMiddleware:
     """
     Middleware that checks each request's credentials against the policy table and the current registries.
 
@@ -100,7 +100,9 @@ class Guard:
         if isinstance(reader, AccessDenial):
             return await (await self._build_denial_response(scope, reader))(scope, receive, send)
         try:
-            await self._app(scope, receive, self._with_stream_check(send, credentials, level))
+            await self._app(
+                scope, receive, self._recheck_access_while_streaming(send, credentials, level)
+            )
         except* _StreamRevokedError:
             await send({"type": "http.response.body"})
         return None
@@ -132,7 +134,9 @@ class Guard:
             response.headers["retry-after"] = str(_RETRY_SECONDS)
         return response
 
-    def _with_stream_check(self, send: Send, credentials: Credentials, level: AccessLevel) -> Send:
+    def _recheck_access_while_streaming(
+        self, send: Send, credentials: Credentials, level: AccessLevel
+    ) -> Send:
         """Check the credentials again before each part of an event stream, which may outlive them."""
         is_stream = False
 

@@ -14,7 +14,7 @@ from services.archive.compaction import ArchiveCompactor
 from services.archive.fingerprint_publishing import publish_when_idle
 from services.archive.history_check import check_read_model_history
 from services.archive.metrics import ArchiveMetrics
-from services.archive.sealing import Sealer
+from services.archive.sealing import LogArchiver
 from services.archive.self_check import verify_when_idle
 from services.archive.settings import ReportingSettings
 from services.archive.store import Archive
@@ -123,7 +123,7 @@ class ArchiveComponent:
         self._position_poller = None if projected is not None else ReadModelPositionPoller(engine)
         recent = settings.redis_entries
         self._cosigners = [] if policy is None else [_create_cosigner(self.archive, policy)]
-        self.sealing = Sealer(
+        self.sealing = LogArchiver(
             side.broker,
             side.names.log,
             self.archive,

@@ -25,7 +25,7 @@ INDICATOR_CHECKS: Final[dict[str, tuple[str, ...]]] = {
 
 
 @dataclass(frozen=True, slots=True)
-class Check:
+class VerificationRecord:
     """One verification of the archive: its end time, the tree size and root hash, and the result of each check."""
 
     at: str
@@ -51,14 +51,14 @@ class StatusIndicator:
     position: int | None = None
 
 
-def read_checks(folder: Path) -> list[Check]:
+def read_checks(folder: Path) -> list[VerificationRecord]:
     """Return the stored verifications, newest first, or an empty list if there are none."""
     try:
         stored = json.loads((folder / FILE).read_bytes())
     except FileNotFoundError:
         return []
     return [
-        Check(
+        VerificationRecord(
             **{
                 **fields,
                 "witnesses": tuple(fields["witnesses"]),
@@ -69,7 +69,7 @@ def read_checks(folder: Path) -> list[Check]:
     ]
 
 
-def store_check(folder: Path, check: Check) -> None:
+def store_check(folder: Path, check: VerificationRecord) -> None:
     """Store *check* as the latest verification, and drop the detailed results of earlier ones."""
     earlier = [{**asdict(previous), "results": ()} for previous in read_checks(folder)]
     kept = [asdict(check), *earlier][:MAX_STORED_CHECKS]
@@ -78,13 +78,13 @@ def store_check(folder: Path, check: Check) -> None:
 
 def check_result_from_report(
     document: dict[str, Any], at: str, witnesses: tuple[str, ...]
-) -> Check:
-    """Build a :class:`Check` from the JSON report of ``thidua verify``."""
+) -> VerificationRecord:
+    """Build a :class:`VerificationRecord` from the JSON report of ``thidua verify``."""
     if document["fails"]:
         verdict = Verdict.FAILS
     else:
         verdict = Verdict.HOLDS if document["holds"] else Verdict.NOT_CHECKED
-    return Check(
+    return VerificationRecord(
         at=at,
         position=document["size"],
         root=document["root"],
@@ -94,7 +94,7 @@ def check_result_from_report(
     )
 
 
-def status_indicators(check: Check | None) -> list[StatusIndicator]:
+def status_indicators(check: VerificationRecord | None) -> list[StatusIndicator]:
     """
     Return the three status indicators that summarise one verification of the archive for web pages.
 

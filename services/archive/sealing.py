@@ -37,7 +37,7 @@ SEAL_SECONDS: Final = 0.2
 """The minimum interval between signed checkpoints while entries arrive slowly."""
 
 
-class Sealer:
+class LogArchiver:
     """
     The task that copies log entries to the archive and signs them, or stands by while another replica does so.
 
@@ -63,7 +63,12 @@ class Sealer:
         self._spans = spans
         self.fault: str | None = None
         self.follower = Follower(
-            broker, stream, self._seal_batch, lambda: f"{self.position}-0", most=PAGE, who="archive"
+            broker,
+            stream,
+            self._archive_batch,
+            lambda: f"{self.position}-0",
+            most=PAGE,
+            who="archive",
         )
         self._log = event_log
         self._gatekeeper = WriteGateController(archive, event_log, others, history, trimming)
@@ -114,7 +119,7 @@ class Sealer:
                 await self.try_become_writer()
         await self._gatekeeper.run()
 
-    async def _seal_batch(self, entries: list[RawEntry]) -> None:
+    async def _archive_batch(self, entries: list[RawEntry]) -> None:
         """
         Archive a batch of log entries. A standby replica instead waits until the writer has archived them.
 

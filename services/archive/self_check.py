@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from datetime import datetime
 
-    from services.archive.check_results import Check
+    from services.archive.check_results import VerificationRecord
     from services.archive.store import Archive, SealedLog
     from thidua.tlog.policy import Policy
 
@@ -67,7 +67,9 @@ async def verify_when_idle(archive: Archive, policy: Policy, now: Callable[[], d
         last = position
 
 
-async def verify_archive(archive: SealedLog, policy: Policy, now: Callable[[], datetime]) -> Check:
+async def verify_archive(
+    archive: SealedLog, policy: Policy, now: Callable[[], datetime]
+) -> VerificationRecord:
     """
     Run ``thidua verify`` on the archive with the given trust policy, then store and return the result.
 

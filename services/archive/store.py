@@ -125,7 +125,7 @@ class SealedLog:
         finally:
             os.close(descriptor)
 
-    def lift_alarm(self, lifted: Mapping[str, object]) -> None:
+    def clear_alarm(self, lifted: Mapping[str, object]) -> None:
         """
         Clear the error (alarm) that blocks writes to the log, after an operator has investigated it.
 

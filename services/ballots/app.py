@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 from pydantic import Field
 
-from services.access.guard import PUBLIC, AccessConfiguration, Guard
+from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.access.readers import KeyDirectory
 from services.access.settings import AccessSettings
 from services.ballots.domain import JUDGE
 from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
-from services.ballots.page.site import page_routes, respond_immediately
+from services.ballots.page.site import page_routes, respond_without_loading_state
 from thidua.clock import WallClock
 from thidua.deciding.log_index import moment
 from thidua.service.app import ServiceSettings, deciding_app
@@ -37,7 +37,7 @@ class BallotsSettings(ServiceSettings, AccessSettings):
 
 def build_voting_page_routes(
     get_knowledge: Callable[[], Knowledge[Cycle]],
-    respond: ResponseRunner = respond_immediately,
+    respond: ResponseRunner = respond_without_loading_state,
     *,
     origin: str,
     sandbox: bool,
@@ -74,7 +74,10 @@ def build_voting_page_routes(
     routes = page_routes(
         ballot_setup_json, vote_lookup_json, running_ballots_json, door_url, respond
     )
-    return [(path, Guard(route, access, build_key_directory)) for path, route in routes]
+    return [
+        (path, AccessControlMiddleware(route, access, build_key_directory))
+        for path, route in routes
+    ]
 
 
 def create_app(settings: BallotsSettings | None = None) -> AsgiFastStream:

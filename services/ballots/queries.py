@@ -112,7 +112,7 @@ class YearEndState:
     @property
     def consensus_titles(self) -> tuple[str, ...]:
         """The titles that are proposed by consensus."""
-        return self._context.organisation.by_consent
+        return self._context.cluster_organisation.by_consent
 
     @property
     def proposals(self) -> Mapping[str, tuple[str, ...]]:

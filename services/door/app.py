@@ -13,7 +13,7 @@ from fastapi.responses import JSONResponse
 from redis.exceptions import RedisError
 from starlette.middleware.cors import CORSMiddleware
 
-from services.access.guard import AccessConfiguration, Guard
+from services.access.guard import AccessConfiguration, AccessControlMiddleware
 from services.door.door import Door
 from services.door.draft_routes import draft_routes
 from services.door.drafts import DraftStore
@@ -127,7 +127,9 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     app.state.broker = broker
     app.state.leave = door.receipts.wake_waiters_for_shutdown
     app.add_middleware(
-        Guard, AccessConfiguration.from_settings(settings), door.current_key_directory
+        AccessControlMiddleware,
+        AccessConfiguration.from_settings(settings),
+        door.current_key_directory,
     )
     if settings.page_origins:
         # Cookies are not allowed, so another origin cannot use a visitor's session.

@@ -116,7 +116,7 @@ class Door:
             results[index] = event
             if isinstance(event, AuthenticatedEvent) and (key := keys[event.kid]):
                 results[index] = self.dissolved_unit_error(event, key.owner, directory) or event
-        return _values_by_index(results)
+        return _results_in_request_order(results)
 
     def dissolved_unit_error(
         self, event: AuthenticatedEvent, owner: str, directory: KeyDirectory
@@ -185,7 +185,7 @@ class Door:
         self.metrics.count_accepted([event.service for event in stored])
         self.receipts.mark_pending([event.hash for event in stored])
         return [
-            _clock_backward_error(place, event, rx_ms) if isinstance(place, int) else None
+            _clock_moved_backward_error(place, event, rx_ms) if isinstance(place, int) else None
             for place, (event, rx_ms) in zip(places, events, strict=True)
         ]
 
@@ -264,7 +264,7 @@ class Door:
             results[index] = with_validation_errors(
                 response or pending_response(event.hash), event.jws
             )
-        return _values_by_index(results)
+        return _results_in_request_order(results)
 
     def _reject_event(self, error: NotAdmittedError) -> Answer:
         self.metrics.count_rejected(error.code)
@@ -310,13 +310,18 @@ class Door:
             )
             for (index, event, rx_ms), place in zip(new_events, places or (), strict=True):
                 if isinstance(place, int):
-                    results[index] = error_response(_clock_backward_error(place, event, rx_ms))
+                    results[index] = error_response(
+                        _clock_moved_backward_error(place, event, rx_ms)
+                    )
                 else:
                     runs[index] = dry_run(event.service, place), event
         await self.receipts.wait_for_outcomes([run for run, _ in runs.values()], wait)
         for index, (run, event) in runs.items():
             results[index] = await self._dry_run_response(run, event)
-        return [(status, {**body, "dry_run": True}) for status, body in _values_by_index(results)]
+        return [
+            (status, {**body, "dry_run": True})
+            for status, body in _results_in_request_order(results)
+        ]
 
     async def _dry_run_response(self, run: str, event: AuthenticatedEvent) -> Answer:
         result = self.receipts.find_unlogged_response(run)
@@ -327,7 +332,7 @@ class Door:
         match result.trial["outcome"]:
             case "known":
                 await self.reading.catch_up()
-                return await self._current_result(event.hash)
+                return await self._current_event_outcome(event.hash)
             case "answered":
                 return error_response(
                     NotAdmittedError(Code(result.code), result.facts, event=event.hash)
@@ -338,11 +343,13 @@ class Door:
                     dry_run_response(event.hash, result, terms), event.jws
                 )
 
-    async def _current_result(self, event_hash: str) -> Answer:
+    async def _current_event_outcome(self, event_hash: str) -> Answer:
         return await self.reading.event_outcome(event_hash) or pending_response(event_hash)
 
 
-def _clock_backward_error(seen_ms: int, event: AuthenticatedEvent, rx_ms: int) -> NotAdmittedError:
+def _clock_moved_backward_error(
+    seen_ms: int, event: AuthenticatedEvent, rx_ms: int
+) -> NotAdmittedError:
     facts: dict[str, object] = {
         "given": format_ms(rx_ms),
         "expected": f">= {format_ms(seen_ms)}",
@@ -350,5 +357,5 @@ def _clock_backward_error(seen_ms: int, event: AuthenticatedEvent, rx_ms: int) -
     return NotAdmittedError(Code.CLOCK_BACKWARD, facts, event=event.hash)
 
 
-def _values_by_index(results: dict[int, T]) -> list[T]:
+def _results_in_request_order(results: dict[int, T]) -> list[T]:
     return [results[index] for index in range(len(results))]

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.door.admission import NotAdmittedError
 from services.door.event_index import EventIndex, IndexedEvent
-from services.door.recent_events import LATEST, RecentEvents, UnloggedAnswer
+from services.door.recent_events import LATEST, RecentEvents, UnloggedResponse
 from services.door.responses import (
     Answer,
     build_receipt,
@@ -126,7 +126,7 @@ class LogReader:
         """Remember the services' responses to events that have no log entry: dry runs and events rejected without logging."""
         for _, fields in entries:
             answer = json.loads(fields[b"answer"])
-            unlogged = UnloggedAnswer(answer["code"], answer["facts"], answer.get("trial"))
+            unlogged = UnloggedResponse(answer["code"], answer["facts"], answer.get("trial"))
             self.receipts.store_response(fields[b"hash"].decode(), unlogged)
         self.answered_to = entries[-1][0]
 
@@ -136,7 +136,7 @@ class LogReader:
 
         Events whose sequence numbers show that they are new are not looked up.
         """
-        may_be_logged = self.receipts.may_be_logged
+        may_be_logged = self.receipts.might_already_be_in_log
         old = [event.hash for event in events if may_be_logged(event.service, event.kid, event.seq)]
         return await self.entries_by_hash(old) if old else {}
 

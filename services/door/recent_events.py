@@ -39,7 +39,7 @@ LATEST: Final = 10_000
 
 
 @dataclass(frozen=True, slots=True)
-class UnloggedAnswer:
+class UnloggedResponse:
     """A service's response to an event that was not written to the log. ``trial`` is the result of a dry run."""
 
     code: str
@@ -62,7 +62,7 @@ class RecentEvents:
         self._chain_lengths: dict[tuple[str, str], int] = {}
         self._latest: dict[str, int] = {}
         self._previous: dict[str, int] = {}
-        self._answers: dict[str, UnloggedAnswer] = {}
+        self._answers: dict[str, UnloggedResponse] = {}
         self._stored: dict[str, None] = {}
         self._waiting: dict[str, list[asyncio.Future[None]]] = {}
         self._shutting_down = False
@@ -104,7 +104,7 @@ class RecentEvents:
         event_hash, kid, _ = _read_event(entry)
         return IndexedEvent(event_hash, self._publisher_of_key(kid))
 
-    def store_response(self, event_hash: str, response: UnloggedAnswer) -> None:
+    def store_response(self, event_hash: str, response: UnloggedResponse) -> None:
         """Store a service's response to an event that was not written to the log."""
         if len(self._answers) >= MAX_ANSWERS:
             del self._answers[next(iter(self._answers))]
@@ -204,7 +204,7 @@ class RecentEvents:
         """Return an event's log position if it is among the recent events."""
         return self._latest.get(event_hash) or self._previous.get(event_hash)
 
-    def may_be_logged(self, service: str, kid: str, seq: int) -> bool:
+    def might_already_be_in_log(self, service: str, kid: str, seq: int) -> bool:
         """
         Return whether an event might already be in the log.
 
@@ -212,7 +212,7 @@ class RecentEvents:
         """
         return seq <= self._chain_lengths.get((service, kid), 0)
 
-    def find_unlogged_response(self, event_hash: str) -> UnloggedAnswer | None:
+    def find_unlogged_response(self, event_hash: str) -> UnloggedResponse | None:
         """Return the stored response to an event that was not written to the log, if any."""
         return self._answers.get(event_hash)
 

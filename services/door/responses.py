@@ -15,7 +15,7 @@ from thidua.refusals import CATALOGUE, Code, Stage, problem
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
-    from services.door.recent_events import UnloggedAnswer
+    from services.door.recent_events import UnloggedResponse
     from thidua.log import Entry
     from thidua.words.terms import Terms
 
@@ -106,7 +106,7 @@ def with_validation_errors(answer: Answer, jws: bytes) -> Answer:
     return status, {**document, "event_type": event_type_path(payload["type"]), "faults": errors}
 
 
-def dry_run_response(event_hash: str, result: UnloggedAnswer, terms: Terms) -> Answer:
+def dry_run_response(event_hash: str, result: UnloggedResponse, terms: Terms) -> Answer:
     """Return the response to a dry run: the receipt that the event would get, without a log position."""
     trial = result.trial or {}
     fields = {"hash": event_hash, **{name: trial[name] for name in ("outcome", "rx", "by")}}

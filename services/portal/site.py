@@ -12,7 +12,7 @@ from fastapi.responses import FileResponse
 from fastapi.staticfiles import StaticFiles
 from starlette.exceptions import HTTPException
 
-from services.access.guard import PUBLIC, AccessConfiguration, Guard
+from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.portal.api.routes import add_api
 from services.portal.desk.access_pages import PortalGate
 from services.portal.desk.ledger import LiveLedger
@@ -131,7 +131,7 @@ def add_site(
 
     add_error_handlers(app, render_error_page)
     gate = PortalGate(moments, renderer, app.state.ledger)
-    app.add_middleware(Guard, access, gate.load_key_directory, gate.render_denial)
+    app.add_middleware(AccessControlMiddleware, access, gate.load_key_directory, gate.render_denial)
 
     @app.middleware("http")
     async def add_security_headers(

@@ -29,14 +29,14 @@ def read_models_as_of(
     """
     engine = open_engine("sqlite://")
     try:
-        _project_until(engine, pages, position, projections)
+        _project_until_position(engine, pages, position, projections)
     except BaseException:
         engine.dispose()
         raise
     return engine
 
 
-def _project_until(
+def _project_until_position(
     engine: Engine, pages: PageReader, position: int, projections: Iterable[Projection]
 ) -> None:
     projector = Projector(engine, projections)

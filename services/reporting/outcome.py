@@ -10,7 +10,7 @@ from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.officers import read_officers
 from services.reporting.projections.pledge_queries import find_pledge
 from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.timeline import entries_by_outcome
+from services.reporting.projections.timeline import count_entries_by_outcome
 from services.reporting.snapshot import read_snapshot
 
 if TYPE_CHECKING:
@@ -38,7 +38,7 @@ def read_cycle_outcome(engine: Engine, cycle: str) -> dict[str, Any]:
             if classes
             else []
         )
-        entry_counts = entries_by_outcome(read)
+        entry_counts = count_entries_by_outcome(read)
         return {
             "cycle": cycle,
             "chair": officers.chair.unit if officers.chair else None,

@@ -149,7 +149,7 @@ def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedE
     position, _, by, raw, jws, refused, summary = entry
     rx = raw[_ARRIVAL_TIME_SLICE].decode()
     if summary is not None:
-        return _entry_from_summary(entry, summary, rx)
+        return _entry_from_refusal_summary(entry, summary, rx)
     fields: _EventFields | Envelope
     if opened is None:
         kid, event_hash, payload = believe_jws(jws or b"")
@@ -183,7 +183,9 @@ def to_projected_entry(entry: Entry, opened: Opened | None = None) -> ProjectedE
     )
 
 
-def _entry_from_summary(entry: Entry, summary: Mapping[str, Any], rx: str) -> ProjectedEntry:
+def _entry_from_refusal_summary(
+    entry: Entry, summary: Mapping[str, Any], rx: str
+) -> ProjectedEntry:
     refused = entry.refused or {}
     return ProjectedEntry(
         position=entry.position,

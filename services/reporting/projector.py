@@ -118,15 +118,15 @@ class Projector:
         create_bookkeeping_tables(self.engine)
         with write_transaction(self.engine) as connection:
             lock_generations(connection)
-            chosen = self._select_generation(connection)
+            chosen = self._select_table_generation(connection)
             # A generation that was built before this start may already have caught up.
             if chosen.state == "building" and self._go_live_if_caught_up(
                 connection, chosen, chosen.position
             ):
-                chosen = self._select_generation(connection)
+                chosen = self._select_table_generation(connection)
                 log.info("read_models_switched", generation=chosen.number)
             create_missing_indexes(connection, chosen)
-            self._use_generation(chosen)
+            self._switch_to_table_generation(chosen)
         return self._position
 
     def apply(self, entries: Sequence[tuple[int, bytes]]) -> None:
@@ -184,7 +184,7 @@ class Projector:
                 self.plan.project_batch(read_batch(entries, left_out), rows)
                 if left_out:
                     park_entries(rows, left_out)
-                    self._check_parked_limit(rows, max(left_out))
+                    self._check_skipped_entry_limit(rows, max(left_out))
                 rows.flush()
                 return generation.state == "building" and self._go_live_if_caught_up(
                     connection, generation, last
@@ -193,7 +193,7 @@ class Projector:
             rows.clear_cache()
             raise
 
-    def _check_parked_limit(self, rows: BufferedRows, last: int) -> None:
+    def _check_skipped_entry_limit(self, rows: BufferedRows, last: int) -> None:
         count = len(rows.where(parked))
         if count > self.most_parked:
             raise TooManyParkedError(count, last)
@@ -207,7 +207,7 @@ class Projector:
         switch_generation(connection, generation)
         return True
 
-    def _select_generation(self, connection: Connection) -> Generation:
+    def _select_table_generation(self, connection: Connection) -> Generation:
         version = self.plan.version
         existing = all_generations(connection)
         live = next((g for g in existing if g.state == "live"), None)
@@ -224,7 +224,7 @@ class Projector:
         log.info("read_models_rebuild", generation=new.number, live=live.number)
         return new
 
-    def _use_generation(self, generation: Generation) -> None:
+    def _switch_to_table_generation(self, generation: Generation) -> None:
         self._generation = generation
         self._rows = BufferedRows(generation.number, self.plan.tables)
         self._position = generation.position

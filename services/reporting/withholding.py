@@ -79,7 +79,7 @@ def withholdable_texts(entry: ProjectedEntry) -> frozenset[tuple[str, str]]:
     return frozenset(texts)
 
 
-class _Replacer:
+class _TextReplacer:
     """The replacement of a set of texts in values of any shape."""
 
     def __init__(self, entries: tuple[WithheldEntry, ...]) -> None:
@@ -112,7 +112,7 @@ class _Replacer:
         return {name: value for name, value in masked.items() if value != getattr(model, name)}
 
 
-_replacer: Final = lru_cache(maxsize=256)(_Replacer)
+_replacer: Final = lru_cache(maxsize=256)(_TextReplacer)
 
 
 class TextMask:
@@ -135,7 +135,7 @@ class TextMask:
 
     def _build_replacer(
         self, subject: str | None, unit: str | None, position: int | None
-    ) -> _Replacer | None:
+    ) -> _TextReplacer | None:
         covering = tuple(
             e for e in self.entries.values() if e.may_contain_withheld_text(subject, unit, position)
         )
@@ -176,14 +176,14 @@ def load_mask(
     entries = []
     for authority, position in sorted(withheld):
         raw = entry_bytes(position)
-        entry = None if raw is None else withheld_entry(position, raw)
+        entry = None if raw is None else parse_withheld_entry(position, raw)
         if entry is not None and entry.subject.partition("/")[0] == authority:
             entries.append(entry)
     return TextMask(entries)
 
 
 @lru_cache(maxsize=1024)
-def withheld_entry(position: int, raw: bytes) -> WithheldEntry:
+def parse_withheld_entry(position: int, raw: bytes) -> WithheldEntry:
     """Parse a log entry and return what withholding it hides."""
     entry = to_projected_entry(read_entry(position, raw))
     unit = getattr(entry.data, "unit", None)

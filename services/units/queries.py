@@ -25,7 +25,7 @@ __all__ = [
     "cross_check_plan",
     "cross_check_teams_by_unit",
     "needs_confirmation",
-    "punctuality_changes",
+    "punctuality_point_changes",
     "scored_members",
 ]
 
@@ -45,7 +45,7 @@ def scored_members(state: Folded[Cycle], subject: str, at: datetime) -> tuple[st
     return _build_cycle_context(state, subject, at).scored_members
 
 
-def punctuality_changes(
+def punctuality_point_changes(
     state: Folded[Cycle], subject: str, unit: str, at: datetime
 ) -> dict[str, Decimal]:
     """Return the points that the date of a unit's report prescribes, for the criteria on which its self-score differs."""

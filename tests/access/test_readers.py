@@ -8,7 +8,7 @@ import pytest
 from starlette.responses import StreamingResponse
 
 from services.access.credentials import Credentials
-from services.access.guard import AccessConfiguration, Guard
+from services.access.guard import AccessConfiguration, AccessControlMiddleware
 from services.access.readers import KeyDirectory, Reader, identify_reader
 from thidua.client._access import MAX_SESSION_SECONDS, SESSION_TYPE, read_token_digest
 from thidua.client.identity import Identity, UnsetError
@@ -72,7 +72,9 @@ def guarded(registries, parts):
         return KeyDirectory(registries, NOW)
 
     stream = StreamingResponse(parts, media_type="text/event-stream")
-    guard = Guard(stream, AccessConfiguration(members_only=True, origin=ORIGIN), directory)
+    guard = AccessControlMiddleware(
+        stream, AccessConfiguration(members_only=True, origin=ORIGIN), directory
+    )
     return httpx.AsyncClient(transport=httpx.ASGITransport(guard), base_url="http://site")
 
 

@@ -202,7 +202,7 @@ async def test_an_alarm_keeps_the_log_closed_until_a_person_lifts_it(
     again = archive_in(tmp_path)
     assert not await gatekeeper(again, server).open_gate_if_safe()
     again.stop()
-    SealedLog(tmp_path).lift_alarm({"reason": "mất điện"})
+    SealedLog(tmp_path).clear_alarm({"reason": "mất điện"})
     assert await gatekeeper(archive_in(tmp_path), server).open_gate_if_safe()
 
 

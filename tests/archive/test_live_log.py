@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.archive.gatekeeper import WriteGateController
-from services.archive.sealing import Sealer
+from services.archive.sealing import LogArchiver
 from services.archive.store import Archive
 from services.reporting import projector as following
 from services.reporting.database import open_engine
@@ -116,7 +116,7 @@ async def test_a_replica_stands_by_and_seals_on_where_the_writer_ended(
 
 def sealing_in(
     folder: Path, broker: Any, log: RedisLog, others: dict[str, Callable[[], int]]
-) -> Sealer:
+) -> LogArchiver:
     """The archive's place in a process, over one folder."""
     archive = Archive(folder, signer(), lambda: Believing(ORIGIN))
-    return Sealer(broker, log.names.log, archive, log, others)
+    return LogArchiver(broker, log.names.log, archive, log, others)

@@ -10,7 +10,7 @@ from services.archive.store import Archive
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from thidua.audit.authentic import Authenticity
 from thidua.client.door_client import Reply
@@ -121,7 +121,7 @@ def played(scenario: Path, folder: Path) -> tuple[Founding, list[tuple[int, byte
     parsed = read_scenario(scenario)
     founding = plan_sandbox_log(parsed, folder)
     door: Any = PureDoor(founding)
-    Player(parsed, door, founding.root, founding.root_kid).play()
+    ScenarioPlayer(parsed, door, founding.root, founding.root_kid).play()
     return founding, list(enumerate(door.raw, 1))
 
 

@@ -12,7 +12,7 @@ from itertools import count
 from pathlib import Path
 
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
-from services.archive.sealing import Sealer
+from services.archive.sealing import LogArchiver
 from services.archive.store import Archive
 from thidua.audit.authentic import Authenticity
 from thidua.log import Names
@@ -29,7 +29,7 @@ async def seal(url: str, folder: Path, key: Path, origin: str) -> None:
     log = RedisLog(client, Names())
     await wait_for_redis(client)
     archive = Archive(folder, signer, lambda: Authenticity(origin))
-    sealing = Sealer(broker, log.names.log, archive, log, {})
+    sealing = LogArchiver(broker, log.names.log, archive, log, {})
     await sealing.try_become_writer()
     sealing.follower.rewind()
     await broker.start()

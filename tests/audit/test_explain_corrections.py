@@ -12,7 +12,7 @@ from services.tools.auditing.explaining import explain
 from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.auditing.replaying import replay_read_models
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor, sealed
 from tests.conftest import SEED
@@ -28,7 +28,7 @@ def archive_of(folder, lines):
     scenario = replace(YEAR, lines=tuple(lines), numbers=tuple(range(len(lines))))
     founding = plan_sandbox_log(scenario, folder)
     door = PureDoor(founding)
-    Player(scenario, door, founding.root, founding.root_kid).play()
+    ScenarioPlayer(scenario, door, founding.root, founding.root_kid).play()
     public, policy, _ = sealed(founding, list(enumerate(door.raw, 1)), folder, folder)
     return hold(public, policy)
 

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from typer.testing import CliRunner
 
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor, sealed
 from tests.system.test_judge_activation import SCENARIO, activated_at
@@ -22,7 +22,9 @@ if TYPE_CHECKING:
 def test_verify_says_how_many_entries_each_judge_version_judged(tmp_path: Path) -> None:
     founding = replace(plan_sandbox_log(SCENARIO, tmp_path), judges=1)
     door: Any = PureDoor(founding)
-    Player(activated_at(len(SCENARIO.lines) // 2), door, founding.root, founding.root_kid).play()
+    ScenarioPlayer(
+        activated_at(len(SCENARIO.lines) // 2), door, founding.root, founding.root_kid
+    ).play()
     archive, policy, _ = sealed(founding, list(enumerate(door.raw, 1)), tmp_path, tmp_path)
     on_paper = tmp_path / "policy"
     on_paper.write_text(write_policy(policy))

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from pathlib import Path
 
-    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.player import ScenarioPlayer
     from tests.bench.figures import Report
     from thidua.contracts import EventData
 
@@ -56,7 +56,7 @@ def answered(report: Report, folder: Path) -> None:
 
 @dataclass
 class _Conference:
-    player: Player
+    player: ScenarioPlayer
     now: datetime = MORNING
 
     def say(self, source: str, data: EventData) -> float:

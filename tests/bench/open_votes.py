@@ -6,7 +6,7 @@ import time
 from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots.domain import JUDGE
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.tools.scenarios.many_units import year_of
@@ -29,7 +29,7 @@ def open_votes_judged(report: Report, folder: Path) -> None:
         year = year_of(units)
         founding = plan_sandbox_log(year, folder / str(units))
         door: Any = PureDoor(founding)
-        Player(year, door, founding.root, founding.root_kid).play()
+        ScenarioPlayer(year, door, founding.root, founding.root_kid).play()
         signer = Signer(JUDGE.service, founding.origin, founding.services[JUDGE.service])
         drafting, took = Drafting(Knowledge(JUDGE), signer), []
         for position, raw in enumerate(door.raw, 1):

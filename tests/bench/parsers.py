@@ -17,7 +17,7 @@ import psutil
 
 from services.door.evidence.signatures import _validate_signatures
 from services.parser_runner import MEBIBYTE, PARSERS, ParserLimitError
-from services.portal.importing.parsers import check_any_form, read_grids
+from services.portal.importing.parsers import check_form_of_any_kind, read_grids
 from tests.bench.figures import Report
 from tests.shared.excel import formatted_forms as forms
 from tests.shared.excel.workbooks import with_part
@@ -30,7 +30,7 @@ COMPOSE_LIMIT_MIB: Final = 512
 
 
 def _form(raw: bytes) -> str:
-    checked = check_any_form(raw, lambda *_: None)
+    checked = check_form_of_any_kind(raw, lambda *_: None)
     return f"{checked.report.faults[0].code}{', annotated' if checked.annotated else ''}"
 
 

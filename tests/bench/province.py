@@ -13,7 +13,7 @@ from services.reporting.fingerprint import is_built_by_this_release
 from services.reporting.projector import Projector
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
@@ -126,7 +126,7 @@ def build_province(folder: Path, clusters: int, last_day: str = _LAST_DAY) -> tu
         scenario = province_scenario(clusters, last_day)
         founding = plan_sandbox_log(scenario, draft)
         door: Any = _ProvinceDoor(founding)
-        Player(scenario, door, founding.root, founding.root_kid).play()
+        ScenarioPlayer(scenario, door, founding.root, founding.root_kid).play()
         entries, archive = list(enumerate(door.raw, 1)), archive_in(draft / "sealed")
         for start in range(0, len(entries), _BATCH):
             archive.seal(entries[start : start + _BATCH])

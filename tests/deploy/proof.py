@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 
 from services.reporting.temporary_rebuilds import fingerprints_of_log
-from services.tools.scenarios.player import UNIT_REGISTERED, Player
+from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES
 from tests.deploy.expected import differences
 from tests.deploy.stack import OURS, STORES, StackError, run
@@ -149,7 +149,7 @@ def play(
     crashes = Crashes(stack, steps, killed)
     door = DoorClient(stack.door_url)
     kid = f"{scenario.setup.authority.code}/root"
-    player = Player(scenario, door, root, kid, crashes.on_progress)
+    player = ScenarioPlayer(scenario, door, root, kid, crashes.on_progress)
     try:
         played = player.play()
     finally:

@@ -246,6 +246,9 @@ async def test_a_door_that_begins_by_what_is_noted_knows_what_one_knows_that_rea
     assert (mine.position, mine.clock_ms) == (theirs.position, theirs.clock_ms)
     assert mine.registry(authority) == theirs.registry(authority)
     assert mine.find_key(kid) == theirs.find_key(kid)
-    assert [mine.may_be_logged("units", kid, seq) for seq in (end, end + 1)] == [True, False]
+    assert [mine.might_already_be_in_log("units", kid, seq) for seq in (end, end + 1)] == [
+        True,
+        False,
+    ]
     assert await door.find_positions(said) == await whole.find_positions(said)
     assert [one for one in said if mine.recent_position(one) is not None] == said[-20:]

@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
-from services.tools.scenarios.player import CatchUpTimeoutError, Player
+from services.tools.scenarios.player import CatchUpTimeoutError, ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from tests.deploy.stack import OURS, STORES, Stack, StackError
 from tests.faults.comparing import Year, difference, not_served, read_models
@@ -159,7 +159,7 @@ def _play(stack: Stack, tape: Tape, strikes: list[Strike]) -> Ledger:
     striking.start()
     door = DoorClient(stack.door_url)
     root = plan_sandbox_log(tape.scenario, tape.seed).root
-    player = Player(tape.scenario, door, root, "", patience=SOON)
+    player = ScenarioPlayer(tape.scenario, door, root, "", patience=SOON)
     deadline = time.monotonic() + ROUND_SECONDS
     number = 0
     try:
@@ -205,7 +205,7 @@ def _check(containers: Containers, tape: Tape, ledger: Ledger, result: Round) ->
     stack = containers.stack
     door = DoorClient(stack.door_url)
     root = plan_sandbox_log(tape.scenario, tape.seed).root
-    Player(tape.scenario, door, root, "", patience=120).wait_until_caught_up()
+    ScenarioPlayer(tape.scenario, door, root, "", patience=120).wait_until_caught_up()
     door.close()
     entries = stack.entries()
     result.faults += containers.faults

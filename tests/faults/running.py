@@ -15,7 +15,7 @@ import redis
 
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from tests.faults.comparing import Difference, Year, difference, read_models
 from tests.faults.tape import PATIENCE, outcome, play, system
 from thidua.audit.authentic import NotAuthenticError
@@ -189,7 +189,7 @@ def settled(box: Sandbox) -> None:
             raise NotStartedError(name, box.system.folder / f"{name}.log")
     door = DoorClient(box.system.url("door"))
     try:
-        Player(
+        ScenarioPlayer(
             box.scenario, door, box.founding.root, box.founding.root_kid, patience=PATIENCE
         ).wait_until_caught_up()
     finally:

@@ -11,7 +11,7 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.operations.init import write_genesis_entries
-from services.tools.scenarios.player import UNIT_REGISTERED, Player
+from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.scenarios.processes import ALL, System
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
 from tests.faults.comparing import Year, read_models
@@ -174,7 +174,9 @@ def play(box: Sandbox, said: Sequence[Said], on_step: Callable[[int], None]) -> 
     """Send the tape as its publishers would, resending each event until the response is final."""
     doors = [box.system.url(name) for name in box.system.ports if name.partition("@")[0] == "door"]
     door = TurningDoor(doors)
-    player = Player(box.scenario, door, box.founding.root, box.founding.root_kid, patience=PATIENCE)
+    player = ScenarioPlayer(
+        box.scenario, door, box.founding.root, box.founding.root_kid, patience=PATIENCE
+    )
     for number, event in enumerate(said):
         on_step(number)
         reply = player.send_until_accepted(event.jws, event.arrival)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from tests.audit.played import PureDoor
 from thidua.clock import to_ms
 from thidua.contracts.registry import service_of
@@ -34,7 +34,7 @@ class TrialDoor(PureDoor):
         return receipts[0].code if receipts and not draft.answers else None
 
 
-class MistakenPlayer(Player):
+class MistakenPlayer(ScenarioPlayer):
     """Submits one mistake for each pair of event type and refusal code that it can provoke."""
 
     door: Any

@@ -22,7 +22,7 @@ from services.reporting.fingerprint import (
 from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.timeline import (
     TIMELINE,
-    entries_by_outcome,
+    count_entries_by_outcome,
     find_timeline_entry,
     recorded_event_types,
     timeline_entries,
@@ -121,18 +121,21 @@ def test_a_gap_in_the_entries_stops_following_and_writes_nothing(engine: Engine)
 def test_rows_and_position_are_of_one_moment(engine: Engine) -> None:
     projector = followed(engine, YEAR[:40])
     with read_snapshot(engine) as read:
-        assert sum(entries_by_outcome(read).values()) == read.position == 40
+        assert sum(count_entries_by_outcome(read).values()) == read.position == 40
         projector.apply(YEAR[40:80])
-        assert sum(entries_by_outcome(read).values()) == read.position == 40
+        assert sum(count_entries_by_outcome(read).values()) == read.position == 40
     with read_snapshot(engine) as read:
-        assert sum(entries_by_outcome(read).values()) == read.position == 80
+        assert sum(count_entries_by_outcome(read).values()) == read.position == 80
 
 
 def test_the_log_is_counted_and_its_types_are_told_without_reading_it(engine: Engine) -> None:
     followed(engine, YEAR)
     with read_snapshot(engine) as read:
         entries = timeline_entries(read, most=len(YEAR))
-        assert entries_by_outcome(read) == {"said": 0, **Counter(one.outcome for one in entries)}
+        assert count_entries_by_outcome(read) == {
+            "said": 0,
+            **Counter(one.outcome for one in entries),
+        }
         assert sorted(recorded_event_types(read)) == sorted(
             {one.type for one in entries if one.outcome == "recorded"}
         )
@@ -197,7 +200,7 @@ def test_an_entry_that_cannot_be_projected_is_parked_and_the_others_go_on(engine
         assert [one.position for one in parked] == [len(log.raw) - 1]
         assert "MalformedError" in parked[0].reason
         assert timeline_entries(read, most=1)[0].type == u.CycleOpened.TYPE
-        assert entries_by_outcome(read)["recorded"] == len(log.raw) - 1
+        assert count_entries_by_outcome(read)["recorded"] == len(log.raw) - 1
 
 
 def test_a_parked_entry_leaves_no_half_written_rows(

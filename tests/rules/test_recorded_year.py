@@ -9,7 +9,7 @@ import pytest
 
 from services.tools.scenarios.demo import SEED
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from tests.audit.played import PureDoor, played
 from tests.rules.recorded_year import AUTHORITY, CYCLE, ENTERED, recorded_year
@@ -74,5 +74,7 @@ def test_earlier_judge_versions_refuse_the_grant_and_each_attribute(version, tmp
     )
     scenario = replace(seed, lines=lines, numbers=tuple(range(len(lines))))
     founding = replace(plan_sandbox_log(scenario, tmp_path), judges=version)
-    played_lines = Player(scenario, PureDoor(founding), founding.root, founding.root_kid).play()
+    played_lines = ScenarioPlayer(
+        scenario, PureDoor(founding), founding.root, founding.root_kid
+    ).play()
     assert (played_lines.recorded, played_lines.refused) == (0, len(changes))

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.tools.scenarios.format import Scenario, read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import sandbox
 from tests.conftest import THREE
 from thidua.client.door_client import DoorClient, Reply
@@ -31,7 +31,7 @@ def until(type_: str) -> Scenario:
     return Scenario(whole.setup, whole.lines[:end], whole.numbers[:end])
 
 
-def say(player: Player, publisher: str, type_: str, data: dict[str, Any], at: str) -> Reply:
+def say(player: ScenarioPlayer, publisher: str, type_: str, data: dict[str, Any], at: str) -> Reply:
     line = player.scenario.lines[-1].model_copy(
         update={"publisher": publisher, "type": type_, "data": data, "expect": None}
     )
@@ -65,7 +65,7 @@ def says(unit: str) -> dict[str, tuple[str, str, dict[str, Any]]]:
 
 
 @pytest.fixture(scope="module")
-def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Sandbox, Player]]:
+def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Sandbox, ScenarioPlayer]]:
     """A year up to a pledge that nobody has signed."""
     scenario = until("thidua.pledges.pledge-drafted.v1")
     with sandbox(scenario, tmp_path_factory.mktemp("apart")) as box:
@@ -81,7 +81,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Sandbox, 
     [(11, "SOA", "units"), (13, "SOB", "ballots"), (15, "SOC", "pledges")],
 )
 def test_the_others_record_while_one_service_is_stopped(
-    played: tuple[Sandbox, Player], day: int, unit: str, stopped: str
+    played: tuple[Sandbox, ScenarioPlayer], day: int, unit: str, stopped: str
 ) -> None:
     box, player = played
     box.system.kill(stopped)

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.tools.scenarios.format import Line, Scenario, read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
@@ -79,7 +79,7 @@ def activated_at(place: int) -> Scenario:
 
 def played(scenario: Scenario, founding: Founding) -> list[Entry]:
     door: Any = PureDoor(founding, CHANGED)
-    Player(scenario, door, founding.root, founding.root_kid).play()
+    ScenarioPlayer(scenario, door, founding.root, founding.root_kid).play()
     return [read_entry(position, raw) for position, raw in enumerate(door.raw, 1)]
 
 

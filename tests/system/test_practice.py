@@ -12,7 +12,7 @@ from typing import Final
 import pytest
 
 from services.tools.scenarios.demo import SEED
-from services.tools.scenarios.format import read_scenario, split_scenario_before
+from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line
 from services.tools.scenarios.results import describe_next_steps
 from services.tools.scenarios.sandbox import sandbox
 from tests.publishers.test_readme import PAGE
@@ -34,7 +34,7 @@ def test_the_printed_command_and_the_documented_steps_work_in_the_folder_that_is
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("PATH", f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}")
-    begun, _ = split_scenario_before(read_scenario(SEED), "2020-01-10")
+    begun, _ = split_scenario_at_day_or_line(read_scenario(SEED), "2020-01-10")
     with sandbox(begun, tmp_path, port=0) as box:
         box.play()
         printed = re.search(r"try one event: +(.+)", describe_next_steps(box, tmp_path))

@@ -16,9 +16,9 @@ from thidua.deciding.registry import (
     Frame,
     active_members,
     cycle_date_range,
+    members_in_cycle_year,
     regulation_in_force,
     roles_held,
-    year_members,
 )
 from thidua.refusals import Code
 
@@ -53,10 +53,15 @@ def changed_at_new_year():
 
 def test_in_january_the_members_are_those_of_the_year_from_version_3() -> None:
     registry, frame = changed_at_new_year()
-    assert set(year_members(registry, frame, JANUARY, 3)) == set(year.UNITS)
+    assert set(members_in_cycle_year(registry, frame, JANUARY, 3)) == set(year.UNITS)
     assert set(active_members(registry, frame, JANUARY, 3)) == set(year.UNITS) - {"CBG"}
-    assert set(year_members(registry, frame, JANUARY, 2)) == {*year.UNITS, "TQU"} - {"CBG", "LCH"}
-    assert "TQU" in year_members(registry, Frame("BVHTTDL/BGPB/2021"), date(2020, 11, 1), 3)
+    assert set(members_in_cycle_year(registry, frame, JANUARY, 2)) == {*year.UNITS, "TQU"} - {
+        "CBG",
+        "LCH",
+    }
+    assert "TQU" in members_in_cycle_year(
+        registry, Frame("BVHTTDL/BGPB/2021"), date(2020, 11, 1), 3
+    )
 
 
 def test_a_chair_that_left_at_the_end_of_the_year_still_leads_that_year_from_version_3() -> None:

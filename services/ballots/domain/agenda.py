@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, NamedTuple
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import check_candidate, office_occupancy
 from services.ballots.domain.nominations import check_eligibility
-from services.ballots.domain.opening import check_no_exclusive_title, places_to_fill
+from services.ballots.domain.opening import check_no_exclusive_title, number_of_winners_allowed
 from services.ballots.domain.outcome import current_ranks
 from services.ballots.domain.places import check_nominee_not_already_voted_on, next_round_nominees
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused
-from thidua.deciding.registry import year_members
+from thidua.deciding.registry import members_in_cycle_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -64,7 +64,7 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
     seat = office_occupancy(about, next_year, context.registry, context.day, context.version)
     holders = seat.held if for_year else ()
     ballots = tuple(
-        item for item in cycle.ballots.values() if item.question_key == (about, for_year)
+        item for item in cycle.ballots.values() if item.ballot_topic_key == (about, for_year)
     )
     held = [ballot for ballot in ballots if ballot.state != "voided"]
     last = held[-1] if held else None
@@ -83,7 +83,7 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
     )
     nominees = tuple(candidate.unit for candidate in candidates if candidate.obstacle is None)
     opened = b.BallotOpened.model_construct(ballot="", mode="paper", about=about, nominees=nominees)
-    places = places_to_fill(opened, context, cycle, question, seat)
+    places = number_of_winners_allowed(opened, context, cycle, question, seat)
     first = NextVote(candidates, places) if places or not held else None
     return AgendaItem(question, for_year, ballots, holders, first)
 
@@ -93,7 +93,7 @@ def title_candidates(context: EventContext, title: str) -> tuple[Candidate, ...]
     definition, ranks = context.titles.get(title), current_ranks(context.cycle)
     if definition is None:
         return ()
-    members = year_members(
+    members = members_in_cycle_year(
         context.registry, context.shared_cycle_state, context.day, context.version
     )
     return tuple(

@@ -45,7 +45,7 @@ def _available_officer_actions(context: EventContext) -> Iterator[Offer]:
     Appointing an officer is a required task while no unit acts as chair.
     """
     subject, today = context.shared_cycle_state.subject, context.day
-    by_vote = context.organisation.leadership == "vote"
+    by_vote = context.cluster_organisation.leadership == "vote"
     further = {holder.unit: holder for holder in context.shared_cycle_state.further}
     deputies = more_deputies(context.registry, context.shared_cycle_state, today, context.version)
     officers = {

@@ -12,7 +12,10 @@ from services.ballots.domain.event_context import (
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.opening import check_no_exclusive_title, voter_roll
 from services.ballots.domain.outcome import current_ranks
-from services.ballots.domain.places import check_nominee_not_already_voted_on, check_quota_has_room
+from services.ballots.domain.places import (
+    check_nominee_not_already_voted_on,
+    check_quota_not_exhausted,
+)
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import TitleV3
@@ -79,7 +82,7 @@ def _check_consensus_allowed(
         return Refused(
             Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
         )
-    if data.title not in context.organisation.by_consent:
+    if data.title not in context.cluster_organisation.by_consent:
         return state_fault(Fact.TITLE_NOT_BY_CONSENT(data.title), b.BallotOpened.word())
     used_names = {
         *cycle.ballots,
@@ -117,6 +120,6 @@ def _check_consensus_nominees(
         )
         if refusal is not None:
             return refusal
-    return check_recipient_kind(title, "unit") or check_quota_has_room(
+    return check_recipient_kind(title, "unit") or check_quota_not_exhausted(
         data.title, len(data.units), context
     )

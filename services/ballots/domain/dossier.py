@@ -87,7 +87,7 @@ def judge_dossier_completed(data: b.DossierCompleted, context: EventContext) -> 
         limit is None
         or context.event.correction is not None
         or context.day <= limit
-        or _year_missing_calendar(dossier.returned_on, limit, context)
+        or _year_without_holiday_calendar(dossier.returned_on, limit, context)
     ):
         return Recorded()
     return _late_completion_refusal(limit, context)
@@ -182,12 +182,14 @@ def _check_returned_dossier_completed(
     limit = dossier_completion_deadline(dossier.returned_on, context)
     if limit is None or context.day <= limit:
         return state_fault(b.DossierReturned.word(), b.DossierCompleted.word())
-    if year := _year_missing_calendar(dossier.returned_on, limit, context):
+    if year := _year_without_holiday_calendar(dossier.returned_on, limit, context):
         return state_fault(b.DossierReturned.word(), Fact.CALENDAR_OF_YEAR(year))
     return _late_completion_refusal(limit, context) if data.result == "qualified" else None
 
 
-def _year_missing_calendar(returned_on: date, limit: date, context: EventContext) -> int | None:
+def _year_without_holiday_calendar(
+    returned_on: date, limit: date, context: EventContext
+) -> int | None:
     """
     Return the year whose holiday calendar is still needed to calculate a working-day deadline.
 

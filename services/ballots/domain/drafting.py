@@ -17,7 +17,11 @@ from services.ballots.domain.event_context import (
     check_membership,
     find_title,
 )
-from services.ballots.domain.opening import check_nominees_are_members, places_to_fill, voter_roll
+from services.ballots.domain.opening import (
+    check_nominees_are_members,
+    number_of_winners_allowed,
+    voter_roll,
+)
 from services.ballots.domain.state import Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -134,7 +138,7 @@ def finalise_election_parameters(
                 quorum=rulebook.voting.quorum,
                 rulebook=rulebook.version,
                 roll=sorted(voter_roll(context, cycle)),
-                places=places_to_fill(
+                places=number_of_winners_allowed(
                     build_opening_event_from_draft(draft), context, cycle, question, seat
                 ),
                 round=_voting_round_number(draft, cycle),
@@ -180,7 +184,7 @@ def _check_ballot_layout(
     """
     if question.form == "choose" and data.form == "each":
         return Refused(Code.MODE_WRONG, {"mode": "each", "needed": "list"})
-    free_places = places_to_fill(
+    free_places = number_of_winners_allowed(
         build_opening_event_from_draft(data), context, cycle, question, seat
     )
     if free_places < 1:

@@ -29,8 +29,8 @@ from thidua.deciding.registry import (
     Frame,
     Registry,
     cycle_date_range,
+    members_in_cycle_year,
     regulation_in_force,
-    year_members,
 )
 from thidua.refusals.fact_steps import Fact
 
@@ -86,7 +86,7 @@ def _new_eligibility_events(
     if regulation is None or frame.rulebook is None:
         return ()
     titles = [title.code for title in regulation.titles if not title.state_level]
-    members = year_members(registry, frame, ranking.day, judge)
+    members = members_in_cycle_year(registry, frame, ranking.day, judge)
     findings = {
         unit: tuple(_evaluate_rules(considered, registry, frame, unit, judge)) for unit in members
     }

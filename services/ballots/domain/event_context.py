@@ -26,9 +26,9 @@ from thidua.deciding.registry import (
     active_members,
     heirs,
     local_day,
+    members_in_cycle_year,
     more_deputies,
     regulation_in_force,
-    year_members,
 )
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
@@ -80,7 +80,7 @@ class EventContext:
         return regulation_in_force(self.registry, self.shared_cycle_state)
 
     @property
-    def organisation(self) -> Organisation:
+    def cluster_organisation(self) -> Organisation:
         """The cluster's organisational settings for the year."""
         return self.registry.organised(
             self.shared_cycle_state.cluster, self.shared_cycle_state.year
@@ -182,11 +182,11 @@ def build_event_context(event: Event, view: View[Cycle], rx: datetime) -> EventC
     before = view.cycle(cycle.frame.before).frame
     acting = acting_chair(registry, cycle.frame, before, day, view.version)
     if view.version > 1:
-        cycle = _with_current_leadership(day, cycle, registry, acting, view.version)
+        cycle = _with_current_officers(day, cycle, registry, acting, view.version)
     return EventContext(event, day, registry, cycle, before, acting, view.version)
 
 
-def _with_current_leadership(
+def _with_current_officers(
     day: date, cycle: Cycle, registry: Registry, acting: str | None, version: int
 ) -> Cycle:
     """
@@ -304,7 +304,7 @@ def check_candidate(
         return check_membership(context, unit)
     if about in OFFICES:
         return check_membership(context, unit, for_year)
-    ranked = year_members(
+    ranked = members_in_cycle_year(
         context.registry, context.shared_cycle_state, context.day, context.version
     )
     if unit in ranked and heirs(context.registry, unit, context.day):

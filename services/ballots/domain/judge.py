@@ -44,12 +44,12 @@ from services.ballots.domain.secret_count import (
 from services.ballots.domain.secret_voting import (
     judge_credential_registered,
     judge_secret_vote_cast,
-    judge_tracker_checked,
+    judge_voter_confirmation_of_vote,
     open_election,
 )
 from services.ballots.domain.show_of_hands import judge_show_of_hands
 from services.ballots.domain.state import Ballot, Cycle, initial_cycle
-from services.ballots.domain.ties import judge_tie_decided
+from services.ballots.domain.ties import judge_tie_break_decision
 from services.ballots.domain.trustees import judge_trustee_event
 from services.ballots.domain.voting import (
     judge_absentee_written_vote,
@@ -74,7 +74,7 @@ from thidua.deciding import (
     role_fault,
     role_required,
 )
-from thidua.deciding._recording import with_recording
+from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding.corrections import check_correction_allowed
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
@@ -227,7 +227,7 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
         case s.SecretVoteCast():
             return judge_secret_vote_cast(data, context, cycle)
         case s.TrackerChecked():
-            return judge_tracker_checked(data, context, cycle)
+            return judge_voter_confirmation_of_vote(data, context, cycle)
         case (
             s.TrusteeCommitted()
             | s.TrusteePublished()
@@ -293,7 +293,7 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
             seat = _office_occupancy(
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
-            return judge_tie_decided(data, context, cycle, seat)
+            return judge_tie_break_decision(data, context, cycle, seat)
         case b.TitleAgreed():
             return judge_award_consensus(data, context, cycle)
         case b.RankingApproved():
@@ -413,7 +413,7 @@ def is_year_closed(cycle: Cycle) -> bool:
     return cycle.frame.closed
 
 
-JUDGE: Final = with_recording(
+JUDGE: Final = with_on_behalf_recording(
     Judge(
         "ballots",
         NEWEST,

@@ -71,7 +71,7 @@ def _available_nomination_actions(
         )
         if nominee is not None:
             yield Offer(b.NominationSubmitted(about=title, nominee=nominee), subject, input_fields)
-    by_vote = context.organisation.leadership == "vote"
+    by_vote = context.cluster_organisation.leadership == "vote"
     presides = by_vote and conference_presided_by_unit(context, cycle) is not None
     for frame in years:
         for office in OFFICES:

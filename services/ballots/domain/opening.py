@@ -21,7 +21,7 @@ from services.ballots.domain.event_context import (
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.places import (
     check_nominee_not_already_voted_on,
-    check_quota_has_room,
+    check_quota_not_exhausted,
     count_awards_proposed_or_reserved,
     next_round_nominees,
 )
@@ -61,7 +61,7 @@ def judge_ballot_opened(
     conference = cycle.conferences.get(data.conference or "")
     refusal = (
         _check_mode_and_publisher(data, context, conference)
-        or (None if is_counted else _check_can_be_counted(data, context, conference))
+        or (None if is_counted else _check_votes_can_be_counted(data, context, conference))
         or _check_voting_round(data, context, cycle, seat)
         or _check_nominees(data, context, cycle, seat, conference)
         or _check_award_still_available(data, context, question)
@@ -81,7 +81,7 @@ def judge_ballot_opened(
         rulebook=rulebook.version,
         roll=tuple(sorted(roll)),
         quorum=quorum,
-        places=places_to_fill(data, context, cycle, question, seat),
+        places=number_of_winners_allowed(data, context, cycle, question, seat),
         round=ordered.round if ordered is not None else 1,
     )
     return Recorded((Own(frozen, context.shared_cycle_state.subject),))
@@ -121,7 +121,7 @@ def _check_mode_and_publisher(
     return None
 
 
-def _check_can_be_counted(
+def _check_votes_can_be_counted(
     data: b.BallotOpened, context: EventContext, conference: Conference | None
 ) -> Refused | None:
     """Check that a paper ballot has a counting board, that any other has a closing time, and that no nominee is repeated."""
@@ -148,14 +148,18 @@ def _check_voting_round(
     same_question = [
         ballot
         for ballot in cycle.ballots.values()
-        if ballot.question_key == question_key and ballot.state != "voided"
+        if ballot.ballot_topic_key == question_key and ballot.state != "voided"
     ]
     followed = {ballot.previous for ballot in same_question}
     if any(ballot.is_in_progress for ballot in same_question):
         return state_fault(Fact.BEING_VOTED_ON(data.about), b.BallotClosed.word())
     if data.previous is not None:
         previous = cycle.ballots.get(data.previous)
-        if previous is None or previous.ordered is None or previous.question_key != question_key:
+        if (
+            previous is None
+            or previous.ordered is None
+            or previous.ballot_topic_key != question_key
+        ):
             return Refused(
                 Code.REFERENCE_UNKNOWN, {"what": Fact.REVOTE_ORDERED, "given": data.previous}
             )
@@ -245,7 +249,7 @@ def _check_award_still_available(
     """
     if not context.is_version_3 or data.about in OFFICES:
         return None
-    if refusal := check_quota_has_room(data.about, 1, context, data.previous):
+    if refusal := check_quota_not_exhausted(data.about, 1, context, data.previous):
         return refusal
     taken = count_awards_proposed_or_reserved(data.about, context, data.previous)
     if question.places is None or taken < question.places:
@@ -301,7 +305,7 @@ def _check_office_nominees(
     return None
 
 
-def places_to_fill(
+def number_of_winners_allowed(
     data: b.BallotOpened,
     context: EventContext,
     cycle: Cycle,

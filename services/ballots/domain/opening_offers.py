@@ -97,7 +97,7 @@ def available_consensus_actions(
         return
     proposed = cycle.proposed_unit_titles
     used_names = {*cycle.ballots, *cycle.elections, *cycle.consents}
-    for title in context.organisation.by_consent:
+    for title in context.cluster_organisation.by_consent:
         eligible = tuple(
             unit for unit in _title_nominees(title, context) if (unit, title) not in proposed
         )

@@ -67,7 +67,7 @@ def _count_awards_reserved_by_ballot(ballot: Ballot, context: EventContext) -> i
     return ballot.tied.places if ballot.tied and ballot.tied.left_to and is_eligible else 0
 
 
-def check_quota_has_room(
+def check_quota_not_exhausted(
     title: str, wanted: int, context: EventContext, continued: str | None = None
 ) -> Refused | None:
     """

@@ -47,7 +47,7 @@ def judge_vote_recorded(
     ballot = cycle.ballots[data.ballot]
     voters = ballot.roll & cycle.conferences[data.conference].attending
     refusal = (
-        _check_method(data, ballot, cycle)
+        _check_voting_method(data, ballot, cycle)
         or check_count_totals(data, ballot, data.issued)
         or _check_voters(data, ballot, voters)
     )
@@ -57,7 +57,7 @@ def judge_vote_recorded(
     return Recorded((*opening, *closing))
 
 
-def _check_method(data: b.VoteRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
+def _check_voting_method(data: b.VoteRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
     if data.method == "paper":
         is_cited = data.record is not None or data.document is not None
         return None if is_cited else state_fault(Fact.NO_COUNTING_RECORD, Fact.COUNTING_RECORD)

@@ -20,7 +20,7 @@ from services.ballots.domain.event_context import (
 )
 from services.ballots.domain.evolve import evolve_cycle_state, is_written_opinion_counted
 from services.ballots.domain.inverses import cycle_without_event
-from services.ballots.domain.places import check_quota_has_room
+from services.ballots.domain.places import check_quota_not_exhausted
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from services.ballots.domain.voting import ballot_closed_refusal
 from thidua.contracts import EventData, Role
@@ -233,7 +233,9 @@ def _check_not_counted(item: EventData, ballot: Ballot) -> Refused | None:
 def _check_proposal_can_be_reinstated(item: EventData, context: EventContext) -> Refused | None:
     """Refuse to reinstate a rejected award proposal if the cluster has since proposed another unit instead."""
     return (
-        check_quota_has_room(item.title, 1, context) if isinstance(item, b.AwardRefused) else None
+        check_quota_not_exhausted(item.title, 1, context)
+        if isinstance(item, b.AwardRefused)
+        else None
     )
 
 
@@ -280,7 +282,7 @@ def _find_dependent_ballot_event(
 
 def _is_follow_up_ballot(later: Ballot, ballot: Ballot) -> bool:
     """Return whether *later* is a further round of *ballot* or a new election for the same office."""
-    same_office = ballot.about in OFFICES and later.question_key == ballot.question_key
+    same_office = ballot.about in OFFICES and later.ballot_topic_key == ballot.ballot_topic_key
     return same_office or later.previous == ballot.name
 
 

@@ -157,7 +157,9 @@ def judge_secret_vote_cast(
     return Recorded(close_secret_ballot(after, replace(election, votes=votes), cycle, "all-voted"))
 
 
-def judge_tracker_checked(data: s.TrackerChecked, context: EventContext, cycle: Cycle) -> Judgement:
+def judge_voter_confirmation_of_vote(
+    data: s.TrackerChecked, context: EventContext, cycle: Cycle
+) -> Judgement:
     """
     Validate a member's confirmation that it found its secret vote in the log by the vote's tracking code.
 

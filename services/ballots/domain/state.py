@@ -105,7 +105,7 @@ class Ballot:
         return self.tied.among if self.tied is not None and self.settled is None else ()
 
     @property
-    def question_key(self) -> tuple[str, int | None]:
+    def ballot_topic_key(self) -> tuple[str, int | None]:
         """
         The key that identifies what the ballot decides.
 

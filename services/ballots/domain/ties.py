@@ -16,7 +16,10 @@ from services.ballots.domain.event_context import (
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.opening import voter_roll
 from services.ballots.domain.outcome import winner_events
-from services.ballots.domain.places import check_nominee_not_already_voted_on, check_quota_has_room
+from services.ballots.domain.places import (
+    check_nominee_not_already_voted_on,
+    check_quota_not_exhausted,
+)
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
@@ -26,7 +29,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_tie_decided(
+def judge_tie_break_decision(
     data: b.TieDecided, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
 ) -> Judgement:
     """
@@ -63,7 +66,9 @@ def _is_ballot_superseded(ballot: Ballot, context: EventContext) -> bool:
         return False
     cycle = context.cycle
     same_question = [
-        other for other in cycle.ballots.values() if other.question_key == ballot.question_key
+        other
+        for other in cycle.ballots.values()
+        if other.ballot_topic_key == ballot.ballot_topic_key
     ]
     return any(
         other.state != "voided" for other in same_question[same_question.index(ballot) + 1 :]
@@ -180,7 +185,7 @@ def _check_title_eligibility(
         refusals += [
             check_scoring_closed(context.cycle),
             *(check_nominee_not_already_voted_on(unit, ballot.about, context) for unit in proposed),
-            check_quota_has_room(ballot.about, len(data.chosen), context, ballot.name),
+            check_quota_not_exhausted(ballot.about, len(data.chosen), context, ballot.name),
         ]
     return next((refusal for refusal in refusals if refusal is not None), None)
 

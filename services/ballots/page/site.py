@@ -35,7 +35,7 @@ ResponseRunner: TypeAlias = Callable[[Callable[[], AsgiResponse]], Awaitable[Asg
 """A function that runs a response builder, first loading a closed year's state if the builder needs it."""
 
 
-async def respond_immediately(answer: Callable[[], AsgiResponse]) -> AsgiResponse:
+async def respond_without_loading_state(answer: Callable[[], AsgiResponse]) -> AsgiResponse:
     """Build the response at once, without loading anything. This suits callers that keep every year's state in memory."""
     return answer()
 
@@ -56,7 +56,7 @@ def page_routes(
     find_vote: VoteFinder,
     running: BallotLister,
     door_url: str,
-    respond: ResponseRunner = respond_immediately,
+    respond: ResponseRunner = respond_without_loading_state,
 ) -> list[tuple[str, ASGIApp]]:
     """
     Return the voting page's routes.
@@ -172,7 +172,7 @@ def _invalid_tracker_response(tracker: str, headers: Mapping[str, str]) -> AsgiR
 def _wrap_get_handler(
     answer: Callable[[Scope], AsgiResponse],
     headers: Mapping[str, str],
-    respond: ResponseRunner = respond_immediately,
+    respond: ResponseRunner = respond_without_loading_state,
 ) -> ASGIApp:
     """
     Turn the handler passed as *answer* into an ASGI application for GET and HEAD requests.

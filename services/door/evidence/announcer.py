@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Any, Final, Literal
 import structlog
 
 from services.door.admission import AuthenticatedEvent, NotAdmittedError
-from services.door.evidence.citations import CitedFiles
+from services.door.evidence.citations import FileCitationIndex
 from services.door.evidence.recheck import RecheckRequest, RecheckResult
 from services.door.evidence.store import StoreFullError, StoreUnavailableError
 from thidua.client.door_client import Publisher
@@ -82,7 +82,7 @@ class EvidenceAnnouncer:
         self._verdict_events: dict[UseKey, int] = {}
         self.recorded: dict[UseKey, int] = {}
         self.refused: dict[UseKey, str] = {}
-        self.cited = CitedFiles()
+        self.cited = FileCitationIndex()
         self._tombstones: set[tuple[UseKey, int]] = set()
         self._reading = asyncio.Lock()
 

@@ -17,7 +17,7 @@ _MAY_CITE: Final = re.compile(rb"evidence|document|\\u00")
 """What a payload that cites a file contains, unless it escapes letters. Votes are thus skipped without parsing."""
 
 
-class CitedFiles:
+class FileCitationIndex:
     """The subjects in which each office's files are cited, by office code and file hash."""
 
     def __init__(self) -> None:

@@ -110,12 +110,14 @@ def _detect_office_file_type(file: BinaryIO) -> str | None:
 
     Only the parts that name the type are decompressed. Repacking may have moved or compressed ``mimetype``.
     """
-    if not _has_small_directory(file):
+    if not _has_small_zip_directory(file):
         return None
     try:
         with zipfile.ZipFile(file) as archive:
             names = set(archive.namelist())
-            types, mime = (_read_start(archive, name) for name in (_CONTENT_TYPES_PART, "mimetype"))
+            types, mime = (
+                _read_leading_bytes(archive, name) for name in (_CONTENT_TYPES_PART, "mimetype")
+            )
     except (
         zipfile.BadZipFile,
         OSError,
@@ -137,14 +139,14 @@ def _detect_office_file_type(file: BinaryIO) -> str | None:
     return next(iter(kinds), None)
 
 
-def _read_start(archive: zipfile.ZipFile, name: str) -> bytes:
+def _read_leading_bytes(archive: zipfile.ZipFile, name: str) -> bytes:
     if name not in archive.namelist():
         return b""
     with archive.open(name) as part:
         return part.read(_MAX_DIRECTORY_BYTES)
 
 
-def _has_small_directory(file: BinaryIO) -> bool:
+def _has_small_zip_directory(file: BinaryIO) -> bool:
     """Return whether a ZIP archive's central directory is small enough to read into memory."""
     file.seek(max(0, file.seek(0, os.SEEK_END) - 65_557))
     tail = file.read()

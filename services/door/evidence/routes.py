@@ -252,11 +252,11 @@ def _file_routes(
     @routes.head("/{sha256}", summary="Kho có tệp này không / check whether a file is stored")
     async def is_there(sha256: Hash) -> Response:
         """Return 200 if a clean file with this hash is stored and 404 otherwise, without revealing its owner."""
-        return Response(status_code=200 if worker.usage_records_for(sha256) else 404)
+        return Response(status_code=200 if worker.usage_records_for_file(sha256) else 404)
 
     async def authorized_usage_records(sha256: str, authorization: str | None) -> list[FileUsage]:
         """Return a file's usage records after checking that the requester may download it."""
-        uses = worker.usage_records_for(sha256)
+        uses = worker.usage_records_for_file(sha256)
         await authorizer.authorize_download(authorization, sha256, uses)
         return uses
 
@@ -301,7 +301,7 @@ def _deletion_route(
     )
     async def delete(sha256: Hash, authorization: Authorization = None) -> Response:
         """Delete the requester's own uploads of a file that no recorded event cites, and log a tombstone for each."""
-        uses = worker.usage_records_for(sha256)
+        uses = worker.usage_records_for_file(sha256)
         for use in await authorizer.authorize_deletion(authorization, sha256, uses):
             if not await announcer.delete(use, worker.delete):
                 raise busy_error()

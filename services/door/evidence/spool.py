@@ -59,7 +59,7 @@ class Upload:
 
 
 @dataclass(frozen=True, slots=True)
-class Rejection:
+class UploadRejection:
     """The reason why an upload was rejected."""
 
     code: Code
@@ -123,13 +123,13 @@ class Spool:
         path = self._upload_path(upload.id, "whole")
         return path if path.exists() else None
 
-    def rejection_reason(self, name: str) -> Rejection | None:
+    def rejection_reason(self, name: str) -> UploadRejection | None:
         """Return the reason why an upload was rejected, if it is still on record."""
         try:
             record = json.loads(self._upload_path(name, "refused").read_bytes())
         except FileNotFoundError:
             return None
-        return Rejection(Code(record["code"]), record["facts"])
+        return UploadRejection(Code(record["code"]), record["facts"])
 
     @contextmanager
     def lock_upload(self, name: str) -> Iterator[None]:

@@ -69,7 +69,7 @@ class StorageWorker:
                 self._cache_usage_record(use)
         self._reloaded_ms = now_ms
 
-    def usage_records_for(self, sha256: str) -> list[FileUsage]:
+    def usage_records_for_file(self, sha256: str) -> list[FileUsage]:
         """Return the records of which units submitted a file in which cycles."""
         return self._by_file.get(sha256, [])
 

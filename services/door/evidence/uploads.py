@@ -75,7 +75,7 @@ class UploadHandler:
 
     def upload_progress(self, name: str) -> tuple[int, int, int | None]:
         """Return an upload's received bytes, its total size and, if it is unfinished, its expiry time."""
-        upload, stored = self._locate(name)
+        upload, stored = self._locate_upload(name)
         if stored is not None:
             return stored.size, stored.size, None
         upload = upload or self._require_upload(name)
@@ -112,7 +112,7 @@ class UploadHandler:
 
     def status(self, name: str) -> dict[str, Any]:
         """Return an upload's state: uploading, scanning, stored, recorded in the log, or refused with a reason."""
-        upload, stored = self._locate(name)
+        upload, stored = self._locate_upload(name)
         if stored is not None:
             key = stored.key
             refused = self._announcing.refused.get(key)
@@ -166,7 +166,7 @@ class UploadHandler:
             raise NotAdmittedError(Code.UPLOAD_CHECKSUM)
         return written
 
-    def _locate(self, name: str) -> tuple[Upload | None, FileUsage | None]:
+    def _locate_upload(self, name: str) -> tuple[Upload | None, FileUsage | None]:
         """Look in the spool before the store, because the worker moves a file in that direction at any time."""
         upload = self._spool.find(name)
         return upload, self._keeping.uses.get(name)

@@ -17,7 +17,7 @@ from thidua.deciding.registry import (
     Registry,
     acting_chair,
     local_day,
-    year_members,
+    members_in_cycle_year,
 )
 
 REVISED_RULES: Final = 3
@@ -40,7 +40,7 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
         before = view.cycle(cycle.frame.before)
         return _multi_year_continuation_events(
             cycle, before, registry, day, view.version
-        ) or _opening_events(cycle, before.frame, registry, day, view.version)
+        ) or _pledge_opening_events(cycle, before.frame, registry, day, view.version)
     if (
         cycle.concluded
         or not cycle.responded_units
@@ -49,7 +49,7 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
         return ()
     return (
         Own(
-            build_concluded_event(cycle.opened, cycle.signed, cycle.declined),
+            build_pledge_concluded_event(cycle.opened, cycle.signed, cycle.declined),
             subject,
             cycle.opened_by,
         ),
@@ -84,7 +84,7 @@ def pledge_members(registry: Registry, frame: Frame, day: date, version: int) ->
     These are the year's members that have not been merged or dissolved, including units that only come into
     existence when the year starts.
     """
-    members = year_members(registry, frame, day, version)
+    members = members_in_cycle_year(registry, frame, day, version)
     return tuple(unit for unit in members if day < (registry.units[unit].ended or date.max))
 
 
@@ -113,7 +113,7 @@ def _multi_year_continuation_events(
     return (Own(continued, frame.subject, before.opened_by),)
 
 
-def _opening_events(
+def _pledge_opening_events(
     cycle: Cycle, before: Frame, registry: Registry, day: date, version: int
 ) -> tuple[Own, ...]:
     frame, draft, officer = cycle.frame, cycle.draft, cycle.frame.chair
@@ -145,7 +145,7 @@ def units_yet_to_answer(
     return frozenset(roll).intersection(members) - cycle.responded_units
 
 
-def build_concluded_event(
+def build_pledge_concluded_event(
     opened: p.PledgeOpened | p.PledgeContinued, signed: tuple[str, ...], declined: tuple[str, ...]
 ) -> p.PledgeConcluded:
     return p.PledgeConcluded(version=opened.version, signed=signed, declined=declined)

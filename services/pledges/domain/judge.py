@@ -16,7 +16,7 @@ from services.pledges.domain.state import (
     TRACKED_EVENTS,
     Cycle,
     cycle_with_targets,
-    cycle_without_item,
+    cycle_without_event,
     evolve_cycle_state,
     initial_cycle,
 )
@@ -35,7 +35,7 @@ from thidua.deciding import (
     role_required,
     stale_fault,
 )
-from thidua.deciding._recording import with_recording
+from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding.corrections import check_correction_allowed, unknown_item_refusal
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.registry import (
@@ -59,7 +59,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     data = cast("p.PledgesEvent", event.data)
     if isinstance(data, p.MovementApproved):
         roles = roles_held(event.source, registry, None, None, local_day(rx))
-        return role_fault(event, roles, None) or _judge_movement_approval(
+        return role_fault(event, roles, None) or _judge_campaign_approval(
             data, event, registry, rx, view.version
         )
     cycle = cycle_with_targets(view, event.subject)
@@ -83,7 +83,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     return naming_officers(judgement, registry, cycle.frame, before, day, version)
 
 
-def _judge_movement_approval(
+def _judge_campaign_approval(
     data: p.MovementApproved, event: Event, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     if event.correction is not None and data.year not in registry.movements:
@@ -101,7 +101,7 @@ def _judge_correction(
     data: p.PledgesCycleEvent, cycle: Cycle, view: View[Cycle], rx: datetime
 ) -> Judgement:
     """Validate a correction like a new event of its type, as if the event that it corrects had not been recorded."""
-    rest = cycle_without_item(cycle, data)
+    rest = cycle_without_event(cycle, data)
     if rest is None:
         return unknown_item_refusal(data)
     if isinstance(data, p.PledgeSent) and data.version == cycle.pledge_version:
@@ -120,7 +120,7 @@ def _judge_cycle_event(  # noqa: PLR0911 - one line per event
     registry, version = view.registry(cycle.frame.subject), view.version
     match data:
         case p.MovementLaunched():
-            return _already_done_refusal(Fact.MOVEMENT) if cycle.launched else Recorded()
+            return _duplicate_action_refusal(Fact.MOVEMENT) if cycle.launched else Recorded()
         case p.PledgeDraftedV2():
             return pledge.judge_draft(data, cycle, view, rx)
         case p.PledgeSigned() | p.PledgeDeclined():
@@ -158,7 +158,7 @@ def _check_publisher_acts_for_own_unit(event: Event) -> Refused | None:
     )
 
 
-def _already_done_refusal(what: str) -> Refused:
+def _duplicate_action_refusal(what: str) -> Refused:
     return Refused(Code.ALREADY_DONE, {"what": what})
 
 
@@ -167,7 +167,7 @@ def is_cycle_closed(cycle: Cycle) -> bool:
     return cycle.frame.closed
 
 
-JUDGE: Final = with_recording(
+JUDGE: Final = with_on_behalf_recording(
     Judge(
         "pledges",
         NEWEST,

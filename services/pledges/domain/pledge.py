@@ -6,7 +6,7 @@ from datetime import date, datetime, timedelta
 
 from services.pledges.domain.derived_events import (
     REVISED_RULES,
-    build_concluded_event,
+    build_pledge_concluded_event,
     pledge_members,
     units_yet_to_answer,
 )
@@ -108,7 +108,9 @@ def judge_signature_or_decline(
     signs = isinstance(data, p.PledgeSigned)
     signed = (*cycle.signed, data.unit) if signs else cycle.signed
     declined = cycle.declined if signs else (*cycle.declined, data.unit)
-    return Recorded((Own(build_concluded_event(opened, signed, declined), cycle.frame.subject),))
+    return Recorded(
+        (Own(build_pledge_concluded_event(opened, signed, declined), cycle.frame.subject),)
+    )
 
 
 def judge_submission(

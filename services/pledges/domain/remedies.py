@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
-from services.pledges.domain.state import Cycle, cycle_without_item
+from services.pledges.domain.state import Cycle, cycle_without_event
 from thidua.contracts import pledges as p
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
@@ -26,7 +26,7 @@ def judge_withdrawal(
     item = cast("EventData", withdrawn_event_data(data))
     if refusal := check_publisher_may_withdraw(event, item, roles):
         return refusal
-    if cycle_without_item(cycle, item) is None:
+    if cycle_without_event(cycle, item) is None:
         return unknown_item_refusal(item)
     match item:
         case p.PledgeSigned() | p.PledgeDeclined() | p.ExampleAdopted():

@@ -137,13 +137,13 @@ def evolve_cycle_state(cycle: Cycle, event: Event) -> Cycle:
         return cycle
     if isinstance(event.data, Withdrawal):
         item = withdrawn_event_data(event.data)
-        return (None if item is None else cycle_without_item(cycle, item)) or cycle
+        return (None if item is None else cycle_without_event(cycle, item)) or cycle
     if event.correction is not None:
         cycle = _undo_corrected_event(cycle, event.data)
     return _apply_event(cycle, event)
 
 
-def cycle_without_item(cycle: Cycle, item: EventData) -> Cycle | None:  # noqa: PLR0911 - one line per event
+def cycle_without_event(cycle: Cycle, item: EventData) -> Cycle | None:  # noqa: PLR0911 - one line per event
     """
     Return the state of *cycle* with the recorded event *item* undone, or ``None`` if no such event is in force.
 
@@ -190,7 +190,7 @@ def cycle_without_item(cycle: Cycle, item: EventData) -> Cycle | None:  # noqa: 
 def _undo_corrected_event(cycle: Cycle, data: EventData) -> Cycle:
     """Undo the event that is being corrected, if applying the correction would otherwise create a duplicate."""
     is_appended = isinstance(data, p.PledgeSigned | p.PledgeDeclined | p.TargetRevisedV2)
-    return (cycle_without_item(cycle, data) if is_appended else None) or cycle
+    return (cycle_without_event(cycle, data) if is_appended else None) or cycle
 
 
 def _without_inspection_step(

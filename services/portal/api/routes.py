@@ -28,7 +28,7 @@ from services.reporting.projections.parked import ParkedEntry, parked_entries
 from services.reporting.projections.refused import RefusedEvent, find_refused_event, refused_events
 from services.reporting.projections.timeline import (
     TimelineEntry,
-    entries_by_outcome,
+    count_entries_by_outcome,
     find_timeline_entry,
     timeline_entries,
 )
@@ -166,7 +166,7 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
     def entries() -> Answer[Counted]:
         """Return the numbers of recorded and refused entries."""
         with moments.open_snapshot() as read:
-            return _wrap_in_envelope(read, entries_by_outcome(read), sandbox=sandbox)
+            return _wrap_in_envelope(read, count_entries_by_outcome(read), sandbox=sandbox)
 
     @routes.get("/refused", summary="Sự kiện bị từ chối / refused events")
     def refused(part: given.ListParameters) -> Listed[RefusedEvent]:

@@ -25,7 +25,7 @@ class AnsweredEventTypes(NamedTuple):
     keys: tuple[str, ...]
 
 
-def _questions_by_answer_type(
+def _answered_types_by_event_type(
     *events: str, to: tuple[str, ...], by: tuple[str, ...]
 ) -> dict[str, AnsweredEventTypes]:
     return dict.fromkeys(events, AnsweredEventTypes(to, by))
@@ -33,20 +33,20 @@ def _questions_by_answer_type(
 
 _DOSSIER: Final = ("dossier-submitted", "dossier-returned", "dossier-completed")
 QUESTIONS: Final = {
-    **_questions_by_answer_type("protest-resolved", to=("score-protested", "adjustment-protested"), by=("unit", "protest")),
-    **_questions_by_answer_type("adjustment-protested", "bonus-approved", to=("points-adjusted",), by=("unit", "adjustment")),
-    **_questions_by_answer_type("dossier-received", "dossier-returned", "dossier-completed", "dossier-appraised", to=_DOSSIER, by=("unit",)),
-    **_questions_by_answer_type("award-decided", "award-refused", to=("dossier-appraised",), by=("unit",)),
-    **_questions_by_answer_type("award-revoked", "award-downgraded", to=("award-decided",), by=("unit", "award")),
-    **_questions_by_answer_type("commendation-decided", "commendation-refused", to=("commendation-proposed",), by=("unit", "commendation")),
-    **_questions_by_answer_type("commendation-revoked", to=("commendation-decided",), by=("unit", "commendation")),
-    **_questions_by_answer_type("officer-recognised", "recognition-refused", to=("chair-elected", "deputy-elected"), by=("unit",)),
-    **_questions_by_answer_type("count-signed", "count-disputed", to=("count-recorded",), by=("ballot", "count")),
-    **_questions_by_answer_type("example-followed", "example-adopted", to=("example-reported",), by=("example",)),
-    **_questions_by_answer_type("inspection-recorded", to=("inspection-planned",), by=("inspection",)),
-    **_questions_by_answer_type("shortcoming-mended", to=("inspection-recorded",), by=("inspection",)),
-    **_questions_by_answer_type("suspension-lifted", to=("unit-suspended",), by=("unit",)),
-    **_questions_by_answer_type("dispute-answered", to=("record-disputed",), by=("unit", "record")),
+    **_answered_types_by_event_type("protest-resolved", to=("score-protested", "adjustment-protested"), by=("unit", "protest")),
+    **_answered_types_by_event_type("adjustment-protested", "bonus-approved", to=("points-adjusted",), by=("unit", "adjustment")),
+    **_answered_types_by_event_type("dossier-received", "dossier-returned", "dossier-completed", "dossier-appraised", to=_DOSSIER, by=("unit",)),
+    **_answered_types_by_event_type("award-decided", "award-refused", to=("dossier-appraised",), by=("unit",)),
+    **_answered_types_by_event_type("award-revoked", "award-downgraded", to=("award-decided",), by=("unit", "award")),
+    **_answered_types_by_event_type("commendation-decided", "commendation-refused", to=("commendation-proposed",), by=("unit", "commendation")),
+    **_answered_types_by_event_type("commendation-revoked", to=("commendation-decided",), by=("unit", "commendation")),
+    **_answered_types_by_event_type("officer-recognised", "recognition-refused", to=("chair-elected", "deputy-elected"), by=("unit",)),
+    **_answered_types_by_event_type("count-signed", "count-disputed", to=("count-recorded",), by=("ballot", "count")),
+    **_answered_types_by_event_type("example-followed", "example-adopted", to=("example-reported",), by=("example",)),
+    **_answered_types_by_event_type("inspection-recorded", to=("inspection-planned",), by=("inspection",)),
+    **_answered_types_by_event_type("shortcoming-mended", to=("inspection-recorded",), by=("inspection",)),
+    **_answered_types_by_event_type("suspension-lifted", to=("unit-suspended",), by=("unit",)),
+    **_answered_types_by_event_type("dispute-answered", to=("record-disputed",), by=("unit", "record")),
 }  # fmt: skip
 """What each answering event type refers to."""
 _CITING_FIELDS: Final = {
@@ -57,7 +57,9 @@ _CITING_FIELDS: Final = {
 """The event types that name what they answer by its hash, with the field that holds it."""
 
 
-def answered_submissions(live: LiveLedger, request: DeskRequest, task: Task) -> list[Submission]:
+def submissions_that_task_answers(
+    live: LiveLedger, request: DeskRequest, task: Task
+) -> list[Submission]:
     """Return what a task answers, and what that answered in turn, oldest first."""
     subject = task.offer.subject
     direct = list(_submissions_answered_by(live, request, subject, task.offer.data))

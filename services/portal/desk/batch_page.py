@@ -10,7 +10,7 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.desk.batch_plan import BatchPlan
 from services.portal.desk.batch_review import event_title, render_batch_review
-from services.portal.desk.batches import acceptable_tasks, add_tasks, find_batch
+from services.portal.desk.batches import add_tasks, find_batch, tasks_that_would_be_accepted
 from services.portal.desk.display_names import task_title
 from services.portal.desk.form_parsing import FieldError, format_input
 from services.portal.desk.form_validation import input_field_specs
@@ -61,7 +61,7 @@ class _BatchPages(DeskPages):
         with self.moments.open_snapshot() as read:
             context = self.build_request_context(code, read)
             selected = _find_batch(context, group)
-            picked = acceptable_tasks(context.ledger, selected, context.now)
+            picked = tasks_that_would_be_accepted(context.ledger, selected, context.now)
             return self._render_form(
                 context, selected, initial_input(context.ledger, selected.tasks[0]), picked
             )

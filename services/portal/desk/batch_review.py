@@ -57,7 +57,7 @@ def render_batch_review(
         for spec, text in _iter_text_values(
             field_specs(CONTRACTS[envelope["type"]].data), envelope["data"]
         ):
-            lookup.look_up(envelope["subject"], _name_kind_of_field(spec), text)
+            lookup.look_up(envelope["subject"], _name_category_for_field(spec), text)
             if spec.kind in {"line", "text"}:
                 label = request.formatter.t(spec.words.vi, spec.words.en)
                 for found in find_personal_data_in_text(text):
@@ -112,7 +112,7 @@ def _envelope_for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any
     }
 
 
-def _name_kind_of_field(spec: FieldSpec) -> str:
+def _name_category_for_field(spec: FieldSpec) -> str:
     """Return the kind of name that a field's codes or keys have, or an empty string for plain values."""
     if spec.kind == "keyed":
         return spec.words.codes if spec.options else spec.words.known or "unit"
@@ -128,12 +128,12 @@ def _describe_fields(request: DeskRequest, specs: Iterable[FieldSpec]) -> dict[s
             "label": request.formatter.t(spec.words.vi, spec.words.en),
             "kind": spec.kind,
             "isYear": spec.kind == "whole" and spec.name in {"year", "for_year", "until"},
-            "vocabulary": _name_kind_of_field(spec),
+            "vocabulary": _name_category_for_field(spec),
             "internal": spec.is_internal or bool(spec.words.made),
             "parts": _describe_fields(
                 request, spec.parts or (spec.item.parts if spec.item else ())
             ),
-            "itemVocabulary": _name_kind_of_field(spec.item) if spec.item else "",
+            "itemVocabulary": _name_category_for_field(spec.item) if spec.item else "",
         }
         for spec in specs
     }

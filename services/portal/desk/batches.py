@@ -82,7 +82,7 @@ def find_batch(ledger: Ledger, source: str, at: datetime, name: str) -> Batch | 
     return next((batch for batch in batches if batch.name == name), None)
 
 
-def acceptable_tasks(ledger: Ledger, group: Batch, at: datetime) -> frozenset[str]:
+def tasks_that_would_be_accepted(ledger: Ledger, group: Batch, at: datetime) -> frozenset[str]:
     """Return the names of the tasks in a batch whose events would be accepted if submitted in the batch's order."""
     if isinstance(group.tasks[0].offer.data, CycleOpened):
         # Each task was judged on its own, and opening one cluster's year does not affect another's.

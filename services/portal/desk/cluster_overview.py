@@ -49,7 +49,7 @@ class ClusterProgress:
     stage: str | None
 
     @property
-    def overdue_units(self) -> int:
+    def overdue_unit_count(self) -> int:
         """The number of units that have something overdue."""
         return len({unit for step in self.board.next if step.overdue for unit in step.units})
 

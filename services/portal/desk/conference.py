@@ -267,13 +267,13 @@ def counting_board_successors(
     }
 
 
-def counts_agree(counts: Sequence[Mapping[str, Any]]) -> bool:
+def ballot_counts_match(counts: Sequence[Mapping[str, Any]]) -> bool:
     """Return whether two counts of a ballot box have the same figures."""
     figures = [tuple(str(count[name]) for name in _FIGURES) for count in counts]
     return len(set(figures)) < len(figures)
 
 
-def cycle_in_conference(read: ReadSnapshot, subject: str) -> str | None:
+def cycle_with_open_conference(read: ReadSnapshot, subject: str) -> str | None:
     """
     Return the cycle (a cluster's year) that has an unfinished conference, or ``None`` if there is none.
 

@@ -16,7 +16,7 @@ from thidua.text import display_date
 if TYPE_CHECKING:
     from datetime import datetime
 
-    from services.portal.desk.entry_form import EntryForm
+    from services.portal.desk.entry_form import PaperRecordForm
     from thidua.contracts import EventData
 
 _MAX_TEXT: Final = 8000
@@ -32,7 +32,7 @@ class ConferenceRecordForm:
     log, so the form can be signed several times: during a live conference, or to continue after a failure.
     """
 
-    def __init__(self, form: EntryForm) -> None:
+    def __init__(self, form: PaperRecordForm) -> None:
         self.form, year = form, form.year_end_state
         conference = year.conference
         self.name = conference.name if conference else year.unused_name("hoi-nghi")
@@ -86,7 +86,7 @@ class ConferenceRecordForm:
     def _plan_convening_event(self) -> None:
         form, recorded = self.form, self.recorded
         form.day, place = form.parse_past_date("day"), form.parse_text("place", required=True)
-        starts = self._read_start()
+        starts = self._read_start_time()
         if form.day is None or starts is None or place is None:
             return
         form.document_field = "scan"
@@ -102,7 +102,7 @@ class ConferenceRecordForm:
             reason = "Ghi lại thời gian, địa điểm theo thực tế hội nghị"
             form.plan_event("day", convened, self.presiding_unit, correction=reason)
 
-    def _read_start(self) -> datetime | None:
+    def _read_start_time(self) -> datetime | None:
         form = self.form
         if form.day is None:
             return None

@@ -8,9 +8,9 @@ from fastapi import APIRouter, Header, Request, Response
 from fastapi.responses import HTMLResponse
 
 from services.portal.desk.conference import (
+    ballot_counts_match,
     conference_view,
     counting_board_successors,
-    counts_agree,
     group_by_step,
     members_without_keys,
     next_required_task,
@@ -119,7 +119,7 @@ class _ConferencePage(DeskPages):
                 qr=qr_code(
                     join, visit.formatter.t("Mã QR của địa chỉ này", "QR code of this address")
                 ),
-                agree=counts_agree,
+                agree=ballot_counts_match,
                 keyless=members_without_keys(visit.ledger, of_year.authority, members),
                 took_over=counting_board_successors(registry, view, local_day(visit.now)),
                 brief=shorten_names({unit: visit.formatter.name(unit) for unit in members}),

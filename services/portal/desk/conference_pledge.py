@@ -18,7 +18,7 @@ from thidua.contracts.units import CycleOpened
 from thidua.deciding.offers import Offer
 
 if TYPE_CHECKING:
-    from services.portal.desk.entry_form import EntryForm
+    from services.portal.desk.entry_form import PaperRecordForm
     from services.portal.desk.forms import Field
 
 _DRAFT_FIELDS: Final = frozenset({"theme", "text", "targets"})
@@ -33,7 +33,7 @@ class NextYearPledgeForm:
     lists the members whose signature the signer can still record.
     """
 
-    def __init__(self, form: EntryForm) -> None:
+    def __init__(self, form: PaperRecordForm) -> None:
         self._form = form
         ledger = form.plan.ledger
         self.year = ledger.shared_cycle_state(form.cycle).year + 1

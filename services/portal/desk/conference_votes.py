@@ -13,7 +13,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from services.ballots.queries import AgendaItem, Ballot, Candidate, NextVote
-    from services.portal.desk.entry_form import EntryForm
+    from services.portal.desk.entry_form import PaperRecordForm
     from thidua.contracts import EventData
     from thidua.contracts.rulebook import Question
     from thidua.contracts.units import RulebookAdoptedV3
@@ -63,7 +63,7 @@ class VoteRecordForm:
     """The votes of one conference form. *add* plans an act of the presiding unit and returns whether it was accepted."""
 
     def __init__(
-        self, form: EntryForm, conference: str, add: Callable[[str, EventData], bool]
+        self, form: PaperRecordForm, conference: str, add: Callable[[str, EventData], bool]
     ) -> None:
         self._form, self._conference, self._add = form, conference, add
         self.sections: list[QuestionSection] = []
@@ -81,7 +81,7 @@ class VoteRecordForm:
         return any(step.is_new and step.is_required for step in steps)
 
     @property
-    def input_of_hidden_rounds(self) -> list[tuple[str, str]]:
+    def hidden_round_inputs(self) -> list[tuple[str, str]]:
         """The input of later rounds that an error or an unfinished step kept from being shown, which must not be lost."""
         if not (self._form.errors or self.has_new_step):
             return []
@@ -100,7 +100,7 @@ class VoteRecordForm:
             return
         for question in self._rulebook_questions():
             if question.about not in (*_OFFICES, *year.consensus_titles):
-                self._plan_question(question)
+                self._plan_votes_on_question(question)
         for title in year.consensus_titles:
             consent = ConsensusTitle(
                 f"consent/{title}", title, form.year_end_state.candidates(title)
@@ -124,7 +124,7 @@ class VoteRecordForm:
         """Plan the elections of next year's officers."""
         for question in self._rulebook_questions():
             if question.about in _OFFICES:
-                self._plan_question(question)
+                self._plan_votes_on_question(question)
 
     def ineligibility_reason(self, candidate: Candidate) -> str:
         """Return why a unit cannot be voted on, or an empty string if it can."""
@@ -143,7 +143,7 @@ class VoteRecordForm:
     def _rulebook_questions(self) -> tuple[Question, ...]:
         return self.rulebook.voting.questions if self.rulebook else ()
 
-    def _plan_question(self, question: Question) -> None:
+    def _plan_votes_on_question(self, question: Question) -> None:
         """Plan the steps of a question until one is blank or refused, or the question is decided."""
         form = self._form
         steps: list[VotingStep] = []
@@ -158,7 +158,7 @@ class VoteRecordForm:
                 None,
                 is_new=not any(name.startswith(f"{field}/") for name in form.typed),
             )
-            is_decided = bool(steps) and not (step.is_required or _is_void(steps[-1]))
+            is_decided = bool(steps) and not (step.is_required or _is_ballot_void(steps[-1]))
             if is_decided and step.is_new and item.for_year is None:
                 break
             event = self._read_tie(field, item) if item.open_tie else self._read_vote(field, item)
@@ -207,7 +207,7 @@ class VoteRecordForm:
         counts = {why: form.parse_vote_count(f"{field}/invalid/{why}") for why in INVALID_REASONS}
         invalid = {why: number for why, number in counts.items() if number}
         valid = max(0, returned - sum(invalid.values()))
-        marks = self._read_marks(field, vote, valid)
+        marks = self._read_vote_choices(field, vote, valid)
         record, scan = (None, None) if by_hands else self._read_counting_record()
         if by_hands and about not in rulebook.by_hands:
             self._plan_show_of_hands_amendment(field, about, rulebook)
@@ -233,7 +233,7 @@ class VoteRecordForm:
         number = self._form.parse_vote_count(field)
         return default if number is None else number
 
-    def _read_marks(self, field: str, vote: NextVote, valid: int) -> dict[str, b.Answers]:
+    def _read_vote_choices(self, field: str, vote: NextVote, valid: int) -> dict[str, b.Answers]:
         """Return each nominee's votes. A blank row is no nominee, except in a further round, whose list is fixed."""
         form, marks = self._form, {}
         for candidate in vote.candidates:
@@ -290,5 +290,5 @@ class VoteRecordForm:
         self._add(field, rulebook.model_copy(update=changes))
 
 
-def _is_void(step: VotingStep) -> bool:
+def _is_ballot_void(step: VotingStep) -> bool:
     return step.result is not None and step.result.state == "voided"

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.batches import find_batches
 from services.portal.desk.closing_preview import ClosingPreview, preview_closing
-from services.portal.desk.conference import cycle_in_conference
+from services.portal.desk.conference import cycle_with_open_conference
 from services.portal.desk.display_names import DisplayNames, task_title
 from services.portal.desk.import_cycle_kinds import available_imports
 from services.portal.desk.protests import contestable_scores, point_adjustments
@@ -126,7 +126,7 @@ class CycleView:
         )
 
     @property
-    def is_recorder(self) -> bool:
+    def may_record_for_others(self) -> bool:
         """Whether the user may record for other units in this year, as the cluster's secretary does."""
         return bool(self.represented_units)
 
@@ -138,7 +138,7 @@ class CycleView:
         )
 
     @property
-    def is_represented(self) -> bool:
+    def has_recorder(self) -> bool:
         """Whether another may record, or has recorded, on the user's behalf in this year."""
         code, grants = (
             self.request.code,
@@ -172,11 +172,11 @@ class CycleView:
     def optional_tasks(self) -> list[Task]:
         """The other available actions, except protests, which are listed beside the points."""
         contested = {score.task.name for score in self.contestable_scores}
-        contested |= {item["task"].name for item in self.adjustments if item["task"]}
+        contested |= {item["task"].name for item in self.point_adjustments if item["task"]}
         return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
 
     @property
-    def batches(self) -> tuple[Batch, ...]:
+    def task_batches(self) -> tuple[Batch, ...]:
         """The groups of required tasks that can be signed together."""
         return find_batches(self.required_tasks)
 
@@ -253,7 +253,7 @@ class CycleView:
         return contestable_scores(self.request.read, self.request.code, self.tasks)
 
     @cached_property
-    def adjustments(self) -> list[dict[str, Any]]:
+    def point_adjustments(self) -> list[dict[str, Any]]:
         """The user's bonus and minus points, while it can protest them or its scores."""
         items = point_adjustments(self.request.read, self.request.code, self.cycle, self.tasks)
         return items if self.contestable_scores or any(item["task"] for item in items) else []
@@ -278,11 +278,11 @@ class CycleView:
         """Whether the cycle has a conference that is not closed or, for an officer, that lacks its minutes."""
         read = self.request.read
         if self.is_officer:
-            return cycle_in_conference(read, self.cycle) == self.cycle
+            return cycle_with_open_conference(read, self.cycle) == self.cycle
         return any(item.state != "closed" for item in list_conferences(read, self.cycle))
 
     @property
-    def files(self) -> UnitFiles | None:
+    def unit_documents(self) -> UnitFiles | None:
         """The user's dossier and signed documents."""
         return unit_files(self.request, self.cycle)
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final, get_args
 
 from services.portal.desk.criterion_sections import criterion_notes
 from services.portal.desk.remedies import FINAL_RESULTS, correction_task_label
-from services.portal.desk.resubmission import RESUBMISSION_TITLES, replaced_position
+from services.portal.desk.resubmission import RESUBMISSION_TITLES, position_of_replaced_submission
 from services.reporting.name_order import sorted_by_name
 from services.reporting.projections.ballot_queries import list_ballots
 from services.reporting.projections.classes import read_performance_classes
@@ -409,7 +409,10 @@ def task_title(task: Task, names: DisplayNames) -> str:
     language = "en" if names._formatter.english else "vi"
     data = task.offer.data
     action = event_name(data.TYPE, language)
-    if task.event_name in RESUBMISSION_TITLES and replaced_position(names._read, task) is not None:
+    if (
+        task.event_name in RESUBMISSION_TITLES
+        and position_of_replaced_submission(names._read, task) is not None
+    ):
         action = RESUBMISSION_TITLES[task.event_name][names._formatter.english]
     if language == "vi":
         action = names._formatter.terms.say(action)

@@ -83,7 +83,9 @@ def initial_verdicts(request: DeskRequest, waiting: Sequence[WaitingDossier]) ->
     return typed
 
 
-def qualify_complete_dossiers(waiting: Sequence[WaitingDossier], typed: FormInput) -> FormInput:
+def preselect_verdict_for_complete_dossiers(
+    waiting: Sequence[WaitingDossier], typed: FormInput
+) -> FormInput:
     """Return the input with "qualified" chosen for every dossier that lacks nothing and has no verdict yet."""
     fields = (dossier.form_field_name("result") for dossier in waiting if not dossier.lacks)
     return {**typed, **{name: ("qualified",) for name in fields if typed.get(name) == ("",)}}

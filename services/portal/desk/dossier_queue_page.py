@@ -13,7 +13,7 @@ from services.portal.desk.dossier_queue import (
     add_verdicts,
     dossier_task,
     initial_verdicts,
-    qualify_complete_dossiers,
+    preselect_verdict_for_complete_dossiers,
     waiting_dossiers,
 )
 from services.portal.desk.form_parsing import FieldError, format_input
@@ -79,7 +79,7 @@ class _QueuePages(DeskPages):
             if typed is None:
                 return self._render_form(request, waiting, {})
             if typed.get(EDIT_FIELD) == _QUALIFY_ALL:
-                typed = qualify_complete_dossiers(waiting, typed)
+                typed = preselect_verdict_for_complete_dossiers(waiting, typed)
             if EDIT_FIELD in typed:
                 return self._render_form(request, waiting, typed)
             return self._render_review(request, waiting, typed)

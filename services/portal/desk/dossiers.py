@@ -83,11 +83,16 @@ def proposed_units(
     return tuple(
         files
         if required
-        else (item._replace(unlike=_missing_usual_documents(item, files)) for item in files)
+        else (
+            item._replace(unlike=_missing_commonly_included_documents(item, files))
+            for item in files
+        )
     )
 
 
-def _missing_usual_documents(file: ProposedUnit, files: Iterable[ProposedUnit]) -> tuple[str, ...]:
+def _missing_commonly_included_documents(
+    file: ProposedUnit, files: Iterable[ProposedUnit]
+) -> tuple[str, ...]:
     """
     Return the documents that one unit's award dossier lacks although most similar dossiers contain them.
 

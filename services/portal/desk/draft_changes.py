@@ -22,7 +22,7 @@ PREVIOUS_INPUT_FIELD: Final = "truoc"
 _PAIRS: Final[TypeAdapter[tuple[tuple[str, str], ...]]] = TypeAdapter(tuple[tuple[str, str], ...])
 
 
-class Change(NamedTuple):
+class FieldChange(NamedTuple):
     """A changed form field: its label, previous text and current text."""
 
     label: str
@@ -36,7 +36,7 @@ def changed_fields(
     fields: Iterable[Field],
     display_names: Mapping[str, str],
     original: FormInput | None = None,
-) -> tuple[Change, ...]:
+) -> tuple[FieldChange, ...]:
     """
     Return the form fields whose values changed since the form was last submitted.
 
@@ -58,7 +58,7 @@ def changed_fields(
     field_labels = dict(iter_field_labels(fields))
     names = {**display_names, **file_names(earlier), **file_names(typed)}
     return tuple(
-        Change(
+        FieldChange(
             _field_label(name, field_labels),
             _display_text(old.get(name, ()), names),
             _display_text(new.get(name, ()), names),

@@ -35,7 +35,7 @@ MAX_LINE: Final = 300
 _MAX_COUNT: Final = 1000
 
 
-class EntryForm:
+class PaperRecordForm:
     """
     The input, the errors and the planned batch of one request about *cycle*.
 
@@ -64,12 +64,12 @@ class EntryForm:
     @property
     def year_end_state(self) -> ballots.YearEndState:
         """The state of the cycle after the events planned so far."""
-        is_stated = self.day is not None and self.request.code not in self._own_officers
+        is_stated = self.day is not None and self.request.code not in self._cluster_officers
         at = start_of_local_day(self.day) if self.day and is_stated else self.plan.at
         return ballots.YearEndState(self.plan.ledger.folds[ballots.JUDGE.service], self.cycle, at)
 
     @cached_property
-    def _own_officers(self) -> tuple[str, ...]:
+    def _cluster_officers(self) -> tuple[str, ...]:
         state = self.request.ledger.folds[ballots.JUDGE.service]
         return ballots.YearEndState(state, self.cycle, self.plan.at).officers
 

@@ -7,7 +7,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.field_specs import COMMITMENTS
-from services.portal.desk.thresholds import format_share
+from services.portal.desk.thresholds import format_proportion
 from services.reporting.projections.pledge_queries import target_names
 from services.reporting.projections.rules import find_rulebook
 from thidua.words.codes import WORDS
@@ -139,7 +139,7 @@ class _EventDescriber:
         if path[-1] in _FILE_FIELDS and all(map(_file_hash, items)):
             return EventField(label, files=self._cited_files_in(items, record))
         if isinstance(value, dict) and "num" in value:
-            return EventField(label, format_share(value, english=self._formatter.english))
+            return EventField(label, format_proportion(value, english=self._formatter.english))
         if isinstance(value, dict):
             return EventField(label, parts=tuple(self.fields(value, path)))
         if any(isinstance(item, dict) for item in items):

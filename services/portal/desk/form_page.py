@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Path, Query, Request, Response
 from fastapi.responses import RedirectResponse
 
-from services.portal.desk.answers import answered_submissions
+from services.portal.desk.answers import submissions_that_task_answers
 from services.portal.desk.cross_check import (
     build_cross_check_view,
     with_all_criteria,
@@ -50,7 +50,7 @@ from services.portal.desk.request_context import (
     read_form,
     submission_time,
 )
-from services.portal.desk.resubmission import previous_voters, replaced_position
+from services.portal.desk.resubmission import position_of_replaced_submission, previous_voters
 from services.portal.desk.review_page import render_review
 from services.portal.desk.secret_drafts import (
     ELECTION_DRAFTED,
@@ -279,12 +279,12 @@ class _FormPages(DeskPages):
             if PREVIOUS_INPUT_FIELD in typed
             else None,
             context=names.form_background_context(task),
-            answered=answered_submissions(self.live, visit, task),
+            answered=submissions_that_task_answers(self.live, visit, task),
             checked=build_cross_check_view(self.live, visit, task, typed),
             former_forms=[f"{visit.code}/{name}" for name in former_task_names(task)],
             moved_from=moved_from,
             leftovers=typed.get(LEFTOVERS_FIELD, ()),
-            replaces=None if task.original else replaced_position(visit.read, task),
+            replaces=None if task.original else position_of_replaced_submission(visit.read, task),
             drafting=draft_context(visit.read, task, typed),
             workbook=not task.original
             and workbook_rules_for_unit(visit.read, task, task.onbehalfof or visit.code)

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 
 from pydantic import Field, TypeAdapter, ValidationError
 
-from services.portal.desk.thresholds import INVALID_SHARE, format_share, parse_share
+from services.portal.desk.thresholds import INVALID_SHARE, format_proportion, parse_proportion
 from thidua.clock import LOCAL
 from thidua.contracts import base
 from thidua.excel.cells import CellFaultError, day_of, number_of, text_of, whole_of
@@ -167,7 +167,7 @@ class _FormParser:
         return {"sha256": upload.sha256, "bytes": upload.bytes, "name": upload.anonymous_name}
 
     def _parse_threshold(self, at: str, text: str) -> dict[str, Any] | None:
-        share = parse_share(text)
+        share = parse_proportion(text)
         if share is None and text.strip():
             self.faults.append(FieldError(at, *INVALID_SHARE))
         return share
@@ -302,7 +302,7 @@ def file_names(typed: FormInput) -> dict[str, str]:
     return names
 
 
-def pending_files(typed: FormInput, field: str) -> tuple[str, ...]:
+def files_awaiting_upload(typed: FormInput, field: str) -> tuple[str, ...]:
     """
     Return the names of the files that a form field expects but that the user has not attached yet.
 
@@ -349,7 +349,7 @@ def _format_field(shape: FieldSpec, value: Any, at: str) -> dict[str, tuple[str,
         case "picks":
             return {at: tuple(value)}
         case "share":
-            return {at: (format_share(value),)}
+            return {at: (format_proportion(value),)}
         case "lines":
             item = shape.item.kind if shape.item else "line"
             return {at: ("\n".join(format_input(item, entry) for entry in value),)}

@@ -13,7 +13,7 @@ from services.portal.desk.record_source import (
     SOURCE_FIELDS,
     STATED,
     first_attachment,
-    record_attributes,
+    paper_record_attributes,
 )
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
@@ -134,7 +134,7 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
         faults.append(FieldError(CORRECTION.name, *_MISSING))
     invalid_fields = {fault.field for fault in faults}
     if task.represented:
-        attributes = record_attributes(task.onbehalfof, read.data, first_attachment(data))
+        attributes = paper_record_attributes(task.onbehalfof, read.data, first_attachment(data))
         if isinstance(attributes, list):
             faults += [error for error in attributes if error.field not in invalid_fields]
         else:

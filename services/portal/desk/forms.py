@@ -6,7 +6,12 @@ from dataclasses import dataclass, field, replace
 from itertools import groupby
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.desk.form_parsing import pending_files, row_has_input, row_keys, unused_codes
+from services.portal.desk.form_parsing import (
+    files_awaiting_upload,
+    row_has_input,
+    row_keys,
+    unused_codes,
+)
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -181,7 +186,7 @@ class FormBuilder:
             required=shape.required,
             given=words.given or bool(words.made) or shape.kind == "secret",
             typed=self.typed.get(at, ()),
-            named=pending_files(self.typed, at),
+            named=files_awaiting_upload(self.typed, at),
             fault=self.faults.get(at, ""),
             is_internal=shape.is_internal,
         )
@@ -206,7 +211,7 @@ class FormBuilder:
         shown = [part for part in shape.parts if f"{shape.name}/{part.name}" not in self.idle]
         key_column = next((part for part in shown if part.words.given), None)
         places = row_keys(built.name, self.typed)
-        if key_column is None or self._lacks_criteria(built.name, key_column, places):
+        if key_column is None or self._omits_some_criteria(built.name, key_column, places):
             places = self._row_indexes_with_blanks(built.name, shape, places)
         row_writer = self._row_builder(built.name, shape, places)
         # In a blank row, the user chooses the value that would otherwise be the heading.
@@ -221,7 +226,7 @@ class FormBuilder:
                 if key_column.words.known == "criterion" and code in self.criterion_notes:
                     row_notes[index] = self.criterion_notes[code]
             cells = row_writer.build_fields(shown if heading else selectable, f"{at}/")
-            rows.append((heading, _compact_cells(cells)))
+            rows.append((heading, _radios_to_dropdowns(cells)))
         heads = tuple(
             part.words.en if self.english else self.own(part.words.vi)
             for part in (shown if rows and rows[0][0] else selectable)
@@ -232,7 +237,7 @@ class FormBuilder:
             built, heads=heads, rows=tuple(rows), row_notes=row_notes, first_added=first_added
         )
 
-    def _lacks_criteria(self, at: str, key_column: FieldSpec, places: Sequence[str]) -> bool:
+    def _omits_some_criteria(self, at: str, key_column: FieldSpec, places: Sequence[str]) -> bool:
         """Return whether a form's table omits some of the scoring criteria, as the table of a cross-check may."""
         if at == "marks":
             # A score sheet omits only the criteria that do not apply to the unit.
@@ -252,7 +257,7 @@ class FormBuilder:
         """
         groups = self.build_fields(shape.parts, f"{built.name}/")
         heads = tuple(group.label for group in groups[0].parts)
-        rows = tuple((group.label, _compact_cells(group.parts)) for group in groups)
+        rows = tuple((group.label, _radios_to_dropdowns(group.parts)) for group in groups)
         return replace(built, kind="keyed", heads=heads, rows=rows)
 
     def _row_builder(self, at: str, shape: FieldSpec, places: list[str]) -> FormBuilder:
@@ -338,7 +343,7 @@ def _has_uniform_subgroups(group: FieldSpec) -> bool:
     return len(group.parts) > 1 and len(members) == 1 and members != {()}
 
 
-def _compact_cells(cells: Iterable[Field]) -> tuple[Field, ...]:
+def _radios_to_dropdowns(cells: Iterable[Field]) -> tuple[Field, ...]:
     """Return a row's cells with radio groups replaced by drop-downs, which are more compact."""
     return tuple(
         replace(child, kind="select") if child.kind == "radio" else child for child in cells

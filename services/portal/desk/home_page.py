@@ -11,7 +11,7 @@ from fastapi import APIRouter, Query, Response
 from services.portal.desk.cluster_overview import OverdueCache, StateFilter, cluster_overview
 from services.portal.desk.cycle_view import CycleView, most_urgent_task
 from services.portal.desk.display_names import task_title
-from services.portal.desk.judge_upgrade import pending_changes
+from services.portal.desk.judge_upgrade import pending_rule_changes
 from services.portal.desk.next_year_setup import next_year_checklist
 from services.portal.desk.registry_tables import SearchText, cluster_members
 from services.portal.desk.request_context import ROOT, DeskPages
@@ -130,7 +130,7 @@ class _HomePages(DeskPages):
             unconfirmed_keys=len(
                 find_invitations(request.read, request.now, authority=code, status="pending")
             ),
-            changes=pending_changes(request.ledger),
+            changes=pending_rule_changes(request.ledger),
             recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
         )
 

@@ -13,8 +13,8 @@ from services.portal.desk.import_kinds import (
     ImportContext,
     ImportedEvent,
     ImportKind,
+    ImportSetting,
     Preview,
-    Setting,
     legal_basis_setting,
 )
 from services.portal.importing import criteria, targets
@@ -74,7 +74,7 @@ def reason_import_is_blocked(context: ImportContext) -> Word | None:
     )
 
 
-def _next_version_number(context: ImportContext) -> int:
+def _active_rules_version(context: ImportContext) -> int:
     return context.request.ledger.folds["units"].version()
 
 
@@ -85,23 +85,26 @@ def _chair_code(context: ImportContext) -> str | None:
     )
     before = ledger.shared_cycle_state(frame.before)
     return acting_chair(
-        context.registry, frame, before, context.today, _next_version_number(context)
+        context.registry, frame, before, context.today, _active_rules_version(context)
     )
 
 
 def _is_officer(context: ImportContext) -> bool:
     request, frame = context.request, context.request.ledger.shared_cycle_state(context.subject)
-    before, version = request.ledger.shared_cycle_state(frame.before), _next_version_number(context)
+    before, version = (
+        request.ledger.shared_cycle_state(frame.before),
+        _active_rules_version(context),
+    )
     roles = roles_held(request.source, context.registry, frame, before, context.today, version)
     return bool(roles & {Role.CHAIR, Role.DEPUTY})
 
 
-def _date_setting(context: ImportContext, label: Word) -> Setting:
+def _date_setting(context: ImportContext, label: Word) -> ImportSetting:
     """Return the setting for the document's date: today, or the first day of a year that is over."""
     first, last = cycle_date_range(
         context.registry, context.request.ledger.shared_cycle_state(context.subject)
     )
-    return Setting(
+    return ImportSetting(
         "day", label, display_date(first if last < context.today else context.today), "day"
     )
 
@@ -122,7 +125,7 @@ def _events_on_behalf_of_chair(
     yield ImportedEvent(data, attributes=attributes)
 
 
-def _recording_notes(context: ImportContext) -> list[Word]:
+def _on_behalf_notes(context: ImportContext) -> list[Word]:
     chair = _chair_code(context)
     if chair is None or _is_officer(context):
         return []
@@ -135,14 +138,16 @@ def _recording_notes(context: ImportContext) -> list[Word]:
     ]
 
 
-def _regulation_basis(context: ImportContext) -> str:
+def _regulation_legal_basis(context: ImportContext) -> str:
     regulation = regulation_in_force(
         context.registry, context.request.ledger.shared_cycle_state(context.subject)
     )
     return "" if regulation is None else regulation.basis
 
 
-def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: str) -> Preview:
+def _preview_scoring_table(
+    context: ImportContext, tables: Sequence[Table], _cluster: str
+) -> Preview:
     ledger, formatter = context.request.ledger, context.request.formatter
     frame, reading = ledger.shared_cycle_state(context.subject), criteria.read_criteria(tables)
     earlier = frame.rulebook or ledger.shared_cycle_state(frame.before).rulebook
@@ -196,14 +201,14 @@ def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: 
         reading.problems,
         [
             legal_basis_setting(
-                earlier.basis if earlier else _regulation_basis(context),
+                earlier.basis if earlier else _regulation_legal_basis(context),
                 Word(
                     "Số, ngày của văn bản có bảng điểm này.",
                     "Number and date of the document with this table.",
                 ),
             ),
             _date_setting(context, Word("Ngày thông qua", "Adopted on")),
-            Setting(
+            ImportSetting(
                 "step",
                 Word("Chấm lẻ đến", "Smallest step of points"),
                 format_number(step),
@@ -211,7 +216,7 @@ def _preview_scoring(context: ImportContext, tables: Sequence[Table], _cluster: 
             ),
         ],
         build_events,
-        [*_recording_notes(context), other_rules],
+        [*_on_behalf_notes(context), other_rules],
     )
 
 
@@ -274,7 +279,7 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
     current = pledges.latest_draft(state, context.subject)
     earlier = current or pledges.latest_draft(state, frame.before)
     reading = targets.read_targets(tables)
-    imported = _with_earlier_codes(
+    imported = _reuse_existing_codes(
         reading.targets, earlier, ledger.members(context.subject, context.today)
     )
 
@@ -299,14 +304,14 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
         else "Các đơn vị thành viên cam kết thi đua thực hiện các chỉ tiêu sau."
     )
     settings = [
-        Setting("theme", Word("Chủ đề", "Theme"), theme),
-        Setting("text", Word("Nội dung giao ước", "Text of the pledge"), text, "text"),
+        ImportSetting("theme", Word("Chủ đề", "Theme"), theme),
+        ImportSetting("text", Word("Nội dung giao ước", "Text of the pledge"), text, "text"),
     ]
-    notes = _recording_notes(context)
+    notes = _on_behalf_notes(context)
     if notes:
         document = Word("Số, ngày của bản giao ước.", "Number and date of the pledge.")
         settings += [
-            legal_basis_setting(_regulation_basis(context), document),
+            legal_basis_setting(_regulation_legal_basis(context), document),
             _date_setting(context, Word("Ngày của văn bản", "Date of the document")),
         ]
     if current is not None:
@@ -333,7 +338,7 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
     )
 
 
-def _with_earlier_codes(
+def _reuse_existing_codes(
     imported: Sequence[p.TargetV2], earlier: p.PledgeDraftedV2 | None, members: Sequence[str]
 ) -> tuple[p.TargetV2, ...]:
     """Give a target that the earlier pledge also had its code and scope, so that years can be compared."""
@@ -365,7 +370,7 @@ SCORING: Final = ImportKind(
     ),
     "STT\tNội dung\tĐiểm chuẩn\nI\tThực hiện nhiệm vụ\t60\n1\tHoàn thành kế hoạch\t40\n2\tBáo cáo đúng hạn\t20",
     criteria.FIELDS,
-    _preview_scoring,
+    _preview_scoring_table,
     is_of_cycle=True,
 )
 TARGETS: Final = ImportKind(

@@ -36,7 +36,7 @@ _SAMPLE_LENGTH: Final = 40
 _GRIDS: Final = TypeAdapter(tuple[Grid, ...])
 
 
-def pack_grids(grids: tuple[Grid, ...]) -> str:
+def encode_grids(grids: tuple[Grid, ...]) -> str:
     """Encode grids for a hidden field; raise ``WorkbookError`` if the form could not carry them."""
     _check_size(grids)
     text = _GRIDS.dump_json(grids)
@@ -46,7 +46,7 @@ def pack_grids(grids: tuple[Grid, ...]) -> str:
     return packed
 
 
-def unpack_grids(packed: str) -> tuple[Grid, ...]:
+def decode_grids(packed: str) -> tuple[Grid, ...]:
     """Decode the hidden field; raise ``WorkbookError`` if it is damaged or exceeds the limits of a file."""
     try:
         text = zlib.decompressobj().decompress(urlsafe_b64decode(packed), _MAX_UNPACKED)

@@ -67,7 +67,7 @@ class ImportContext(NamedTuple):
         return "" if event is None else str(getattr(event.data, "basis", None) or "")
 
 
-class Setting(NamedTuple):
+class ImportSetting(NamedTuple):
     """A value that is asked once for the whole import."""
 
     name: str
@@ -98,7 +98,7 @@ class Preview:
     headings: Sequence[Word]
     rows: Sequence[Sequence[str]]
     problems: list[Problem]
-    settings: Sequence[Setting]
+    settings: Sequence[ImportSetting]
     events: Callable[[Mapping[str, Any]], Iterator[ImportedEvent]]
     notes: Sequence[Word] = field(default=())
 
@@ -115,9 +115,9 @@ class ImportKind(NamedTuple):
     is_of_cycle: bool = False
 
 
-def legal_basis_setting(default: str, example: Word) -> Setting:
+def legal_basis_setting(default: str, example: Word) -> ImportSetting:
     """Return the setting for the legal basis."""
-    return Setting("basis", Word("Căn cứ", "Legal basis"), default, help=example)
+    return ImportSetting("basis", Word("Căn cứ", "Legal basis"), default, help=example)
 
 
 def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str) -> Preview:
@@ -173,7 +173,7 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
                 "Number and date of the decision on the clusters.",
             ),
         ),
-        Setting(
+        ImportSetting(
             "valid_from",
             Word("Áp dụng từ ngày", "In force from"),
             display_date(_start_date(context, reading)),
@@ -190,7 +190,10 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
             "For the units to which the file gives no cluster.",
         )
         settings.insert(
-            0, Setting(CLUSTER_SETTING, Word("Tên cụm", "Cluster"), "", help=hint, required=False)
+            0,
+            ImportSetting(
+                CLUSTER_SETTING, Word("Tên cụm", "Cluster"), "", help=hint, required=False
+            ),
         )
     return Preview(
         [

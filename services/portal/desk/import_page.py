@@ -23,8 +23,8 @@ from services.portal.desk.import_form import (
     GRIDS_FIELD,
     SEEN_FIELD,
     choose_tables,
-    pack_grids,
-    unpack_grids,
+    decode_grids,
+    encode_grids,
 )
 from services.portal.desk.import_kinds import AWARDS, CLUSTER_SETTING, UNITS, ImportContext
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
@@ -44,7 +44,7 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from services.portal.desk.form_parsing import FormInput
-    from services.portal.desk.import_kinds import ImportKind, Preview, Setting
+    from services.portal.desk.import_kinds import ImportKind, ImportSetting, Preview
     from services.portal.desk.ledger import LiveLedger
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
@@ -107,7 +107,7 @@ class _ImportPages(DeskPages):
         submitted: FormInput | WorkbookError = {}
         if request.headers.get("content-type", "").startswith("multipart/"):
             try:
-                packed = await self.reader.read(request, lambda raw: pack_grids(read_grids(raw)))
+                packed = await self.reader.read(request, lambda raw: encode_grids(read_grids(raw)))
                 submitted = {GRIDS_FIELD: (packed,)}
             except WorkbookError as error:
                 submitted = error
@@ -120,13 +120,13 @@ class _ImportPages(DeskPages):
             context = ImportContext(self.build_request_context(code, read), subject, self.live)
             obstacle = self._reason_import_is_blocked(context)
             if isinstance(submitted, WorkbookError):
-                return self._render(context, errors=[_file_problem(submitted)])
+                return self._render(context, errors=[_problem_from_workbook_error(submitted)])
             if obstacle is not None or GRIDS_FIELD not in submitted:
                 return self._render(context, obstacle=obstacle)
             try:
-                return self._preview_or_review(context, submitted)
+                return self._render_preview_or_review(context, submitted)
             except WorkbookError as error:
-                return self._render(context, errors=[_file_problem(error)])
+                return self._render(context, errors=[_problem_from_workbook_error(error)])
 
     def _reason_import_is_blocked(self, context: ImportContext) -> Word | None:
         """Return why the import is not possible; an unknown authority or cluster results in a 404."""
@@ -140,8 +140,8 @@ class _ImportPages(DeskPages):
             return _OLD_RULES
         return reason_import_is_blocked(context) if cycle else None
 
-    def _preview_or_review(self, context: ImportContext, typed: FormInput) -> Response:
-        kind, grids = self.kind, unpack_grids(typed[GRIDS_FIELD][0])
+    def _render_preview_or_review(self, context: ImportContext, typed: FormInput) -> Response:
+        kind, grids = self.kind, decode_grids(typed[GRIDS_FIELD][0])
         if not grids:
             return self._render(context, errors=[_NO_TABLE])
         choice = choose_tables(grids, kind.fields, typed, one_sheet=kind.is_of_cycle)
@@ -185,7 +185,7 @@ class _ImportPages(DeskPages):
             for data, cell, attributes in preview.events(values):
                 refused = plan.add(context.subject, data, attributes=attributes)
                 if refused is not None:
-                    errors.append(_refusal_problem(context, refused)._replace(place=cell))
+                    errors.append(_problem_from_refusal(context, refused)._replace(place=cell))
                 if len(errors) == _MAX_PROBLEMS:
                     break
         except ValidationError:
@@ -278,7 +278,7 @@ def _parse_settings(preview: Preview, typed: FormInput) -> tuple[dict[str, Any],
     return parsed, {name: value for name, value in parsed.items() if isinstance(value, Word)}
 
 
-def _parse_setting(setting: Setting, text: str) -> object:
+def _parse_setting(setting: ImportSetting, text: str) -> object:
     """Return a setting's value, or the error as a ``Word``."""
     if setting.required and not text:
         return Word("Cần điền mục này.", "This has to be filled in.")
@@ -303,14 +303,14 @@ def _parse_setting(setting: Setting, text: str) -> object:
     )
 
 
-def _file_problem(error: WorkbookError) -> Problem:
+def _problem_from_workbook_error(error: WorkbookError) -> Problem:
     fault = error.fault
     if fault.code is SheetCode.FILE_NOT_XLSX:
         return _UNREADABLE
     return Problem(f"{fault.title_vi}. {fault.fix_vi}", f"{fault.title_en}. {fault.fix_en}")
 
 
-def _refusal_problem(context: ImportContext, refused: Refused) -> Problem:
+def _problem_from_refusal(context: ImportContext, refused: Refused) -> Problem:
     if refused.code is Code.TOO_LARGE:
         return _TOO_LARGE
     words = context.request.formatter.explain_refusal(

@@ -82,7 +82,7 @@ def initial_rules(
             published = registry.calendars.get(year)
             if published is not None:
                 worked = registry.worked.get(year, ())
-                return _initial_state(
+                return _build_initial_form_state(
                     task, {"holidays": _iso_dates(published), "worked": _iso_dates(worked)}
                 )
             return _initial_calendar(task, year)
@@ -98,7 +98,7 @@ def initial_rules(
             data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
             if template is not None:
                 data["organisation"] = law.starting_point("organisation", template)
-            return _initial_state(task, data)
+            return _build_initial_form_state(task, data)
         case u.DossierRequirementsSet(year=year) as offered:
             before = next(
                 (candidate for candidate in (year, year - 1) if candidate in registry.papers), None
@@ -110,7 +110,7 @@ def initial_rules(
             return None
 
 
-def _initial_state(
+def _build_initial_form_state(
     task: Task,
     data: Mapping[str, Any],
     year: int | None = None,
@@ -124,7 +124,7 @@ def _initial_state(
 def _initial_calendar(task: Task, year: int) -> InitialRules:
     official = law.calendar(year)
     if official is None:
-        return _initial_state(task, {})
+        return _build_initial_form_state(task, {})
     notes = {"holidays": _holiday_list_note(official.holidays)}
     if not official.worked:
         as_of = display_date(law.calendars_as_of())
@@ -137,7 +137,7 @@ def _initial_calendar(task: Task, year: int) -> InitialRules:
     holidays, worked = (
         _iso_dates(day_off.day for day_off in days) for days in (official.holidays, official.worked)
     )
-    return _initial_state(
+    return _build_initial_form_state(
         task, {"holidays": holidays, "worked": worked, "basis": official.basis}, notes=notes
     )
 
@@ -157,13 +157,13 @@ def _iso_dates(days: Iterable[date]) -> list[str]:
 def _initial_salary(task: Task, current: int | None, today: date) -> InitialRules:
     statutory = law.salary(today)
     if statutory is None or statutory.amount == current:
-        return _initial_state(task, {"valid_from": today.isoformat()})
+        return _build_initial_form_state(task, {"valid_from": today.isoformat()})
     data = {
         "amount": statutory.amount,
         "valid_from": statutory.since.isoformat(),
         "basis": statutory.basis,
     }
-    return _initial_state(task, data, notes={"basis": _VERIFY_FIGURES_NOTE})
+    return _build_initial_form_state(task, data, notes={"basis": _VERIFY_FIGURES_NOTE})
 
 
 _VERIFY_FIGURES_NOTE: Final = Word(
@@ -190,9 +190,13 @@ def _initial_regulation(
     if before is None:
         data = law.starting_point("regulation", template)
         limits = _DEADLINES_NOTE if today.year < year else _YEAR_STARTED_NOTE
-        return _initial_state(task, data, notes={**_statutory_notes(year), "deadlines": limits})
+        return _build_initial_form_state(
+            task, data, notes={**_statutory_notes(year), "deadlines": limits}
+        )
     data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
-    changed = before != year and _legal_regime_of_year(before) != _legal_regime_of_year(year)
+    changed = before != year and _legislation_in_force_for_year(
+        before
+    ) != _legislation_in_force_for_year(year)
     notes = dict(_statutory_notes(year)) if changed else {}
     if changed:
         # Clear the values set by the previous law, so that nobody signs outdated figures.
@@ -200,7 +204,7 @@ def _initial_regulation(
             title.pop("factor", None)
             del title["multiple"]
         del data["reward_step"]
-    if off := [*_weekend_deadlines(offered)]:
+    if off := [*_weekend_deadline_warnings(offered)]:
         notes["deadlines"] = Word(
             f"Rơi vào ngày nghỉ cuối tuần: {', '.join(item.vi for item in off)}.",
             f"On a weekend: {', '.join(item.en for item in off)}.",
@@ -210,7 +214,7 @@ def _initial_regulation(
         notes["deadlines"] = _YEAR_STARTED_NOTE
     # Last year's regulation may predate these choices, so they are never folded away as unchanged.
     kept = data.keys() - _YEARLY_FIELDS - notes.keys() - {"late", "clusters"}
-    return _initial_state(task, data, before, kept, notes)
+    return _build_initial_form_state(task, data, before, kept, notes)
 
 
 _DEADLINES_NOTE: Final = Word(
@@ -223,13 +227,13 @@ _YEAR_STARTED_NOTE: Final = Word(
 )
 
 
-def _legal_regime_of_year(year: int) -> law.Regime | None:
+def _legislation_in_force_for_year(year: int) -> law.Regime | None:
     return law.regime(date(year, 1, 1))
 
 
 def _statutory_notes(year: int) -> Mapping[str, Word]:
     """Return notes on the figures that the law sets for a year, by form field."""
-    now, former = _legal_regime_of_year(year), law.figures_before(date(year, 1, 1))
+    now, former = _legislation_in_force_for_year(year), law.figures_before(date(year, 1, 1))
     if now is None:
         return {}
     current_figures = {item.of: item for item in now.figures}
@@ -247,7 +251,7 @@ def _statutory_notes(year: int) -> Mapping[str, Word]:
     return notes
 
 
-def _weekend_deadlines(regulation: u.RegulationIssuedV3) -> Iterator[Word]:
+def _weekend_deadline_warnings(regulation: u.RegulationIssuedV3) -> Iterator[Word]:
     for _, deadline in regulation.deadlines:
         if deadline is not None and is_weekend(deadline.date):
             name = _WEEKDAYS[deadline.date.weekday() - 5]
@@ -258,11 +262,11 @@ def _initial_dossier_checklist(
     task: Task, offered: u.DossierRequirementsSet, before: int | None
 ) -> InitialRules:
     if before is not None:
-        return _initial_state(
+        return _build_initial_form_state(
             task, offered.model_dump(mode="json", exclude={"basis"}), before, {"papers"}
         )
     usual = [{"kind": kind, "name_vi": name.vi} for kind, name in PAPERS.items()]
-    return _initial_state(task, {"papers": usual[:-1]}, notes={"papers": _BY_ARTICLE_84})
+    return _build_initial_form_state(task, {"papers": usual[:-1]}, notes={"papers": _BY_ARTICLE_84})
 
 
 _BY_ARTICLE_84: Final = Word(
@@ -280,7 +284,7 @@ def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV3) 
     known = next((year for year, item in rulebooks.items() if item is not None), None)
     if known is not None:
         data = offered.model_dump(mode="json", exclude_none=True, exclude={"basis"})
-        return _initial_state(task, data, known, data.keys() - _YEARLY_FIELDS)
+        return _build_initial_form_state(task, data, known, data.keys() - _YEARLY_FIELDS)
     registry = ledger.registry(frame.authority)
     regulation = regulation_in_force(registry, frame)
     organised = registry.organised(frame.cluster, frame.year)
@@ -295,7 +299,7 @@ def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV3) 
         more = {"places": organised.deputies} if organised.deputies > 1 else {}
         questions += [{"about": "chair"}, {"about": "deputy", **more}]
     data |= {"adopted_on": offered.adopted_on.isoformat(), "voting": {"questions": questions}}
-    return _initial_state(
+    return _build_initial_form_state(
         task, data, notes={"voting": _VOTING_RULES_NOTE, "scoring": _SCORING_NOTE}
     )
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.desk.form_parsing import to_form_input
 from services.portal.desk.form_validation import input_field_specs
-from services.portal.desk.record_source import SOURCE_FIELDS, source_values
+from services.portal.desk.record_source import SOURCE_FIELDS, source_field_values
 from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
@@ -39,7 +39,7 @@ _PREFILLED_EVENTS: Final = frozenset({"slips-issued", "commendation-decided"})
 def initial_input(ledger: Ledger, task: Task) -> FormInput:
     """Return the initial input of a task's form. The remedy of a record starts from the record's source and date."""
     original = task.original if task.represented else None
-    source = source_values(original.document, original.stated) if original else {}
+    source = source_field_values(original.document, original.stated) if original else {}
     return {**_initial_event_input(ledger, task), **to_form_input(SOURCE_FIELDS, source)}
 
 
@@ -68,7 +68,7 @@ def _initial_event_input(ledger: Ledger, task: Task) -> FormInput:
     typed: dict[str, tuple[str, ...]] = {}
     for item in shapes:
         if item.name not in _START_FIELDS:
-            typed |= _prefilled_parts(item, data.get(item.name), item.name, computed)
+            typed |= _prefilled_form_values(item, data.get(item.name), item.name, computed)
     return typed
 
 
@@ -90,7 +90,7 @@ def preselected_input(task: Task, unit: str | None, cluster: str | None) -> Form
 def _revises_cross_check_plan(ledger: Ledger, task: Task) -> bool:
     """Return whether the task changes an existing plan of which units check each other, for example after a merger."""
     planned = isinstance(task.offer.data, CrossCheckPlanned)
-    return planned and ledger.cross_checks(task.offer.subject)[0] is not None
+    return planned and ledger.cross_check_plan_and_teams(task.offer.subject)[0] is not None
 
 
 def with_unticked_rows(ledger: Ledger, task: Task, typed: FormInput, unticked: str) -> FormInput:
@@ -100,7 +100,7 @@ def with_unticked_rows(ledger: Ledger, task: Task, typed: FormInput, unticked: s
     return {**dict.fromkeys(lines, (unticked,)), **typed}
 
 
-def _prefilled_parts(
+def _prefilled_form_values(
     shape: FieldSpec, value: Any, at: str, computed: Collection[str]
 ) -> Mapping[str, tuple[str, ...]]:
     """Return the form input for those parts of a task's example value that are prefilled, such as row headings and dates."""
@@ -115,7 +115,9 @@ def _prefilled_parts(
     match shape.kind:
         case "group":
             for part in shape.parts:
-                typed |= _prefilled_parts(part, value.get(part.name), f"{at}/{part.name}", computed)
+                typed |= _prefilled_form_values(
+                    part, value.get(part.name), f"{at}/{part.name}", computed
+                )
         case "keyed" if shape.item is not None:
             for key in value:
                 parts = shape.item.parts
@@ -146,7 +148,7 @@ def _prefilled_row(
         return to_form_input(shape.parts, row, prefix)
     typed: dict[str, tuple[str, ...]] = {}
     for part in shape.parts:
-        typed |= _prefilled_parts(part, row.get(part.name), prefix + part.name, computed)
+        typed |= _prefilled_form_values(part, row.get(part.name), prefix + part.name, computed)
     return typed
 
 

@@ -147,7 +147,11 @@ def _sandbox_time(ledger: Ledger) -> str | None:
 
 def _home_authority(ledger: Ledger, unit: str) -> str:
     """Return the authority whose registry holds the keys of *unit*."""
-    return next(code for code in ledger.authorities() if unit in ledger.registry(code).own_units)
+    return next(
+        code
+        for code in ledger.authorities()
+        if unit in ledger.registry(code).directly_registered_units
+    )
 
 
 def _invitees(request: DeskRequest, cluster: str) -> list[Invitee]:
@@ -156,7 +160,7 @@ def _invitees(request: DeskRequest, cluster: str) -> list[Invitee]:
     sources = []
     if request.source.startswith("/authorities/"):
         registry = ledger.registry(request.code)
-        own_units = registry.own_units
+        own_units = registry.directly_registered_units
         codes = registry.members(cluster, day) if cluster else own_units
         existing = [
             code for code in codes if code in own_units and registry.units[code].exists(day)

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
 _PATH: Final = "phien-ban"
 
 
-def _pending_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
+def _pending_version_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
     active = ledger.registry(ledger.root_authority).judges
     return [
         JudgeActivatedV2(service=service, version=version, at_once=True)
@@ -33,9 +33,9 @@ def _pending_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
     ]
 
 
-def pending_changes(ledger: Ledger) -> list[Change]:
+def pending_rule_changes(ledger: Ledger) -> list[Change]:
     """Return the changes of the judge versions that are not active in every service, newest version first."""
-    versions = {activation.version for activation in _pending_activations(ledger)}
+    versions = {activation.version for activation in _pending_version_activations(ledger)}
     return [change for version in sorted(versions, reverse=True) for change in CHANGES[version]]
 
 
@@ -67,7 +67,7 @@ class _UpgradePages(DeskPages):
         with self.moments.open_snapshot() as read:
             request = self.build_request_context(code, read)
             ledger, problem = request.ledger, None
-            if review and (activations := _pending_activations(ledger)):
+            if review and (activations := _pending_version_activations(ledger)):
                 plan = BatchPlan(request)
                 refused = next(filter(None, (plan.add(code, data) for data in activations)), None)
                 if refused is None:
@@ -85,7 +85,7 @@ class _UpgradePages(DeskPages):
                 ledger,
                 code=code,
                 founder=ledger.root_authority,
-                changes=pending_changes(ledger),
+                changes=pending_rule_changes(ledger),
                 problem=problem,
             )
             response.status_code = 422 if problem else 200

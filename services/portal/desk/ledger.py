@@ -27,7 +27,7 @@ from thidua.client.receipts import hash_in
 from thidua.clock import from_ms
 from thidua.contracts.envelope import outline
 from thidua.deciding.log_index import recorded_event
-from thidua.deciding.registry import Frame, year_members
+from thidua.deciding.registry import Frame, members_in_cycle_year
 from thidua.deciding.state import Folded
 from thidua.log.entry import read_entry
 from thidua.signing import payload_of
@@ -94,14 +94,16 @@ class Ledger:
     def members(self, subject: str, day: date) -> tuple[str, ...]:
         """Return the units that are members of a cycle's cluster in that year, as known on the given day."""
         frame, version = Frame(subject), self.folds[units.JUDGE.service].version()
-        return year_members(self.registry(frame.authority), frame, day, version)
+        return members_in_cycle_year(self.registry(frame.authority), frame, day, version)
 
     def commendation_titles(self, subject: str, commendation: str) -> frozenset[str]:
         """Return the codes of the titles with which a commendation may be proposed or granted."""
         state = self.folds[ballots.JUDGE.service]
         return ballots.commendation_titles(state, subject, commendation, self.clock)
 
-    def cross_checks(self, subject: str) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
+    def cross_check_plan_and_teams(
+        self, subject: str
+    ) -> tuple[CrossCheckPlanned | None, dict[str, str]]:
         """Return a year's plan for units to check each other's scores, and the team that checks each unit."""
         state = self.folds[units.JUDGE.service]
         return units.cross_check_plan(state, subject), units.cross_check_teams_by_unit(

@@ -9,7 +9,7 @@ from thidua.contracts import ballots as b
 from thidua.text import display_date
 
 if TYPE_CHECKING:
-    from services.portal.desk.entry_form import EntryForm
+    from services.portal.desk.entry_form import PaperRecordForm
     from thidua.contracts.units import RequiredPaper
 
 _SUBMISSION: Final = "to-trinh"
@@ -34,7 +34,7 @@ class ProposalRecordForm:
     signed submission (*tờ trình*) is the first document of every dossier.
     """
 
-    def __init__(self, form: EntryForm) -> None:
+    def __init__(self, form: PaperRecordForm) -> None:
         self.form, year = form, form.year_end_state
         self.conference = year.conference
         self.sender = next((unit for unit in year.officers if form.can_act_for(unit)), None)

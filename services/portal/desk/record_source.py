@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.desk.field_specs import FieldSpec
 from services.portal.desk.form_parsing import FieldError
-from thidua.deciding._recording import is_file
+from thidua.deciding._recording import is_file_hash
 from thidua.refusals import Code
 from thidua.words.fields import FieldWords
 
@@ -55,7 +55,7 @@ _NO_SOURCE: Final = FieldError(
 )
 
 
-def record_attributes(
+def paper_record_attributes(
     unit: str | None, values: Mapping[str, Any], own_file: str | None = None
 ) -> dict[str, Any] | list[FieldError]:
     """
@@ -71,9 +71,9 @@ def record_attributes(
     return errors or {"onbehalfof": unit, "document": document, "stated": values[STATED.name]}
 
 
-def source_values(document: str | None, stated: str | None) -> dict[str, str]:
+def source_field_values(document: str | None, stated: str | None) -> dict[str, str]:
     """Return the values of the source fields that give these envelope attributes."""
-    source = SOURCE_FILE if is_file(document) else SOURCE_REFERENCE
+    source = SOURCE_FILE if is_file_hash(document) else SOURCE_REFERENCE
     values = {STATED.name: stated, source.name: document}
     return {name: value for name, value in values.items() if value is not None}
 
@@ -82,7 +82,7 @@ def first_attachment(data: Mapping[str, Any]) -> str | None:
     """Return the hash of the first file that an event's data attaches as a whole."""
     for value in (data.get("document"), *data.get("evidence", ()), *data.get("documents", ())):
         found = value.get("sha256") if isinstance(value, dict) else value
-        if isinstance(found, str) and is_file(found):
+        if isinstance(found, str) and is_file_hash(found):
             return found
     return None
 

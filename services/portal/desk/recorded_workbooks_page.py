@@ -15,7 +15,7 @@ from starlette.formparsers import MultiPartException
 from services.portal.desk.batch_plan import BatchFile, BatchPlan
 from services.portal.desk.excel_rules import form_rules
 from services.portal.desk.form_parsing import FieldError, parse_form
-from services.portal.desk.record_source import SOURCE_FILE, STATED, record_attributes
+from services.portal.desk.record_source import SOURCE_FILE, STATED, paper_record_attributes
 from services.portal.desk.recorded_workbooks import Workbook, read_workbook
 from services.portal.desk.recording_pages import OVERVIEW, RecordingPages, sandbox_time_field
 from services.portal.desk.request_context import EDIT_FIELD, submission_time
@@ -32,7 +32,7 @@ if TYPE_CHECKING:
 
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.desk.recording_steps import Recorder
+    from services.portal.desk.recording_steps import OnBehalfRecorder
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
@@ -97,7 +97,7 @@ class _RecordedWorkbookPages(RecordingPages):
             parsed, at = parse_form((STATED,), typed), submission_time(recorder.request, typed)
             if isinstance(at, FieldError):
                 return self._render_form(recorder, typed, [at])
-            if isinstance(missing := record_attributes(None, parsed.data, "file"), list):
+            if isinstance(missing := paper_record_attributes(None, parsed.data, "file"), list):
                 return self._render_form(recorder, typed, parsed.faults or missing)
             plan = BatchPlan(recorder.request, at)
             sheets = _add_sheets(recorder, plan, workbooks, parsed.data)
@@ -107,7 +107,7 @@ class _RecordedWorkbookPages(RecordingPages):
             return self.render_review(recorder, plan, title, _SUFFIX, typed, sheets=sheets)
 
     def _render_form(
-        self, recorder: Recorder, typed: FormInput, errors: Iterable[FieldError] = ()
+        self, recorder: OnBehalfRecorder, typed: FormInput, errors: Iterable[FieldError] = ()
     ) -> Response:
         english = recorder.request.formatter.english
         wrong = [(error.field, "", error.en if english else error.vi) for error in errors]
@@ -130,7 +130,10 @@ class _RecordedWorkbookPages(RecordingPages):
 
 
 def _add_sheets(
-    recorder: Recorder, plan: BatchPlan, workbooks: Iterable[Workbook], values: dict[str, Any]
+    recorder: OnBehalfRecorder,
+    plan: BatchPlan,
+    workbooks: Iterable[Workbook],
+    values: dict[str, Any],
 ) -> list[tuple[str, str, str]]:
     """Add the workbooks' score sheets to *plan*, and return the unit, file name and total of each."""
     request, formatter, rulebook = (

@@ -14,8 +14,8 @@ from services.portal.desk.display_names import DisplayNames, task_title
 from services.portal.desk.form_parsing import FieldError, format_input, parse_form
 from services.portal.desk.forms import FormBuilder, iter_field_labels
 from services.portal.desk.record_responses import response_tasks
-from services.portal.desk.recording_steps import STEPS, CloseScoringStep, Recorder
-from services.portal.desk.represented_tasks import can_record, represented_tasks
+from services.portal.desk.recording_steps import STEPS, CloseScoringStep, OnBehalfRecorder
+from services.portal.desk.represented_tasks import can_record_on_behalf, tasks_on_behalf_of_unit
 from services.portal.desk.request_context import (
     EDIT_FIELD,
     ROOT,
@@ -70,14 +70,14 @@ def recording_pages(
 class RecordingPages(DeskPages):
     """The base class of the recording pages' handlers."""
 
-    def load_recorder(self, code: str, cycle: str, read: ReadSnapshot) -> Recorder:
+    def load_recorder(self, code: str, cycle: str, read: ReadSnapshot) -> OnBehalfRecorder:
         """Return the grant of *code* in a cycle; a cycle that is not opened results in a 404."""
         request = self.build_request_context(code, read)
         require_found(request.ledger.shared_cycle_state(cycle).opened or None, cycle)
-        return Recorder(request, cycle)
+        return OnBehalfRecorder(request, cycle)
 
     def render(
-        self, template: str, recorder: Recorder, suffix: str = "", **context: Any
+        self, template: str, recorder: OnBehalfRecorder, suffix: str = "", **context: Any
     ) -> Response:
         """Render a page below the overview of the recorder's cycle."""
         request, cycle = recorder.request, recorder.cycle
@@ -96,7 +96,7 @@ class RecordingPages(DeskPages):
 
     def render_review(
         self,
-        recorder: Recorder,
+        recorder: OnBehalfRecorder,
         plan: BatchPlan,
         title: str,
         suffix: str,
@@ -146,7 +146,7 @@ class _RecordingHandlers(RecordingPages):
             request, frame = recorder.request, recorder.frame
             own_tasks = request.tasks(request.now, cycle)
             forms = (
-                represented_tasks(request.ledger, request.source, cycle, chosen, request.now)
+                tasks_on_behalf_of_unit(request.ledger, request.source, cycle, chosen, request.now)
                 if chosen
                 else ()
             )
@@ -155,7 +155,7 @@ class _RecordingHandlers(RecordingPages):
             return self.render(
                 "recording.html",
                 recorder,
-                is_available=can_record(request.ledger),
+                is_available=can_record_on_behalf(request.ledger),
                 is_authority=request.source == f"/authorities/{frame.authority}",
                 units=recorder.units,
                 steps=steps,

@@ -18,12 +18,12 @@ from services.portal.desk.record_source import (
     SOURCE_FIELDS,
     SOURCE_FILE,
     STATED,
-    record_attributes,
+    paper_record_attributes,
     source_field_for_refusal,
 )
 from services.reporting.projections.board import read_progress_board
 from services.reporting.projections.pledge_queries import find_pledge
-from services.units.queries import punctuality_changes, scored_members
+from services.units.queries import punctuality_point_changes, scored_members
 from thidua.client.validation import faults_in
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
@@ -62,7 +62,7 @@ _NO_OFFICER: Final = (
 )
 
 
-class Recorder:
+class OnBehalfRecorder:
     """A recorder's grant in one cycle, with the means to add records to a batch. ``errors`` collects what failed."""
 
     def __init__(self, request: DeskRequest, cycle: str) -> None:
@@ -116,7 +116,7 @@ class Recorder:
         *source* holds the values of the source fields. An error is reported on *field*.
         """
         formatter = self.request.formatter
-        attributes = record_attributes(unit, source)
+        attributes = paper_record_attributes(unit, source)
         if unit is None or isinstance(attributes, list):
             self.errors += (
                 attributes if isinstance(attributes, list) else [FieldError(field, *_NO_OFFICER)]
@@ -151,7 +151,7 @@ class RecordingStep(ABC):
     title: ClassVar[Word]
     board_steps: ClassVar[tuple[str, ...]]
 
-    def __init__(self, recorder: Recorder) -> None:
+    def __init__(self, recorder: OnBehalfRecorder) -> None:
         self.recorder = recorder
 
     @property
@@ -346,7 +346,10 @@ class CloseScoringStep(RecordingStep):
         close = _build_column_spec(
             "close", "yes", "Chốt điểm và xếp hạng", "Close scoring and rank", ticked=True
         )
-        has_plan = self.recorder.request.ledger.cross_checks(self.recorder.cycle)[0] is not None
+        has_plan = (
+            self.recorder.request.ledger.cross_check_plan_and_teams(self.recorder.cycle)[0]
+            is not None
+        )
         return (close,) if has_plan else (FieldSpec("checker", "choice", checker), close)
 
     def row_fields(self) -> tuple[FieldSpec, ...]:
@@ -367,7 +370,9 @@ class CloseScoringStep(RecordingStep):
     def add_events(self, plan: BatchPlan, values: Values) -> None:
         """Add the plan if there is none, the cross-checks, the adjustments and the close."""
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
-        if plan.ledger.cross_checks(recorder.cycle)[0] is None and not self._add_plan(plan, values):
+        if plan.ledger.cross_check_plan_and_teams(recorder.cycle)[0] is None and not self._add_plan(
+            plan, values
+        ):
             return
         for unit in self.selected_unit_rows(values, "checked", "cross-check"):
             self._add_cross_check(plan, unit, values)
@@ -422,7 +427,7 @@ class CloseScoringStep(RecordingStep):
     def _add_cross_check(self, plan: BatchPlan, unit: str, values: Values) -> None:
         """Add a cross-check that changes only the points that the scoring table prescribes for a late report."""
         recorder = self.recorder
-        planned, _ = plan.ledger.cross_checks(recorder.cycle)
+        planned, _ = plan.ledger.cross_check_plan_and_teams(recorder.cycle)
         team = next(
             (team for team in (planned.teams if planned else ()) if unit in team.checks), None
         )
@@ -433,7 +438,7 @@ class CloseScoringStep(RecordingStep):
         )
         findings = [
             {"criterion": code, "points": str(points), "reason": "Tính theo ngày nhận báo cáo"}
-            for code, points in punctuality_changes(
+            for code, points in punctuality_point_changes(
                 plan.ledger.folds["units"], recorder.cycle, unit, plan.at
             ).items()
         ]

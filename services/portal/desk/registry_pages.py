@@ -71,7 +71,7 @@ class _RegistryPages(DeskPages):
             if section == "cum":
                 rows = paginate(cluster_members([registry], today, search), page, _PAGE_SIZE)
             elif section != "quy-dinh":
-                units = registry.own_units if section == "khoa" else registry.units
+                units = registry.directly_registered_units if section == "khoa" else registry.units
                 rows = paginate(matching_units(units.values(), search), page, _PAGE_SIZE)
                 rows = replace(rows, items=unit_rows(registry, rows.items, today))
             tasks = [

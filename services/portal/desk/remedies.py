@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.desk.dry_run import try_event
 from services.portal.desk.field_specs import field_specs
-from services.portal.desk.represented_tasks import represented_tasks
+from services.portal.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.desk.tasks import NON_TASK_EVENTS, OriginalEvent, Task
 from services.reporting.projections.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Role, service_of
@@ -155,7 +155,7 @@ def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
     candidates = visit.tasks(visit.now, event.subject)
     if event.onbehalfof and event.source == visit.source:
         represented = (visit.ledger, visit.source, event.subject, event.onbehalfof, visit.now)
-        candidates = represented_tasks(*represented) or candidates
+        candidates = tasks_on_behalf_of_unit(*represented) or candidates
     return [
         task
         for task in candidates

@@ -47,7 +47,7 @@ def _revised_cross_check_plan(
 
     Return ``None`` if the plan does not need to change.
     """
-    plan, checked = ledger.cross_checks(subject)
+    plan, checked = ledger.cross_check_plan_and_teams(subject)
     registry, day = ledger.registry(subject.partition("/")[0]), local_day(at)
     members = tuple(
         unit for unit in ledger.members(subject, day) if registry.units[unit].exists(day)

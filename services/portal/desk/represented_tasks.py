@@ -28,12 +28,12 @@ if TYPE_CHECKING:
     from services.portal.desk.tasks import Task
 
 
-def can_record(ledger: Ledger) -> bool:
+def can_record_on_behalf(ledger: Ledger) -> bool:
     """Return whether all three services are on a judge version that accepts records."""
     return all(fold.version() >= RecordingGranted.SINCE for fold in ledger.folds.values())
 
 
-def represented_tasks(
+def tasks_on_behalf_of_unit(
     ledger: Ledger, source: str, cycle: str, unit: str, now: datetime
 ) -> tuple[Task, ...]:
     """
@@ -44,7 +44,7 @@ def represented_tasks(
     frame = ledger.shared_cycle_state(cycle)
     is_own_decision = source == f"/authorities/{unit}" and unit == frame.authority
     is_granted = (signer_code(source), unit) in frame.recording.grants
-    if not (is_own_decision or is_granted) or not can_record(ledger):
+    if not (is_own_decision or is_granted) or not can_record_on_behalf(ledger):
         return ()
     actor = source if is_own_decision else f"/units/{unit}"
     found: dict[str, Task] = {}
@@ -65,7 +65,7 @@ def tasks_for_same_unit(ledger: Ledger, source: str, name: str, now: datetime) -
     cycles = (scope,) if scope else subjects_of(fold, actor, date.min)
     for cycle in cycles:
         if "/" in cycle:
-            yield from represented_tasks(ledger, source, cycle, unit, now)
+            yield from tasks_on_behalf_of_unit(ledger, source, cycle, unit, now)
 
 
 def _sample_times_in_year(

@@ -22,7 +22,7 @@ RESUBMISSION_TITLES: Final = {
 }
 
 
-def replaced_position(read: ReadSnapshot, task: Task) -> int | None:
+def position_of_replaced_submission(read: ReadSnapshot, task: Task) -> int | None:
     """Return the log position of the earlier submission that a task would replace, or ``None`` if it replaces none."""
     row: Any = None
     match task.offer.data:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import Response
 
-from services.portal.desk.answers import answered_submissions
+from services.portal.desk.answers import submissions_that_task_answers
 from services.portal.desk.closing_preview import last_ranking
 from services.portal.desk.display_names import task_title
 from services.portal.desk.draft_changes import changed_fields
@@ -30,8 +30,8 @@ from services.portal.desk.personal_data import find_personal_data
 from services.portal.desk.protests import (
     score_sheet_total,
 )
-from services.portal.desk.record_source import REPRESENTED, SOURCE_FIELDS, source_values
-from services.portal.desk.represented_tasks import represented_tasks
+from services.portal.desk.record_source import REPRESENTED, SOURCE_FIELDS, source_field_values
+from services.portal.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.desk.request_context import (
     ROOT,
     DeskPages,
@@ -78,7 +78,7 @@ def render_review(
             *(item for item in shapes if item not in SOURCE_FIELDS),
         )
     signed = {**event.data, **({CORRECTION.name: event.correction} if event.correction else {})}
-    signed |= source_values(event.document, event.stated)
+    signed |= source_field_values(event.document, event.stated)
     signed |= {REPRESENTED.name: event.onbehalfof} if event.onbehalfof else {}
     writer = FormBuilder(
         visit.formatter.english,
@@ -96,7 +96,7 @@ def render_review(
         **dict(selected_options(fields)),
     }
     if task.original is not None:
-        display_names |= _original_names(visit, task, task.original)
+        display_names |= _display_names_of_original_event(visit, task, task.original)
     if task.event_name == "unit-registered":
         # A registration introduces these codes, so they are not replaced with names.
         for field in ("unit", "province"):
@@ -104,8 +104,8 @@ def render_review(
     context = names.form_background_context(task)
     if task.represented:
         scope = (visit.source, task.offer.subject, task.represented, at)
-        earlier_tasks = represented_tasks(visit.ledger, *scope)
-        later_tasks = represented_tasks(tried.ledger, *scope)
+        earlier_tasks = tasks_on_behalf_of_unit(visit.ledger, *scope)
+        later_tasks = tasks_on_behalf_of_unit(tried.ledger, *scope)
     else:
         earlier_tasks = visit.tasks(at, task.scope)
         later_tasks = available_tasks(tried.ledger, visit.source, at, task.scope)
@@ -128,7 +128,7 @@ def render_review(
         fields=fields,
         costs=late_penalties(visit.ledger, task, later_tasks),
         typed=typed,
-        answered=answered_submissions(pages.live, visit, task),
+        answered=submissions_that_task_answers(pages.live, visit, task),
         fold_answered=bool(input_field_specs(task)),
         called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
         persons=find_personal_data(fields),
@@ -183,7 +183,9 @@ def _review_field_specs(task: Task) -> tuple[FieldSpec, ...]:
     )
 
 
-def _original_names(visit: DeskRequest, task: Task, original: OriginalEvent) -> dict[str, str]:
+def _display_names_of_original_event(
+    visit: DeskRequest, task: Task, original: OriginalEvent
+) -> dict[str, str]:
     """Return display names for the event type and codes that a correction or withdrawal copies from the *original* event."""
     data, formatter = original.data, visit.formatter
     values = data.model_dump(mode="json", exclude_none=True)

@@ -65,7 +65,9 @@ def ballot_setups(read: ReadSnapshot, cycle: str, members: Sequence[str]) -> dic
             row["about"],
             has_keys,
             tuple(
-                Trustee(item.source, item.office, _trustee_step(item, shares, has_keys=has_keys))
+                Trustee(
+                    item.source, item.office, _next_trustee_step(item, shares, has_keys=has_keys)
+                )
                 for item in shares
             ),
             len(registered),
@@ -75,7 +77,7 @@ def ballot_setups(read: ReadSnapshot, cycle: str, members: Sequence[str]) -> dic
     return setups
 
 
-def _trustee_step(
+def _next_trustee_step(
     share: TrusteeShare, shares: Sequence[TrusteeShare], *, has_keys: bool
 ) -> TrusteeStep:
     if share.drilled:

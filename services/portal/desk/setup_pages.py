@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from fastapi import APIRouter, Request, Response
 
 from services.portal.desk.batch_review import render_batch_review
-from services.portal.desk.recording_steps import Recorder
+from services.portal.desk.recording_steps import OnBehalfRecorder
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
 from services.portal.desk.year_checklist import next_item, year_checklist
 from services.portal.desk.year_setup import DEADLINES, YearSetup
@@ -53,7 +53,7 @@ class _SetupPages(DeskPages):
     def show_checklist(self, request: Request, code: str) -> Response:
         """Render the steps for one cluster and year; by default, the first cluster's latest year."""
         with self.moments.open_snapshot() as read:
-            desk, query = self._authority_request(code, read), request.query_params
+            desk, query = self._authority_request_context(code, read), request.query_params
             registry = desk.ledger.registry(code)
             clusters = sorted_by_name(registry.clusters)
             cluster = (
@@ -68,7 +68,11 @@ class _SetupPages(DeskPages):
             frame = frame or next((frame for frame in reversed(frames) if frame.opened), None)
             choice = {CLUSTER: cluster, YEAR: frame and frame.year}
             is_recorder = frame is not None and frame.recording.units_granted_to(code)
-            steps = year_checklist(Recorder(desk, frame.subject)) if frame and is_recorder else []
+            steps = (
+                year_checklist(OnBehalfRecorder(desk, frame.subject))
+                if frame and is_recorder
+                else []
+            )
             return self.render_page(
                 "setup.html",
                 f"{ROOT}/{code}/{CHECKLIST}",
@@ -91,8 +95,8 @@ class _SetupPages(DeskPages):
     def show_year_form(self, request: Request, code: str) -> Response:
         """Render the choice of cluster, year and template, or the year's form once they are chosen."""
         with self.moments.open_snapshot() as read:
-            desk = self._authority_request(code, read)
-            setup = _chosen_setup(desk, request.query_params)
+            desk = self._authority_request_context(code, read)
+            setup = _setup_for_chosen_cycle(desk, request.query_params)
             if setup is None:
                 return self._render_choice(desk, request.query_params)
             return self._render_form(setup, setup.initial_input())
@@ -104,9 +108,9 @@ class _SetupPages(DeskPages):
 
     def _render_review(self, code: str, typed: FormInput) -> Response:
         with self.moments.open_snapshot() as read:
-            desk = self._authority_request(code, read)
+            desk = self._authority_request_context(code, read)
             choice = {name: texts[0] for name, texts in typed.items()}
-            setup = _chosen_setup(desk, choice)
+            setup = _setup_for_chosen_cycle(desk, choice)
             if setup is None:
                 return self._render_choice(desk, choice)
             plan = None if EDIT_FIELD in typed else setup.plan_events(typed)
@@ -133,7 +137,7 @@ class _SetupPages(DeskPages):
                 recorder=choice.get("recorder") if setup.allows_recording else None,
             )
 
-    def _authority_request(self, code: str, read: ReadSnapshot) -> DeskRequest:
+    def _authority_request_context(self, code: str, read: ReadSnapshot) -> DeskRequest:
         desk = self.build_request_context(code, read)
         require_found(code if desk.source.startswith("/authorities/") else None, code)
         return desk
@@ -180,7 +184,7 @@ def _selectable_years(desk: DeskRequest) -> range:
     return range(this_year - 1, this_year + 2)
 
 
-def _chosen_setup(desk: DeskRequest, chosen: Mapping[str, str]) -> YearSetup | None:
+def _setup_for_chosen_cycle(desk: DeskRequest, chosen: Mapping[str, str]) -> YearSetup | None:
     """Return the set-up of the chosen cycle, or ``None`` if the choice is incomplete."""
     cluster, year, template = (chosen.get(name) for name in (CLUSTER, YEAR, TEMPLATE))
     if cluster not in desk.ledger.registry(desk.code).clusters or year not in {

@@ -5,7 +5,7 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
-from services.portal.desk.form_parsing import PENDING_FILE_PREFIX, pending_files
+from services.portal.desk.form_parsing import PENDING_FILE_PREFIX, files_awaiting_upload
 from thidua.clock import local_day, parse_instant
 
 if TYPE_CHECKING:
@@ -57,6 +57,6 @@ def signing_warnings(
         for name in typed
         if name.startswith(PENDING_FILE_PREFIX)
     ):
-        if names := "; ".join(pending_files(typed, field)):
+        if names := "; ".join(files_awaiting_upload(typed, field)):
             message = formatter.t("còn thiếu tệp", "a file is still missing")
             yield f"{labels.get(field, '')} – {message}: {names}".removeprefix(" – ")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from services.portal.desk.conference import cycle_in_conference, is_conference_task
+from services.portal.desk.conference import cycle_with_open_conference, is_conference_task
 from services.portal.desk.dossiers import SECTION_BY_EVENT
 from services.portal.desk.remedies import supports_corrections
 from services.portal.desk.request_context import (
@@ -57,7 +57,7 @@ def correction_help_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
 def back_links(visit: DeskRequest, task: Task) -> dict[str, str | None]:
     """Return the cycle whose conference page or dossier page the task's form links back to."""
     subject = task.offer.subject
-    meeting = cycle_in_conference(visit.read, subject) if is_conference_task(task) else None
+    meeting = cycle_with_open_conference(visit.read, subject) if is_conference_task(task) else None
     return {
         # The conference page shows a secret ballot's progress even if no conference is convened.
         "meeting": meeting or (subject if task.event_name == ELECTION_DRAFTED else None),

@@ -19,7 +19,7 @@ _SHARE: Final = re.compile(
 )
 
 
-def parse_share(text: str) -> dict[str, Any] | None:
+def parse_proportion(text: str) -> dict[str, Any] | None:
     """Parse a threshold into numerator, denominator and operator; return ``None`` if *text* is not one."""
     match = _SHARE.fullmatch(" ".join(text.casefold().split()))
     if match is None:
@@ -31,8 +31,8 @@ def parse_share(text: str) -> dict[str, Any] | None:
     }
 
 
-def format_share(share: Mapping[str, Any], *, english: bool = False) -> str:
-    """Format a threshold as text that :func:`parse_share` accepts."""
+def format_proportion(share: Mapping[str, Any], *, english: bool = False) -> str:
+    """Format a threshold as text that :func:`parse_proportion` accepts."""
     more, least = ("more than", "at least") if english else ("trên", "từ")
     words = more if share.get("op") == "more-than" else least
     number, whole = share["num"], share["den"]

@@ -17,7 +17,7 @@ from services.portal.desk.excel_files import (
     WorkbookReader,
     annotated_workbook_url,
 )
-from services.portal.desk.represented_tasks import represented_tasks
+from services.portal.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.desk.request_context import ROOT, DeskPages, DeskRequest
 from services.portal.desk.tasks import Task
 from services.portal.desk.workbooks import match_to_tasks, workbook_rules_for_unit
@@ -151,7 +151,7 @@ class _WorkbookPages(DeskPages):
         open_tasks = visit.tasks(visit.now, task.scope)
         if task.represented:
             scope = (visit.source, task.offer.subject, task.represented, visit.now)
-            open_tasks = represented_tasks(visit.ledger, *scope)
+            open_tasks = tasks_on_behalf_of_unit(visit.ledger, *scope)
         rules = require_found(workbook_rules_for_unit(read, task, task.onbehalfof or code), name)
         return _TaskContext(
             visit,

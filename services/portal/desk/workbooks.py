@@ -61,12 +61,12 @@ def match_to_tasks(report: Report, tasks: Iterable[Task]) -> list[WorkbookEvent]
             unmatched.remove(task)
             data = draft.data.model_dump(mode="json", exclude_none=True)
             shapes = input_field_specs(task)
-            typed = {**to_form_input(shapes, data), **_pending_files(shapes, draft)}
+            typed = {**to_form_input(shapes, data), **_files_awaiting_upload(shapes, draft)}
         matches.append(WorkbookEvent(draft, task, typed))
     return matches
 
 
-def _pending_files(shapes: Iterable[FieldSpec], draft: Draft) -> FormInput:
+def _files_awaiting_upload(shapes: Iterable[FieldSpec], draft: Draft) -> FormInput:
     """Return the file names listed in a workbook, keyed by the form field to attach them to."""
     named: dict[str, tuple[str, ...]] = {}
     for shape in shapes:

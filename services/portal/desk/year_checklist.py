@@ -17,7 +17,7 @@ from thidua.words.codes import Word
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from services.portal.desk.recording_steps import Recorder
+    from services.portal.desk.recording_steps import OnBehalfRecorder
 
 
 class ChecklistItem(NamedTuple):
@@ -30,7 +30,7 @@ class ChecklistItem(NamedTuple):
     is_optional: bool = False
 
 
-def year_checklist(recorder: Recorder) -> list[ChecklistItem]:
+def year_checklist(recorder: OnBehalfRecorder) -> list[ChecklistItem]:
     """Return the steps from the scoring table to the proposals, in order."""
     request, cycle = recorder.request, recorder.cycle
     formatter = request.formatter

@@ -11,7 +11,7 @@ from services.ballots import queries as ballots
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.conference_entry import ConferenceRecordForm
 from services.portal.desk.conference_votes import INVALID_REASONS
-from services.portal.desk.entry_form import EntryForm
+from services.portal.desk.entry_form import PaperRecordForm
 from services.portal.desk.proposal_entry import ProposalRecordForm
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
 from services.portal.rendering import parameters as given
@@ -66,7 +66,7 @@ class _YearEndPages(DeskPages):
         request: Request,
         code: str,
         cycle: str,
-        respond: Callable[[EntryForm, FormInput], Response],
+        respond: Callable[[PaperRecordForm, FormInput], Response],
     ) -> Response:
         typed = await read_form(request) if request.method == "POST" else {}
 
@@ -74,11 +74,11 @@ class _YearEndPages(DeskPages):
             with self.moments.open_snapshot() as read:
                 desk_request = self.build_request_context(code, read)
                 require_found(desk_request.ledger.shared_cycle_state(cycle).opened or None, cycle)
-                return respond(EntryForm(desk_request, cycle, typed), typed)
+                return respond(PaperRecordForm(desk_request, cycle, typed), typed)
 
         return await asyncio.to_thread(respond_in_snapshot)
 
-    def _respond_to_conference_form(self, form: EntryForm, typed: FormInput) -> Response:
+    def _respond_to_conference_form(self, form: PaperRecordForm, typed: FormInput) -> Response:
         entry = ConferenceRecordForm(form)
         version = form.plan.ledger.folds[ballots.JUDGE.service].version()
         context = {
@@ -94,7 +94,7 @@ class _YearEndPages(DeskPages):
         title = form.formatter.t("kết quả hội nghị", "the conference's results")
         return self._render_review(form, typed, "conference_review.html", _CONFERENCE, title, entry)
 
-    def _respond_to_proposals_form(self, form: EntryForm, typed: FormInput) -> Response:
+    def _respond_to_proposals_form(self, form: PaperRecordForm, typed: FormInput) -> Response:
         entry = ProposalRecordForm(form)
         is_submitted = bool(typed) and EDIT_FIELD not in typed
         if is_submitted and entry.sender is not None and entry.is_approved:
@@ -106,7 +106,12 @@ class _YearEndPages(DeskPages):
         return self._render_form(form, typed, "proposal_form.html", _PROPOSALS, {"entry": entry})
 
     def _render_form(
-        self, form: EntryForm, typed: FormInput, template: str, name: str, context: dict[str, Any]
+        self,
+        form: PaperRecordForm,
+        typed: FormInput,
+        template: str,
+        name: str,
+        context: dict[str, Any],
     ) -> Response:
         request = form.request
         response = self.render_page(
@@ -123,7 +128,7 @@ class _YearEndPages(DeskPages):
 
     def _render_review(
         self,
-        form: EntryForm,
+        form: PaperRecordForm,
         typed: FormInput,
         template: str,
         name: str,

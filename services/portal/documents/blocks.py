@@ -21,7 +21,7 @@ MOTTO: Final = "Độc lập - Tự do - Hạnh phúc"
 RECIPIENTS: Final = "Nơi nhận:"
 
 
-def _punctuate(texts: Iterable[str]) -> tuple[str, ...]:
+def _punctuate_list_items(texts: Iterable[str]) -> tuple[str, ...]:
     """Punctuate list items: a semicolon after each, and a full stop after the last."""
     listed = tuple(texts)
     return tuple(
@@ -96,7 +96,9 @@ class LegalBases:
     def lines(self) -> tuple[str, ...]:
         """One paragraph per distinct legal basis."""
         proposal = [f"Theo đề nghị của {self.proposer}"] if self.proposer else []
-        return _punctuate([*(f"Căn cứ {text}" for text in dict.fromkeys(self.texts)), *proposal])
+        return _punctuate_list_items(
+            [*(f"Căn cứ {text}" for text in dict.fromkeys(self.texts)), *proposal]
+        )
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,7 +145,7 @@ class BulletList:
     @property
     def lines(self) -> tuple[str, ...]:
         """The items as dash-prefixed, punctuated paragraphs."""
-        return _punctuate(f"- {text}" for text in self.texts)
+        return _punctuate_list_items(f"- {text}" for text in self.texts)
 
 
 @dataclass(frozen=True, slots=True)

@@ -136,7 +136,7 @@ def build_counting_minutes(
             if vote["kind"] == "written"
         ],
         secret=_build_secret_box(read, boxes, summary, cycle),
-        names=_names_on_count_day(read, summary, conferences, cycle),
+        names=_unit_names_on_counting_date(read, summary, conferences, cycle),
         by_hand=sorted(full.hands),
     )
 
@@ -207,7 +207,7 @@ def _build_secret_box(
     )
 
 
-def _names_on_count_day(
+def _unit_names_on_counting_date(
     read: ReadSnapshot, ballot: Ballot, conferences: list[Conference], cycle: str
 ) -> dict[str, str]:
     moment = ballot_time(ballot, next(iter(conferences), None))

@@ -188,7 +188,7 @@ class _CriteriaReader:
             item = self._items[node.key]
             has_points = any(self._has_points(other) for other in (node, *node.walk()))
             if has_points:
-                self._sums[node] = self._resolve_maximum(node)
+                self._sums[node] = self._resolve_maximum_points(node)
                 kept.append(node)
             elif node.style.startswith(BULLET) or node.style == HEADING:
                 target = kept[-1] if kept else parent
@@ -206,10 +206,10 @@ class _CriteriaReader:
     def _has_points(self, node: Node) -> bool:
         return self._items[node.key].points is not None or self._items[node.key].is_unreadable
 
-    def _resolve_maximum(self, node: Node) -> Decimal:
+    def _resolve_maximum_points(self, node: Node) -> Decimal:
         """Return the maximum of a criterion or heading, after checking it against the rows below."""
         item = self._items[node.key]
-        if item.points is not None and self._are_scoring_levels(item.points, node):
+        if item.points is not None and self._rows_are_alternative_scores(item.points, node):
             if any(self._has_points(child) for child in node.walk()):
                 self._problems.append(
                     item.points_cell.warning(
@@ -236,7 +236,7 @@ class _CriteriaReader:
             self._problems.append(item.points_cell.error(*message))
         return item.points
 
-    def _are_scoring_levels(self, maximum: Decimal, node: Node) -> bool:
+    def _rows_are_alternative_scores(self, maximum: Decimal, node: Node) -> bool:
         """Return whether the rows under a criterion describe alternatives or deductions instead of its parts."""
         points = [self._items[child.key].points for child in node.walk()]
         given = [value for value in points if value is not None and value > 0]

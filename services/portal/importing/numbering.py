@@ -112,7 +112,7 @@ class Outline:
             return f"{BULLET}{'+' if parts == ('+',) else '' if parts else ' '}"
         if parts == ("I",) and any(node.written == ("H",) for node in self.path):
             return "A"
-        return ".".join(map(_part_style, parts))
+        return ".".join(map(_number_part_style, parts))
 
     @staticmethod
     def _may_contain(parent: Node, style: str, parts: tuple[str, ...]) -> bool:
@@ -122,7 +122,7 @@ class Outline:
         return _extends_parent_number(parent, parts) or not style.startswith(f"{parent.style}.")
 
 
-def _part_style(part: str) -> str:
+def _number_part_style(part: str) -> str:
     if part[0].isdecimal():
         return "1" if part.isdecimal() else "1a"
     return "I" if set(part) <= set("IVX") else "A" if part.isupper() else "a"

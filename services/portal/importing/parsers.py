@@ -57,7 +57,7 @@ def check_task_form(raw: bytes, rules: Rules, unit: str | None) -> FormValidatio
     return _run_check(raw, rules, unit, attach_later=True)
 
 
-def check_any_form(raw: bytes, known: RulesOf) -> FormValidationResult:
+def check_form_of_any_kind(raw: bytes, known: RulesOf) -> FormValidationResult:
     """Validate a form against the rules that it contains, or else those that *known* finds."""
     checked = _run_check(raw, None, None, attach_later=False)
     rules = None if checked.rules_needed is None else known(*checked.rules_needed)

@@ -142,7 +142,7 @@ def find_table(grid: Grid, fields: Sequence[ColumnSpec]) -> Table:
     for top in range(min(len(grid.rows), _MAX_HEADER_ROW)):
         filled = [text for text in grid.rows[top] if text]
         height = _header_height(grid, top)
-        levels = _heading_levels(grid, top, height, width)
+        levels = _heading_texts_per_column(grid, top, height, width)
         scores = _assign_columns(levels, fields)
         exact = sum(score >= _EXACT for _, score in scores.values())
         is_plausible = exact > 0 or (
@@ -213,7 +213,7 @@ def _header_height(grid: Grid, top: int) -> int:
     return 2 if is_second and len(filled) > 1 else 1
 
 
-def _heading_levels(grid: Grid, top: int, height: int, width: int) -> list[list[str]]:
+def _heading_texts_per_column(grid: Grid, top: int, height: int, width: int) -> list[list[str]]:
     """Return the heading texts above each column, from the top down."""
     levels: list[list[str]] = []
     for column in range(width):
@@ -233,7 +233,7 @@ def _assign_columns(
         for column, texts in enumerate(levels)
         if texts
         for field in fields
-        if (score := _heading_score(texts, field))
+        if (score := _heading_match_score(texts, field))
     )
     assigned: dict[str, tuple[int, int]] = {}
     for score, column, key in matches:
@@ -242,7 +242,7 @@ def _assign_columns(
     return assigned
 
 
-def _heading_score(texts: Sequence[str], field: ColumnSpec) -> int:
+def _heading_match_score(texts: Sequence[str], field: ColumnSpec) -> int:
     if max(map(len, texts)) > _MAX_HEADING_LENGTH:
         return 0
     whole, last = (

@@ -25,7 +25,7 @@ from services.reporting.projections.parked import parked_entries
 from services.reporting.projections.refused import find_refused_event
 from services.reporting.projections.takedowns import read_entry_takedowns
 from services.reporting.projections.timeline import (
-    entries_by_outcome,
+    count_entries_by_outcome,
     find_timeline_entry,
     timeline_entries,
     timeline_entries_at_positions,
@@ -124,7 +124,7 @@ def audit_pages(
                 qr=qr_code(checkpoint.text, label) if checkpoint else None,
                 checks=checks,
                 lamps=status_indicators(checks[0] if checks else None),
-                counted=entries_by_outcome(read),
+                counted=count_entries_by_outcome(read),
                 parked=len(parked_entries(read)),
             )
 

@@ -9,7 +9,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterable
 
 
-class Figure(NamedTuple):
+class BarValue(NamedTuple):
     """A unit's value for a bar chart, the target it is compared with, and whether the unit passed."""
 
     unit: str
@@ -28,7 +28,7 @@ class Bar(NamedTuple):
     passed: bool
 
 
-def build_chart_bars(figures: Iterable[Figure]) -> list[Bar]:
+def build_chart_bars(figures: Iterable[BarValue]) -> list[Bar]:
     """Return the chart bars for *figures*, or no bars if a value is negative or all values are zero."""
     listed = list(figures)
     values = [Decimal(figure.value) for figure in listed]

@@ -8,7 +8,7 @@ from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
 from services.portal.documents.dossier import missing_documents
-from services.portal.pages.bars import Figure, build_chart_bars
+from services.portal.pages.bars import BarValue, build_chart_bars
 from services.portal.pages.ranking_chart import ranking_chart
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
@@ -228,7 +228,7 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
             targets = signed.targets if signed else []
             drawn = {
                 item.target: build_chart_bars(
-                    Figure(r.unit, r.counted, item.value, r.met) for r in item.results
+                    BarValue(r.unit, r.counted, item.value, r.met) for r in item.results
                 )
                 for item in targets
             }
@@ -290,7 +290,7 @@ def _add_award_pages(routes: APIRouter, render_cycle_page: Show) -> None:
             votes = {code: item.marks.get(code, {}).get("yes", 0) for code in item.nominees}
             needed = None if item.needed is None or item.tie_round else str(item.needed)
             drawn = build_chart_bars(
-                Figure(code, str(given), needed, item.nominee_outcome(code) == "passed")
+                BarValue(code, str(given), needed, item.nominee_outcome(code) == "passed")
                 for code, given in votes.items()
             )
             context = {"full": full, "drawn": drawn}

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 
-class DecidedYear(NamedTuple):
+class PublicYearResults(NamedTuple):
     """
     The public part of a cluster's year. The template gets nothing else, so it cannot leak anything else.
 
@@ -56,7 +56,7 @@ def decided_results_page(
                 years=years,
                 chosen_year=year,
                 page=shown,
-                results=[_build_decided_year(read, cycle) for cycle in shown.items],
+                results=[_build_public_year_results(read, cycle) for cycle in shown.items],
             )
 
     return routes
@@ -68,10 +68,10 @@ def _cycles_with_decisions(read: ReadSnapshot) -> list[str]:
     return sorted(ranked | awarded)
 
 
-def _build_decided_year(read: ReadSnapshot, cycle: str) -> DecidedYear:
+def _build_public_year_results(read: ReadSnapshot, cycle: str) -> PublicYearResults:
     latest = find_ranking(read, cycle)
     rows = latest.rows if latest and latest.approved and not latest.reopened else []
-    return DecidedYear(
+    return PublicYearResults(
         cycle,
         [(row.rank, row.unit, row.total) for row in rows],
         [

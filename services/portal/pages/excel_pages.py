@@ -19,7 +19,7 @@ from services.portal.desk.excel_files import (
     data_url,
 )
 from services.portal.desk.excel_rules import form_rules
-from services.portal.importing.parsers import FormValidationResult, check_any_form
+from services.portal.importing.parsers import FormValidationResult, check_form_of_any_kind
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.cycles import all_cycles
@@ -77,7 +77,9 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
     @routes.post(PATH)
     async def check_uploaded_workbook(request: Request) -> HTMLResponse:
         try:
-            form = await reader.read(request, partial(check_any_form, known=load_form_rules))
+            form = await reader.read(
+                request, partial(check_form_of_any_kind, known=load_form_rules)
+            )
         except WorkbookError as error:
             report = Report((error.fault,))
             return render_page(HTTP_STATUS_BY_ERROR.get(error.fault.code, 408), report=report)

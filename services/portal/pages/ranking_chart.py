@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 _MAX_INTERVALS: Final = 5
 
 
-class Dot(NamedTuple):
+class ChartPoint(NamedTuple):
     """A unit's row in the chart; the positions are percentages of the axis."""
 
     row: RankedUnit
@@ -31,7 +31,7 @@ class Dot(NamedTuple):
 class RankingChart(NamedTuple):
     """The dots of the units, and the labelled points of the axis with their positions."""
 
-    dots: list[Dot]
+    dots: list[ChartPoint]
     ticks: list[tuple[int, str]]
 
 
@@ -47,7 +47,7 @@ def ranking_chart(rows: Sequence[RankedUnit]) -> RankingChart | None:
         return f"{(Decimal(score) - low) * 100 / (high - low):.1f}"
 
     return RankingChart(
-        [Dot(row, axis_position(row.total), axis_position(row.self_score)) for row in rows],
+        [ChartPoint(row, axis_position(row.total), axis_position(row.self_score)) for row in rows],
         [(tick, axis_position(tick)) for tick in range(low, high + 1, step)],
     )
 

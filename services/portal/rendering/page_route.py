@@ -23,7 +23,7 @@ _SCHEMES: Final = ("http", "https")
 
 
 @dataclass(frozen=True, slots=True)
-class Address:
+class PageUrl:
     """The requested URL: the origin as the browser sees it, the path and the query parameters."""
 
     site: str
@@ -41,10 +41,10 @@ class Address:
         return self.with_query_overrides(**{TABLE_PARAMETER: f"{number}.{kind}"})
 
 
-_CURRENT_ADDRESS: Final[ContextVar[Address | None]] = ContextVar("address", default=None)
+_CURRENT_ADDRESS: Final[ContextVar[PageUrl | None]] = ContextVar("address", default=None)
 
 
-def current_address() -> Address | None:
+def current_address() -> PageUrl | None:
     """Return the current request's URL, or ``None`` if the request is not for a shareable page."""
     return _CURRENT_ADDRESS.get()
 
@@ -70,7 +70,7 @@ class PageRoute(APIRoute):
         return handle_request
 
 
-def request_address(request: Request) -> Address:
+def request_address(request: Request) -> PageUrl:
     """Return the URL that the browser requested."""
     forwarded = request.headers.get("x-forwarded-proto")
     scheme = forwarded if forwarded in _SCHEMES else request.scope["scheme"]
@@ -79,4 +79,4 @@ def request_address(request: Request) -> Address:
         (name, value) for name, value in request.query_params.items() if name != TABLE_PARAMETER
     )
     site = f"{scheme}://{host}" if _HOST.fullmatch(host) else ""
-    return Address(site, quote(request.scope["path"]), query)
+    return PageUrl(site, quote(request.scope["path"]), query)

@@ -264,7 +264,7 @@ _BEFORE_STEP: Final[Mapping[type[EventData], Mapping[str, str | None]]] = {
 
 
 @CONFERENCES.on_withdrawn(*_BEFORE_STEP)
-def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
+def _on_conference_step_withdrawn(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
     rows.upsert(conferences, entry.subject, item.conference, **_BEFORE_STEP[type(item)])
 
 

@@ -91,7 +91,7 @@ def recorded_item_key(data: EventData) -> str:
 
 
 @CORRECTIONS.on(*TRACKED, *Withdrawal.__subclasses__(), fills=False)
-def _on_item_event(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
+def _on_correctable_event(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
     item, reason = data, entry.correction
     action: Action = "published" if reason is None else "corrected"
     if isinstance(data, Withdrawal):

@@ -24,7 +24,7 @@ from services.reporting.projections.rules import (
     calendar_years,
     cycle_regulation,
     holidays,
-    worked_weekends,
+    make_up_workdays,
 )
 from services.reporting.projections.timeline import last_arrival_time
 from thidua.clock import local_day, parse_instant
@@ -77,7 +77,7 @@ def _document_rows(documents: tuple[b.Document, ...]) -> list[dict[str, Any]]:
     ]
 
 
-def _step_columns(entry: ProjectedEntry, step: str) -> dict[str, object]:
+def _processing_step_columns(entry: ProjectedEntry, step: str) -> dict[str, object]:
     """
     Return the column values that record one step in the processing of an award dossier.
 
@@ -99,7 +99,7 @@ def _on_dossier_submitted(
         documents=_document_rows(data.documents),
         hash=entry.hash,
         position=entry.position,
-        **_step_columns(entry, "submitted"),
+        **_processing_step_columns(entry, "submitted"),
     )
 
 
@@ -113,7 +113,7 @@ def _on_dossier_received(
         data.unit,
         postmark=format_log_time(data.postmark),
         received_on=format_log_time(data.received_on),
-        **_step_columns(entry, "received"),
+        **_processing_step_columns(entry, "received"),
     )
 
 
@@ -127,7 +127,7 @@ def _on_dossier_returned(
         data.unit,
         missing=list(data.missing),
         return_reason=data.reason,
-        **_step_columns(entry, "returned"),
+        **_processing_step_columns(entry, "returned"),
     )
 
 
@@ -140,7 +140,7 @@ def _on_dossier_completed(
         entry.subject,
         data.unit,
         added=_document_rows(data.documents),
-        **_step_columns(entry, "completed"),
+        **_processing_step_columns(entry, "completed"),
     )
 
 
@@ -154,7 +154,7 @@ def _on_dossier_appraised(
         data.unit,
         appraisal=data.result,
         appraisal_reason=data.reason,
-        **_step_columns(entry, "appraised"),
+        **_processing_step_columns(entry, "appraised"),
     )
 
 
@@ -175,7 +175,7 @@ def _on_dossier_withdrawn(
 
 
 @DOSSIERS.on_withdrawn(*_STEP_COLUMNS)
-def _on_step_withdrawn(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
+def _on_processing_step_withdrawn(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> None:
     cleared = dict.fromkeys(_STEP_COLUMNS[type(item)])
     row = {**(rows.get(dossiers, entry.subject, item.unit) or {}), **cleared}
     steps = [columns[0] for columns in _STEP_COLUMNS.values() if row.get(columns[0])]
@@ -231,7 +231,7 @@ def list_dossiers(read: ReadSnapshot, cycle: str, now: datetime | None = None) -
     """Return a cycle's dossiers at *now*, which defaults to the time of the last log entry."""
     authority, _, year = cycle.split("/")
     rules = cycle_regulation(read, cycle)
-    days_off, worked_days = holidays(read, authority), worked_weekends(read, authority)
+    days_off, worked_days = holidays(read, authority), make_up_workdays(read, authority)
     published = calendar_years(read, authority)
     moment = now or last_arrival_time(read)
     today = local_day(moment) if moment else date(int(year), 1, 1)

@@ -92,7 +92,8 @@ def read_signature_states(read: ReadSnapshot, cycle: str) -> dict[str, list[str]
     The value is ``None`` for a file whose signatures were not checked.
     """
     return _signature_states_at_upload(read, cycle) | {
-        sha256: [check.state for check in checks] for sha256, checks in _latest_checks(read, cycle)
+        sha256: [check.state for check in checks]
+        for sha256, checks in _latest_signature_checks(read, cycle)
     }
 
 
@@ -100,7 +101,7 @@ def read_signature_findings(read: ReadSnapshot, cycle: str) -> dict[str, list[st
     """Return what :func:`read_signature_states` does, but with separate label codes for trust and for later changes."""
     return _signature_states_at_upload(read, cycle) | {
         sha256: [finding for check in checks for finding in check.finding_codes]
-        for sha256, checks in _latest_checks(read, cycle)
+        for sha256, checks in _latest_signature_checks(read, cycle)
     }
 
 
@@ -108,7 +109,9 @@ def _signature_states_at_upload(read: ReadSnapshot, cycle: str) -> dict[str, lis
     return {row["sha256"]: row["signatures"] for row in read.rows(file_signatures, cycle=cycle)}
 
 
-def _latest_checks(read: ReadSnapshot, cycle: str) -> list[tuple[str, list[u.SignatureCheck]]]:
+def _latest_signature_checks(
+    read: ReadSnapshot, cycle: str
+) -> list[tuple[str, list[u.SignatureCheck]]]:
     return [
         (row["sha256"], [u.SignatureCheck(**fields) for fields in row["signatures"]])
         for row in read.rows(signature_checks, cycle=cycle)

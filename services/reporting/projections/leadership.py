@@ -76,7 +76,7 @@ def _on_conference_opened(
 
 
 @LEADING.on(b.ConferenceTakenOver)
-def _on_conference_taken_over(
+def _on_presiding_unit_changed(
     entry: ProjectedEntry, data: b.ConferenceTakenOver, rows: BufferedRows
 ) -> None:
     _put_presiding_unit(entry, rows, data.conference, data.chair_absent)
@@ -103,7 +103,7 @@ def _put_presiding_unit(
 
 
 @LEADING.on(u.JudgeActivatedV2)
-def _on_judge_activated(
+def _on_rules_version_activated(
     entry: ProjectedEntry, data: u.JudgeActivatedV2, rows: BufferedRows
 ) -> None:
     rows.put(judge_versions, service=data.service, version=data.version, position=entry.position)

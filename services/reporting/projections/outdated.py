@@ -116,9 +116,9 @@ def outdated_results(read: ReadSnapshot, cycle: str) -> list[OutdatedResult]:
         [row for row in read.rows(conferences, cycle=cycle) if row["minutes_at"] is not None],
         read.first(cluster_reports, cycle=cycle),
     )
-    found = list(_outdated_by_new_ranking(results, versions)) if len(versions) > 1 else []
+    found = list(_results_outdated_by_new_ranking(results, versions)) if len(versions) > 1 else []
     for annulment in sorted(annulled, key=lambda row: row["position"]):
-        found.extend(_outdated_by_annulment(results, annulment))
+        found.extend(_results_outdated_by_annulment(results, annulment))
     latest = {(result.kind, result.name, result.unit): result for result in found}
     return sorted(latest.values(), key=lambda result: (result.position, result.unit or ""))
 
@@ -163,11 +163,11 @@ class _CycleResults:
             for award in self.awards
         )
 
-    def awards_before(self, since: int) -> list[Row]:
+    def awards_decided_before(self, since: int) -> list[Row]:
         """Return the awards still in force that were last decided or corrected before the given log position."""
         return [row for row in self.awards if row["state"] == "decided" and row["position"] < since]
 
-    def minutes_before(self, since: int) -> list[Row]:
+    def minutes_issued_before(self, since: int) -> list[Row]:
         """
         Return the cycle's conference minutes, unless newer minutes were issued after the given log position.
 
@@ -176,7 +176,7 @@ class _CycleResults:
         return [] if any(row["minutes_at"] > since for row in self.minutes) else self.minutes
 
 
-def _outdated_by_new_ranking(
+def _results_outdated_by_new_ranking(
     results: _CycleResults, versions: list[Row]
 ) -> Iterator[OutdatedResult]:
     since = versions[-1]["position"]
@@ -200,7 +200,7 @@ def _outdated_by_new_ranking(
     approvals = [row for row in versions if row["approved_at"] is not None]
     if approvals and approvals[-1] is not versions[-1]:
         yield OutdatedResult("approval", None, None, "ranking", approvals[-1]["approved_at"], since)
-    for row in results.minutes_before(since):
+    for row in results.minutes_issued_before(since):
         if row["ranking_accepted"] or row["ranking_approved"]:
             yield OutdatedResult(
                 "minutes", row["conference"], None, "ranking", row["minutes_at"], since
@@ -209,7 +209,7 @@ def _outdated_by_new_ranking(
         yield OutdatedResult(
             "cluster-report", None, None, "ranking", results.report["position"], since
         )
-    for row in results.awards_before(since):
+    for row in results.awards_decided_before(since):
         behind = results.proposals_leading_to_award(row)
         if behind and all(proposal in stale for proposal in behind):
             yield OutdatedResult(
@@ -217,7 +217,9 @@ def _outdated_by_new_ranking(
             )
 
 
-def _outdated_by_annulment(results: _CycleResults, annulment: Row) -> Iterator[OutdatedResult]:
+def _results_outdated_by_annulment(
+    results: _CycleResults, annulment: Row
+) -> Iterator[OutdatedResult]:
     since, decided_at, about = annulment["position"], annulment["decided_at"], annulment["about"]
     proposed = {(row["unit"], row["title"]) for row in results.proposals}
     repeated = any(
@@ -235,7 +237,7 @@ def _outdated_by_annulment(results: _CycleResults, annulment: Row) -> Iterator[O
             )
         for unit in annulment["units"]:
             yield OutdatedResult("proposal", about, unit, "annulment", decided_at, since)
-    for row in results.minutes_before(since):
+    for row in results.minutes_issued_before(since):
         if row["opened_at"] < decided_at < row["minutes_at"]:
             yield OutdatedResult(
                 "minutes", row["conference"], None, "annulment", row["minutes_at"], since
@@ -243,7 +245,7 @@ def _outdated_by_annulment(results: _CycleResults, annulment: Row) -> Iterator[O
     report = results.report
     if report is not None and decided_at < report["position"] < since:
         yield OutdatedResult("cluster-report", None, None, "annulment", report["position"], since)
-    for row in results.awards_before(since):
+    for row in results.awards_decided_before(since):
         unit = row["unit"]
         rests_on_it = about in (
             row["award"],

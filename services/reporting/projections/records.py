@@ -20,7 +20,7 @@ from services.reporting.projection import Projection
 from services.reporting.projections.corrections import recorded_item_key
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
-from thidua.deciding._recording import is_about_unit, is_file
+from thidua.deciding._recording import is_about_unit, is_file_hash
 from thidua.deciding._recording_state import REPLACES_RECORD, SUBMITTED_ONCE, signer_code
 
 if TYPE_CHECKING:
@@ -137,7 +137,9 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Buf
 
 
 @RECORDS.on(r.RecordConfirmed, r.RecordDisputed, r.DisputeAnswered)
-def _on_response(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
+def _on_record_confirmed_or_disputed(
+    entry: ProjectedEntry, data: EventData, rows: BufferedRows
+) -> None:
     fields = dict(data)
     own_state = "disputed" if isinstance(data, r.RecordDisputed) else "confirmed"
     rows.put(
@@ -171,7 +173,7 @@ class Record:
     The provenance of the log entry at ``position``, which ``recorder`` entered from paper and signed.
 
     ``unit`` is the represented unit, or ``None`` for the authority's own decision. ``document`` is a file's
-    hash if ``is_file``, and otherwise the paper's number and date. ``stated`` is the recorder's statement, and
+    hash if ``is_file_hash``, and otherwise the paper's number and date. ``stated`` is the recorder's statement, and
     ``rx`` the arrival time. ``own_unit`` is true if the event concerns the recorder's own unit.
     """
 
@@ -191,14 +193,16 @@ class Record:
 
 def read_paper_records(read: ReadSnapshot, subject: str) -> dict[int, Record]:
     """Return the records of a cycle or registry by position, in log order."""
-    return _with_responses(read, read.rows(paper_records, subject=subject))
+    return _records_with_responses(read, read.rows(paper_records, subject=subject))
 
 
 def paper_records_at_positions(read: ReadSnapshot, positions: Collection[int]) -> dict[int, Record]:
     """Return the records among the log entries at *positions*, by position."""
     names = [column.name for column in paper_records.columns]
     found = read.values(paper_records, *names, position=set(positions)) if positions else []
-    return _with_responses(read, [dict(zip(names, values, strict=True)) for values in found])
+    return _records_with_responses(
+        read, [dict(zip(names, values, strict=True)) for values in found]
+    )
 
 
 def open_disputes(read: ReadSnapshot, cycle: str) -> list[Record]:
@@ -216,7 +220,7 @@ def find_recorders_for_unit(read: ReadSnapshot, cycle: str, unit: str) -> set[st
     return {row["recorder"] for row in rows if row["unit"] == unit}
 
 
-def _with_responses(read: ReadSnapshot, rows: Iterable[Row]) -> dict[int, Record]:
+def _records_with_responses(read: ReadSnapshot, rows: Iterable[Row]) -> dict[int, Record]:
     rows = list(rows)
     responses: dict[str, list[RecordResponse]] = {}
     for row in read.preload(record_responses, "subject", {row["subject"] for row in rows}):
@@ -227,7 +231,7 @@ def _with_responses(read: ReadSnapshot, rows: Iterable[Row]) -> dict[int, Record
         history = tuple(responses.get(row["hash"], ()))
         records[row["position"]] = Record(
             **row,
-            is_file=is_file(row["document"]),
+            is_file=is_file_hash(row["document"]),
             state=history[-1].state if history else "recorded",
             responses=history,
         )

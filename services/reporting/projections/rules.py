@@ -151,7 +151,7 @@ def _on_calendar_published(
 
 
 @WORKED_DAYS.on(u.CalendarPublishedV2, fills=False)
-def _update_worked_days(
+def _update_make_up_workdays(
     entry: ProjectedEntry, data: u.CalendarPublishedV2, rows: BufferedRows
 ) -> None:
     # A calendar without make-up working days gets a row only if it must clear those of an earlier calendar.
@@ -202,7 +202,7 @@ def _on_calendar_withdrawn(
 
 
 @WORKED_DAYS.on_withdrawn(u.CalendarPublishedV2)
-def _on_worked_days_withdrawn(
+def _on_make_up_workdays_withdrawn(
     entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: BufferedRows
 ) -> None:
     rows.delete(worked_days, entry.subject, item.year)
@@ -376,7 +376,7 @@ def calendar_years(read: ReadSnapshot, authority: str) -> frozenset[int]:
     return frozenset(row["year"] for row in read.rows(calendars, authority=authority))
 
 
-def worked_weekends(read: ReadSnapshot, authority: str) -> frozenset[date]:
+def make_up_workdays(read: ReadSnapshot, authority: str) -> frozenset[date]:
     """Return all weekend days that the authority has declared make-up working days."""
     return frozenset(
         date.fromisoformat(day)

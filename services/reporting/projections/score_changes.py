@@ -43,7 +43,7 @@ def put_points_change(
     }
     rows.put(point_changes, **change, name=name)
     current = rows.get(findings, entry.subject, unit, criterion)
-    if current is None or _change_precedence(change) >= _change_precedence(current):
+    if current is None or _points_change_priority(change) >= _points_change_priority(current):
         rows.put(findings, **change)
 
 
@@ -55,7 +55,7 @@ def delete_points_changes(
         criterion = change["criterion"]
         rows.delete(point_changes, entry.subject, unit, change["ground"], change["name"])
         rest = rows.where(point_changes, cycle=entry.subject, unit=unit, criterion=criterion)
-        if current := max(rest, key=_change_precedence, default=None):
+        if current := max(rest, key=_points_change_priority, default=None):
             rows.put(
                 findings, **{column: current[column] for column in current if column != "name"}
             )
@@ -63,7 +63,7 @@ def delete_points_changes(
             rows.delete(findings, entry.subject, unit, criterion)
 
 
-def _change_precedence(change: Row) -> tuple[bool, int]:
+def _points_change_priority(change: Row) -> tuple[bool, int]:
     """
     Return the sort key that decides which of several changes to a criterion's points applies.
 

@@ -171,7 +171,7 @@ def _on_election_drafted(
 
 
 @SECRET_BALLOTS.on(s.TrusteeCommitted)
-def _on_trustee_committed(
+def _on_trustee_commitment(
     entry: ProjectedEntry, data: s.TrusteeCommitted, rows: BufferedRows
 ) -> None:
     _store_trustee_message(entry, data, rows, "committed", "certificate", "coefexps")
@@ -185,7 +185,7 @@ def _on_trustee_key_data_published(
 
 
 @SECRET_BALLOTS.on(s.TrusteeSharesSealed)
-def _on_trustee_shares_sealed(
+def _on_trustee_shares_encrypted(
     entry: ProjectedEntry, data: s.TrusteeSharesSealed, rows: BufferedRows
 ) -> None:
     _store_trustee_message(entry, data, rows, "shared_out", "approval", "shares")
@@ -274,7 +274,9 @@ def _on_secret_vote_cast(entry: ProjectedEntry, data: s.SecretVoteCast, rows: Bu
 
 
 @SECRET_BALLOTS.on(s.TrackerChecked)
-def _on_tracker_checked(entry: ProjectedEntry, data: s.TrackerChecked, rows: BufferedRows) -> None:
+def _on_voter_confirmed_vote(
+    entry: ProjectedEntry, data: s.TrackerChecked, rows: BufferedRows
+) -> None:
     unit = entry.unit or entry.source
     for sequence in count(1):
         vote = rows.get(secret_votes, entry.subject, data.ballot, unit, sequence)
@@ -298,7 +300,7 @@ def _on_tally_encrypted(entry: ProjectedEntry, data: s.TallyEncrypted, rows: Buf
 
 
 @SECRET_BALLOTS.on(s.PartiallyDecrypted)
-def _on_partially_decrypted(
+def _on_partial_decryption(
     entry: ProjectedEntry, data: s.PartiallyDecrypted, rows: BufferedRows
 ) -> None:
     rows.upsert(key_shares, entry.subject, data.ballot, data.owner, decryption=data.decryption)

@@ -290,7 +290,7 @@ def recorded_event_types(read: ReadSnapshot) -> list[str]:
     return [*read.connection.execute(select(known.c.type).where(recorded)).scalars()]
 
 
-def entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
+def count_entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
     """Return the number of entries that were recorded, were refused by a rule, and failed schema validation."""
     # Nearly all entries are recorded, and each is either in the timeline or parked, so count the others and
     # subtract.
@@ -302,9 +302,9 @@ def entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
 def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
     display_names, default_names = (
         get_name_lookup(read),
-        _YearNames({}, {}, {}, read_shared_terminology(read)),
+        _CycleDisplayNames({}, {}, {}, read_shared_terminology(read)),
     )
-    years: dict[tuple[str, str], _YearNames] = {}
+    years: dict[tuple[str, str], _CycleDisplayNames] = {}
     cycles = {row["subject"] for row in rows if "/" in (row["subject"] or "")}
     for table in (ballots, elections, drafts, extensions):
         read.preload(table, "cycle", cycles)
@@ -330,7 +330,7 @@ def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
     ]
 
 
-class _YearNames(NamedTuple):
+class _CycleDisplayNames(NamedTuple):
     """The display names of one cycle's titles, ballots and pledge targets, by code, and its cluster's terminology."""
 
     titles: Mapping[str, str]
@@ -343,15 +343,15 @@ def _describe_row(
     read: ReadSnapshot,
     row: Row,
     display_names: UnitNameLookup,
-    years: dict[tuple[str, str], _YearNames],
-    default_names: _YearNames,
+    years: dict[tuple[str, str], _CycleDisplayNames],
+    default_names: _CycleDisplayNames,
 ) -> TimelineEntry:
     subject = row["subject"]
     sentences: dict[str, Any] = {}
     for language in ("vi", "en"):
         if "/" in subject and (subject, language) not in years:
             english = language == "en"
-            years[subject, language] = _YearNames(
+            years[subject, language] = _CycleDisplayNames(
                 title_names(read, subject, english=english),
                 ballot_names(read, subject, english=english),
                 target_names(read, subject),

@@ -180,7 +180,7 @@ def _on_unit_registered(
 @UNITS.on(u.UnitRenamedV2)
 def _on_unit_renamed(entry: ProjectedEntry, data: u.UnitRenamedV2, rows: BufferedRows) -> None:
     if entry.correction is not None:
-        _delete_renaming(entry, data, rows)
+        _undo_unit_rename(entry, data, rows)
     _put_unit_name(entry, data, rows)
     _put_unit_change(entry, rows, data.unit, "renamed", data.valid_from, data.basis)
 
@@ -312,7 +312,7 @@ def _on_membership_withdrawn(
     _delete_membership(entry, item, rows)
 
 
-def _delete_renaming(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: BufferedRows) -> None:
+def _undo_unit_rename(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: BufferedRows) -> None:
     on = format_log_time(item.valid_from)
     for change in rows.where(unit_changes, unit=item.unit, change="renamed", on=on):
         _delete_name(rows, change)
@@ -337,10 +337,10 @@ def _undo_restructuring(_entry: ProjectedEntry, item: Restructuring, rows: Buffe
     for original in rows.where(unit_changes, **key):
         for change in rows.where(unit_changes, position=original["position"]):
             rows.delete(unit_changes, change["unit"], change["position"])
-            _restore_lineage(rows, change)
+            _restore_predecessor_links(rows, change)
 
 
-def _restore_lineage(rows: BufferedRows, undone: Row) -> None:
+def _restore_predecessor_links(rows: BufferedRows, undone: Row) -> None:
     """Recompute a unit's end date, successors and predecessors after a restructuring, such as a merger, is withdrawn."""
     unit = undone["unit"]
     if undone["change"] in {"merged", "split", "dissolved"} and rows.where(
@@ -375,7 +375,7 @@ def _reopen_membership(entry: ProjectedEntry, item: u.MembershipEnded, rows: Buf
     rows.put(memberships, **{**_delete_membership(entry, item, rows), "last_day": None})
 
 
-UNITS.on_withdrawn(u.UnitRenamedV2)(_delete_renaming)
+UNITS.on_withdrawn(u.UnitRenamedV2)(_undo_unit_rename)
 UNITS.on_withdrawn(u.UnitMerged)(_undo_restructuring)
 UNITS.on_withdrawn(u.UnitSplit)(_undo_restructuring)
 UNITS.on_withdrawn(u.UnitDissolved)(_undo_restructuring)

@@ -60,7 +60,7 @@ def explain_award(facts: CycleEvents, chain: Explanation, unit: str, title: str)
             chain.add_finding(
                 decision, "thiếu: biểu quyết của Hội đồng", "missing: the council's vote"
             )
-        _check_reward(facts, chain, decision, title)
+        _check_reward_amount(facts, chain, decision, title)
     chain.concluded_by = decision.position
 
 
@@ -174,7 +174,7 @@ def _explain_council_vote(
         chain.add_finding(council_vote, "Hội đồng không đủ túc số", "the council had no quorum")
 
 
-def _check_reward(
+def _check_reward_amount(
     facts: CycleEvents, chain: Explanation, decision: RecordedEvent[Any], title: str
 ) -> None:
     rules = facts.regulation()

@@ -48,7 +48,7 @@ class ExplanationEntry:
 
 
 @dataclass(slots=True)
-class Finding:
+class Inconsistency:
     """A problem found while explaining a result: an inconsistency or a missing log entry, with its position if it has one."""
 
     position: int | None
@@ -68,8 +68,8 @@ class Explanation:
     conclusion: BilingualText = NO_TEXT
     concluded_by: int | None = None
     links: dict[int, ExplanationEntry] = field(default_factory=dict)
-    findings: list[Finding] = field(default_factory=list)
-    outdated: list[Finding] = field(default_factory=list)
+    findings: list[Inconsistency] = field(default_factory=list)
+    outdated: list[Inconsistency] = field(default_factory=list)
     """The results in the chain whose basis has changed since. They do not make the chain incomplete."""
 
     def add_event(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> ExplanationEntry:
@@ -89,12 +89,14 @@ class Explanation:
     def add_finding(self, recorded_event: RecordedEvent[Any] | None, vi: str, en: str) -> None:
         """Record an inconsistency or a missing entry."""
         self.findings.append(
-            Finding(recorded_event.position if recorded_event else None, BilingualText(vi, en))
+            Inconsistency(
+                recorded_event.position if recorded_event else None, BilingualText(vi, en)
+            )
         )
 
     def add_outdated_result(self, position: int, vi: str, en: str) -> None:
         """Note in the explanation that the result at the given log position is outdated, because its inputs have changed."""
-        self.outdated.append(Finding(position, BilingualText(vi, en)))
+        self.outdated.append(Inconsistency(position, BilingualText(vi, en)))
 
     def add_required_event(
         self, recorded_event: RecordedEvent[D] | None, vi: str, en: str

@@ -39,7 +39,7 @@ def format_fingerprints(
     The argument *release* is the software version that published the fingerprints.
     """
     lines = [*_header_lines(position, checkpoint_id), ""]
-    marks = _comparison_marks(compared) if compared else {}
+    marks = _comparison_symbols(compared) if compared else {}
     for name, value in fingerprints.items():
         lines.append(f"{marks.get(name, '·')} {value}  {_MODEL_LABELS[name]}")
     if compared is None:
@@ -57,7 +57,7 @@ def format_fingerprints(
     return "\n".join([*lines, "", verdict, *reasons])
 
 
-def _comparison_marks(compared: Prints) -> dict[str, str]:
+def _comparison_symbols(compared: Prints) -> dict[str, str]:
     return {
         **dict.fromkeys(compared.equal, "✓"),
         **dict.fromkeys(compared.differing, "✗"),

@@ -25,7 +25,7 @@ from services.tools.backup.manifest import (
 )
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, parse_snapshot
-from services.tools.operations.restore_log import Restoration, verify_for_restore
+from services.tools.operations.restore_log import LogToRestore, verify_for_restore
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
@@ -53,7 +53,7 @@ class VerifiedBackup:
     """
 
     manifest: Manifest
-    restoration: Restoration
+    restoration: LogToRestore
     beyond: RedisSnapshot
     equal: tuple[str, ...]
     unlike: tuple[str, ...]
@@ -91,7 +91,7 @@ def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> Veri
     return VerifiedBackup(manifest, restoration, beyond, equal, unlike)
 
 
-def read_log_page(restoration: Restoration, after: int, most: int) -> list[tuple[int, bytes]]:
+def read_log_page(restoration: LogToRestore, after: int, most: int) -> list[tuple[int, bytes]]:
     """
     Return the next page of log entries after the given position, for rebuilding the read models.
 
@@ -101,7 +101,7 @@ def read_log_page(restoration: Restoration, after: int, most: int) -> list[tuple
 
 
 def _compare_read_models(
-    figures: ManifestFingerprints | None, restoration: Restoration
+    figures: ManifestFingerprints | None, restoration: LogToRestore
 ) -> tuple[tuple[str, ...], tuple[str, ...]]:
     if figures is None:
         return (), ()
@@ -124,7 +124,7 @@ def _compare_read_models(
     return tuple(equal), tuple(unlike)
 
 
-def _check_evidence(folder: Path, manifest: Manifest, restoration: Restoration) -> None:
+def _check_evidence(folder: Path, manifest: Manifest, restoration: LogToRestore) -> None:
     """
     Check a backup's evidence files.
 
@@ -147,7 +147,7 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: Restoration) 
             )
 
 
-def _evidence_recorded_as_stored(restoration: Restoration) -> Iterable[tuple[int, str]]:
+def _evidence_recorded_as_stored(restoration: LogToRestore) -> Iterable[tuple[int, str]]:
     """Return the position and hash of each upload that the log announces and has no later tombstone for."""
     stored: dict[tuple[str, str, str], tuple[int, str]] = {}
     for position, raw in restoration.entries(0):

@@ -96,8 +96,8 @@ async def take_snapshot(log: RedisLog, sealed: int) -> RedisSnapshot:
     """
     names, client = log.names, log.client
     publishers = [
-        await _key_suffixes(log, names.incoming("")),
-        await _key_suffixes(log, names.receipts("")),
+        await _redis_key_suffixes(log, names.incoming("")),
+        await _redis_key_suffixes(log, names.receipts("")),
     ]
     async with client.pipeline(transaction=True) as pipe:
         pipe.xrange(names.log, min=f"{sealed + 1}-0")
@@ -180,7 +180,7 @@ async def restore_pending_events(log: RedisLog, beyond: RedisSnapshot) -> None:
         await pipe.execute()
 
 
-async def _key_suffixes(log: RedisLog, prefix: str) -> list[str]:
+async def _redis_key_suffixes(log: RedisLog, prefix: str) -> list[str]:
     """Return the sorted suffixes of all Redis keys that start with *prefix*."""
     keys = [name.decode() async for name in log.client.scan_iter(match=f"{prefix}*", count=1000)]
     return sorted({name.removeprefix(prefix) for name in keys})

@@ -57,7 +57,7 @@ async def clear_archive_alarm(
             "at": moment,
             "sealed": archive.position,
         }
-        archive.lift_alarm(lifted)
+        archive.clear_alarm(lifted)
     return lifted
 
 

@@ -155,7 +155,7 @@ def assess_health(
             if item.size and item.free / item.size < MIN_DISK_FREE
         ),
         *(_process_problem(item) for item in processes if item.state in ("down", "not ready")),
-        *_entry_point_problems(now),
+        *_public_url_problems(now),
         *_write_gate_problems(gate, archive),
         *_describe_stuck_processes(before, now),
         *_parked_entry_problems(now.parked),
@@ -226,7 +226,7 @@ def _describe_stuck_processes(before: HealthSnapshot, now: HealthSnapshot) -> li
     return needs
 
 
-def _entry_point_problems(snapshot: HealthSnapshot) -> list[str]:
+def _public_url_problems(snapshot: HealthSnapshot) -> list[str]:
     needs = []
     for entry_point in snapshot.ways:
         # If the door itself is down, every entry point fails; do not report those separately.

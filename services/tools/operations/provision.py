@@ -262,7 +262,7 @@ class SecretsFolder:
             role: self._role_password(name, self.postgres, role)
             for role, name in (("reporting", "database_url"), ("reader", "database_url_reader"))
         }
-        self._write_if_changed("postgres_roles.sql", STORE_UID, _roles_sql(passwords))
+        self._write_if_changed("postgres_roles.sql", STORE_UID, _create_roles_sql(passwords))
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
@@ -371,7 +371,7 @@ def password_digest(password: str) -> str:
     return hashlib.sha256(password.encode()).hexdigest()
 
 
-def _roles_sql(passwords: dict[str, str]) -> str:
+def _create_roles_sql(passwords: dict[str, str]) -> str:
     """Return idempotent SQL that creates the unprivileged database roles for owning and for querying the read models."""
     statements = "".join(
         _ROLE.replace("@role@", role).replace("@password@", password)

@@ -103,7 +103,7 @@ def check_merkle_tree(folder: Path, checkpoint: Checkpoint) -> TileFolder:
 
 
 @dataclass(slots=True)
-class Restoration:
+class LogToRestore:
     """
     The contents of a log that is about to be restored: a verified archive, and the entries to append after it.
 
@@ -192,7 +192,7 @@ class Restoration:
         self.added.append(raw)
 
 
-def verify_for_restore(folder: Path, policy: Policy) -> Restoration:
+def verify_for_restore(folder: Path, policy: Policy) -> LogToRestore:
     """
     Verify a whole archive before it is restored.
 
@@ -207,7 +207,7 @@ def verify_for_restore(folder: Path, policy: Policy) -> Restoration:
         raise NotRestoredError("kho lưu trống", "the archive is empty")
     origin = checkpoint.origin
     rejudging = Rejudging((UNITS, BALLOTS, PLEDGES), origin=origin, root_spki=policy.root_spki)
-    restoration = Restoration(
+    restoration = LogToRestore(
         files, origin, DerivedState(sandbox=origin.startswith("sandbox/")), rejudging
     )
     for position, raw in files.entries():
@@ -224,7 +224,7 @@ class RedisContents:
     unjudged: int = 0
 
 
-async def inspect_redis(log: RedisLog, restoration: Restoration) -> RedisContents:
+async def inspect_redis(log: RedisLog, restoration: LogToRestore) -> RedisContents:
     """Return the part of the log that Redis contains; raise :class:`NotRestoredError` unless it matches the archive."""
     meta = await log.meta()
     if meta and meta.get("origin") != restoration.origin:
@@ -256,7 +256,7 @@ async def inspect_redis(log: RedisLog, restoration: Restoration) -> RedisContent
     return RedisContents(found.begins, found.ends, sum(unjudged))
 
 
-async def _compare_with_archive(log: RedisLog, restoration: Restoration) -> RedisContents:
+async def _compare_with_archive(log: RedisLog, restoration: LogToRestore) -> RedisContents:
     try:
         first = await log.read(0, 1)
         if not first:
@@ -299,7 +299,7 @@ async def _read_event_ids(log: RedisLog) -> dict[str, int]:
     return ids
 
 
-async def _index_keys(log: RedisLog) -> list[bytes]:
+async def _redis_index_keys(log: RedisLog) -> list[bytes]:
     """Return the Redis keys under which the gateway and the services index the positions of log entries."""
     keys: list[bytes] = []
     names = log.names
@@ -310,7 +310,7 @@ async def _index_keys(log: RedisLog) -> list[bytes]:
 
 
 async def restore(
-    log: RedisLog, restoration: Restoration, found: RedisContents, now_ms: int
+    log: RedisLog, restoration: LogToRestore, found: RedisContents, now_ms: int
 ) -> int:
     """Write the entries that Redis lacks and return their number."""
     names, client = log.names, log.client
@@ -324,7 +324,7 @@ async def restore(
             await pipe.execute()
         written = page[-1][0]
     offsets = await client.hgetall(names.offsets)
-    index_keys = [names.placed, names.indexed, *await _index_keys(log)]
+    index_keys = [names.placed, names.indexed, *await _redis_index_keys(log)]
     async with client.pipeline(transaction=True) as pipe:
         for position, raw in missing:
             pipe.xadd(names.log, {"e": raw}, id=f"{position}-0")
@@ -343,7 +343,7 @@ async def restore(
     return restoration.kept.position - found.ends
 
 
-async def _write_derived_state(pipe: Any, log: RedisLog, restoration: Restoration) -> None:
+async def _write_derived_state(pipe: Any, log: RedisLog, restoration: LogToRestore) -> None:
     names, kept = log.names, restoration.kept
     sandbox = str(int(kept.sandbox))
     pipe.hset(names.meta, mapping={"origin": restoration.origin, "sandbox": sandbox})

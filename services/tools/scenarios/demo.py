@@ -99,7 +99,7 @@ def _run(
     port: int | None,
 ) -> dict[str, Any]:
     # These imports take seconds, so they come after the first progress message.
-    from services.tools.scenarios.format import read_scenario, split_scenario_before  # noqa: PLC0415 - see above
+    from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
         describe_next_lines,
         describe_next_steps,
@@ -112,7 +112,9 @@ def _run(
     scenario = read_scenario(path)
     if secret:
         scenario = with_secret_ballots(scenario)
-    year, remaining = (scenario, ()) if until is None else split_scenario_before(scenario, until)
+    year, remaining = (
+        (scenario, ()) if until is None else split_scenario_at_day_or_line(scenario, until)
+    )
     ensure_server(progress.print_message)
     with sandbox(year, folder, port=port, say=progress.print_message) as box:
         box.play(progress.report_lines_played)

@@ -116,7 +116,9 @@ class Scenario:
         return next((line.subject for line in self.lines if "/" in line.subject), "")
 
 
-def split_scenario_before(scenario: Scenario, until: str) -> tuple[Scenario, tuple[Line, ...]]:
+def split_scenario_at_day_or_line(
+    scenario: Scenario, until: str
+) -> tuple[Scenario, tuple[Line, ...]]:
     """
     Split a scenario before a day (``2020-03-10``) or a line number (``46``).
 

@@ -67,7 +67,7 @@ class PlayedLineCounts:
 
 
 @dataclass(slots=True)
-class Player:
+class ScenarioPlayer:
     """
     A client that plays a scenario by signing and submitting each event on behalf of its publisher.
 

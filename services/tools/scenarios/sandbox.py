@@ -15,7 +15,7 @@ from services.pledges.domain import JUDGE as PLEDGES
 from services.reporting.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.init import plan_new_log, write_genesis_entries
 from services.tools.scenarios.forwarder import serve_proxy
-from services.tools.scenarios.player import Player, first_arrival_ms
+from services.tools.scenarios.player import ScenarioPlayer, first_arrival_ms
 from services.tools.scenarios.processes import System
 from services.tools.scenarios.secret_ballots import (
     SimulatedVotingClients,
@@ -81,9 +81,9 @@ class Sandbox:
 
     def create_player(
         self, door: DoorClient, on_progress: Callable[[int, int, str], None] = lambda *_: None
-    ) -> Player:
+    ) -> ScenarioPlayer:
         """Return a player that submits the scenario's events through the given client of the ingestion gateway."""
-        player = Player(
+        player = ScenarioPlayer(
             self.scenario, door, self.founding.root, self.founding.root_kid, on_progress
         )
         door.sign_in(self.root_publisher)

@@ -109,7 +109,7 @@ class _SecretBallotConverter:
         They draft the elections, generate the keys, test the key shares and register the voters' credentials.
         """
         first = openings[0]
-        clock = _TimedLineFactory(first, first.time - timedelta(minutes=14))
+        clock = _ScenarioLineFactory(first, first.time - timedelta(minutes=14))
         groups = self._trustee_groups()
         seats = places(groups)
         for opening in openings:
@@ -187,8 +187,8 @@ class _SecretBallotConverter:
                 continue
             update = {"type": s.SecretVoteCast.TYPE, "note": None}
             yield line.model_copy(update=update)
-        clock = _TimedLineFactory(opening, opening.time + timedelta(minutes=1))
-        for unit, marks in self._marks_matching_paper_count(name).items():
+        clock = _ScenarioLineFactory(opening, opening.time + timedelta(minutes=1))
+        for unit, marks in self._choices_matching_paper_count(name).items():
             yield clock.create_line(unit, s.SecretVoteCast, {"ballot": name, "marks": marks})
 
     def _counting_lines(self, opening: Line, votes: list[Line], silent: int) -> Iterator[Line]:
@@ -209,7 +209,7 @@ class _SecretBallotConverter:
             subject=self.scenario.setup.authority.code,
             data={"to": closed.isoformat()},
         )
-        clock = _TimedLineFactory(opening, closed)
+        clock = _ScenarioLineFactory(opening, closed)
         for seat in places(self._trustee_groups())[::2]:
             publisher = seat.source.rsplit("/", 1)[-1]
             yield clock.create_line(
@@ -221,7 +221,7 @@ class _SecretBallotConverter:
         for unit in list(dict.fromkeys(line.publisher for line in accepted))[silent:]:
             yield clock.create_line(unit, s.TrackerChecked, {"ballot": name})
 
-    def _marks_matching_paper_count(self, name: str) -> dict[str, dict[str, str]]:
+    def _choices_matching_paper_count(self, name: str) -> dict[str, dict[str, str]]:
         """Return made-up choices for each voter, such that their totals equal the recorded count of the paper ballot."""
         issued = [line for line in self.ballot_lines[name] if event_of(line.type) is b.SlipsIssued]
         counts = [
@@ -250,7 +250,7 @@ class _SecretBallotConverter:
             for line in self.scenario.lines
             if event_of(line.type) is b.MinutesIssued
         )
-        clock = _TimedLineFactory(opening, minuted + timedelta(days=_COMPLAINTS, hours=1))
+        clock = _ScenarioLineFactory(opening, minuted + timedelta(days=_COMPLAINTS, hours=1))
         for seat in places(self._trustee_groups()):
             data = {
                 "ballot": opening.data["ballot"],
@@ -267,7 +267,7 @@ def _closing_time(opening: Line) -> datetime:
 
 
 @dataclass(slots=True)
-class _TimedLineFactory:
+class _ScenarioLineFactory:
     """A factory of scenario lines at one-second intervals."""
 
     like: Line

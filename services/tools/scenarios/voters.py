@@ -81,7 +81,7 @@ class SimulatedTrustees:
             )
         yield from messages
         published = {message.owner: rounds.published(message, GROUP) for message in messages}
-        sealed = {seat.owner: self._seal_shares(seat, published) for seat in self.seats}
+        sealed = {seat.owner: self._encrypt_key_shares(seat, published) for seat in self.seats}
         yield from sealed.values()
         confirmed = {seat.owner: self._confirm_key(seat, published, sealed) for seat in self.seats}
         yield from confirmed.values()
@@ -118,7 +118,7 @@ class SimulatedTrustees:
             raise RuntimeError(msg)
         return trustees
 
-    def _seal_shares(
+    def _encrypt_key_shares(
         self, seat: rounds.Place, published: Mapping[int, rounds.Published]
     ) -> s.TrusteeSharesSealed:
         party = self._parties[seat.owner]

@@ -68,7 +68,7 @@ def _check_thresholds_changeable(context: CycleContext) -> Refused | None:
     return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SAME_THRESHOLDS_OR_CORRECTION)
 
 
-def check_classes_withdrawable(context: CycleContext) -> Refused | None:
+def check_classes_can_be_withdrawn(context: CycleContext) -> Refused | None:
     """
     Refuse to withdraw the year's performance classes while they are in use.
 

@@ -15,8 +15,8 @@ from services.units.domain.event_context import (
 from services.units.domain.score_checks import (
     check_measured_points,
     check_not_own_unit,
-    check_prescribed_points,
-    check_scorable,
+    check_points_prescribed_by_rules,
+    check_unit_can_be_scored,
     unscored_criterion_refusal,
 )
 from services.units.domain.scoring_table import check_points_range
@@ -75,7 +75,7 @@ def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
     for unit in team.checks:
         if unit in team.members:
             return Refused(Code.SELF_SCORING, {"unit": unit})
-        if refusal := check_scorable(context, unit):
+        if refusal := check_unit_can_be_scored(context, unit):
             return refusal
     return None
 
@@ -88,7 +88,7 @@ def judge_cross_check_recorded(data: u.CrossCheckRecordedV3, context: CycleConte
     """
     if (
         refusal := check_publisher(context, data, data.unit)
-        or check_scorable(context, data.unit)
+        or check_unit_can_be_scored(context, data.unit)
         or check_not_own_unit(context, data.unit)
     ):
         return refusal
@@ -151,7 +151,7 @@ def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refu
         verified = points.get(code)
         if verified is None:
             return Refused(Code.SCORES_INCOMPLETE, {"missing": [code]})
-        if refusal := check_prescribed_points(
+        if refusal := check_points_prescribed_by_rules(
             context, data.unit, criterion, verified
         ) or check_measured_points(rulebook.scoring, criterion, verified, values.get(code)):
             return refusal

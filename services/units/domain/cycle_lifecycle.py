@@ -19,7 +19,7 @@ from thidua.contracts import units as u
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, role_fault, stale_fault, state_fault
 from thidua.deciding.deadlines import missed_deadline_refusal
-from thidua.deciding.registry import regulation_in_force, year_members
+from thidua.deciding.registry import members_in_cycle_year, regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -152,7 +152,7 @@ def judge_mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext)
         return refusal
     if twice := first_duplicate(data.present):
         return Refused(Code.OVERLAP, {"what": Fact.ANOTHER_PRESENT_UNIT, "given": twice})
-    members = year_members(
+    members = members_in_cycle_year(
         context.registry, context.shared_cycle_state, data.held_on, context.version
     )
     for unit in data.present:

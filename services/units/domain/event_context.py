@@ -11,7 +11,7 @@ from thidua.contracts import Event, EventData
 from thidua.contracts.base import Role
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused, View, role_fault, state_fault
-from thidua.deciding.registry import Frame, Registry, local_day, roles_held, year_members
+from thidua.deciding.registry import Frame, Registry, local_day, members_in_cycle_year, roles_held
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -69,7 +69,7 @@ class CycleContext(NamedTuple):
     @property
     def members(self) -> tuple[str, ...]:
         """The codes of the cluster's members in the cycle's year, as known on the day the event was received."""
-        return year_members(self.registry, self.shared_cycle_state, self.day, self.version)
+        return members_in_cycle_year(self.registry, self.shared_cycle_state, self.day, self.version)
 
     @property
     def scored_members(self) -> tuple[str, ...]:

@@ -55,7 +55,7 @@ from thidua.deciding import (
     naming_officers,
     role_required,
 )
-from thidua.deciding._recording import with_recording
+from thidua.deciding._recording import with_on_behalf_recording
 from thidua.deciding.corrections import check_correction_allowed
 from thidua.deciding.judge_versions import NEWEST
 
@@ -83,7 +83,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         )
         if isinstance(decision, Refused):
             return decision
-        return Recorded((*decision.follows, *shared_units.reference_updates(context)))
+        return Recorded((*decision.follows, *shared_units.shared_unit_update_events(context)))
     year_context = cycle_context(event, view, rx)
     checked = (
         year_context
@@ -182,7 +182,7 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.PersonalDataErased():
             return erasure.judge_personal_data_erased(data, context, view)
         case u.TextWithheld():
-            return takedowns.judge_text_withheld(data, context)
+            return takedowns.judge_text_takedown(data, context)
         case u.FileTakenDown():
             return takedowns.judge_file_taken_down(data, context)
         case u.AccessGranted():
@@ -194,7 +194,7 @@ def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.ClusterOrganised():
             return clusters.judge_cluster_organisation_settings(data, context)
         case u.UnitShared():
-            return shared_units.judge_unit_shared(data, context)
+            return shared_units.judge_unit_shared_with_authority(data, context)
         case u.UnitReferenced() | u.UnitReferenceEnded():
             return role_required(data.ROLES, frozenset())
         case u.MembershipStarted():
@@ -248,9 +248,9 @@ def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
         case u.PointsAdjusted():
             return score_sheets.judge_points_adjusted(data, context)
         case u.ScoreProtestedV3():
-            return protests.judge_score_protested(data, context)
+            return protests.judge_score_protest(data, context)
         case s.AdjustmentProtested():
-            return protests.judge_adjustment_protested(data, context)
+            return protests.judge_adjustment_protest(data, context)
         case s.BonusApproved():
             return reviews.judge_bonus_approved(data, context)
         case s.ScoreReviewed():
@@ -307,7 +307,7 @@ def is_cycle_closed(cycle: Cycle) -> bool:
     return cycle.frame.closed
 
 
-JUDGE: Final = with_recording(
+JUDGE: Final = with_on_behalf_recording(
     Judge(
         "units",
         NEWEST,

@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.reports import points_for_report_punctuality, report_deadline
-from services.units.domain.scoring_table import ZERO, find_band
+from services.units.domain.scoring_table import ZERO, find_score_band
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline
@@ -174,19 +174,19 @@ def _suggest_score_corrections(context: CycleContext, unit: str) -> Iterator[u.F
         if line.ladder is not None:
             points = points_for_report_punctuality(context, unit, line.ladder)
         elif line.bands:
-            band = None if value is None else find_band(line.bands, value)
+            band = None if value is None else find_score_band(line.bands, value)
             if band is None:
                 band = next(
                     (candidate for candidate in line.bands if candidate.points == points),
                     line.bands[0],
                 )
-                value = _example_value_in_range(band)
+                value = _example_value_in_score_band(band)
             points = band.points
         if (points, value) != (mark.points, mark.value):
             yield u.FindingV3(criterion=code, points=points, value=value, reason=TEXT)
 
 
-def _example_value_in_range(band: Band) -> Decimal:
+def _example_value_in_score_band(band: Band) -> Decimal:
     """Return an example of a measured value that lies within the scoring range *band*."""
     if band.low_belongs:
         return band.low
@@ -230,7 +230,7 @@ def available_signed_document_actions(
     """
     events = [
         event
-        for event, published_by in context.cycle.signable_events().items()
+        for event, published_by in context.cycle.events_with_document_to_sign().items()
         if published_by == publisher
     ]
     for event in events[-MAX_DOCUMENT_OFFERS:]:

@@ -10,7 +10,7 @@ from services.units.domain.score_checks import (
     check_not_own_unit,
     check_not_reviewed,
     check_points_set_by_decision,
-    check_scorable,
+    check_unit_can_be_scored,
 )
 from services.units.domain.score_sheets import check_adjusted_points
 from services.units.domain.state import Protest
@@ -22,13 +22,15 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
+def judge_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
     """
     Validate a unit's protest against the points that the cross-check gave it.
 
     A unit may have only one open protest per criterion, and may protest only until scoring closes.
     """
-    if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
+    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
+        context, data.unit
+    ):
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if data.unit not in context.cycle.checks or rulebook is None:
@@ -44,13 +46,15 @@ def judge_score_protested(data: u.ScoreProtestedV3, context: CycleContext) -> Ju
     )
 
 
-def judge_adjustment_protested(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
+def judge_adjustment_protest(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
     """
     Validate a unit's protest against bonus or penalty points.
 
     Each bonus or penalty may have only one open protest, and a unit may protest only until scoring closes.
     """
-    if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
+    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
+        context, data.unit
+    ):
         return refusal
     protest = Protest(adjustment=data.adjustment)
     return (
@@ -138,7 +142,7 @@ def judge_protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Ju
     """
     if (
         refusal := check_publisher(context, data)
-        or check_scorable(context, data.unit)
+        or check_unit_can_be_scored(context, data.unit)
         or check_not_own_unit(context, data.unit)
     ):
         return refusal

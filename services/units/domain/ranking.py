@@ -14,7 +14,7 @@ from services.units.domain.score_checks import (
     check_not_own_unit,
     check_points_set_by_decision,
 )
-from services.units.domain.scoring_table import ZERO, group_sums
+from services.units.domain.scoring_table import ZERO, sum_points_by_group
 from services.units.domain.state import Cycle, evolve_cycle_state
 from thidua.clock import local_day, to_ms
 from thidua.contracts import in_oldest
@@ -237,7 +237,7 @@ def compute_ranking(
 
 
 def _compute_unit_totals(cycle: Cycle, rulebook: u.RulebookAdoptedV3, unit: str) -> u.StandingV2:
-    groups = group_sums(rulebook.scoring, cycle.verified_points(unit))
+    groups = sum_points_by_group(rulebook.scoring, cycle.verified_points(unit))
     base = rulebook.scoring.scale_to_table_total(unit, sum(groups.values(), ZERO))
     bonus = cycle.adjusted_points(unit, "bonus")
     if rulebook.scoring.bonus_cap is not None:

@@ -71,7 +71,7 @@ def available_general_registry_actions(context: RegistryContext) -> Iterator[Off
         return
     yield from _available_yearly_rule_actions(context)
     yield from _available_unit_actions(context)
-    yield from _available_unit_sharing_actions(context, context.registry.own_units)
+    yield from _available_unit_sharing_actions(context, context.registry.directly_registered_units)
     yield from _available_cluster_actions(context)
     yield from _available_key_actions(context)
     if context.root.sandbox:
@@ -213,7 +213,7 @@ def _available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
     yield _build_action_with_editable_fields(u.UnitRegisteredV2.model_validate(fields), context)
     units = [
         unit.code
-        for unit in context.registry.own_units.values()
+        for unit in context.registry.directly_registered_units.values()
         if unit.ended is None and unit.valid_from < today
     ]
     for unit in units[:1]:
@@ -308,7 +308,7 @@ def _available_first_key_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield a task to register the first key of each unit, which cannot publish without one."""
     registry = context.registry
     active = {key.owner for key in registry.keys.values() if key.status == "active"}
-    for unit in registry.own_units.values():
+    for unit in registry.directly_registered_units.values():
         if unit.ended is None and f"/units/{unit.code}" not in active:
             yield _build_action_with_editable_fields(
                 _key_registration(unit.code, registry.keys), context, "owner", owed=True
@@ -318,10 +318,14 @@ def _available_first_key_actions(context: RegistryContext) -> Iterator[Offer]:
 def _available_key_actions(context: RegistryContext) -> Iterator[Offer]:
     """Yield the actions that register a further key, manage Redis access or add an authority."""
     registry = context.registry
-    units = [unit.code for unit in registry.own_units.values() if unit.ended is None]
+    units = [
+        unit.code for unit in registry.directly_registered_units.values() if unit.ended is None
+    ]
     for unit in units[:1]:
         yield _build_action_with_editable_fields(_key_registration(unit, registry.keys), context)
-    without_access = [code for code in registry.own_units if code not in registry.direct]
+    without_access = [
+        code for code in registry.directly_registered_units if code not in registry.direct
+    ]
     for code in without_access[:1]:
         yield _build_action_with_editable_fields(u.AccessGranted(unit=code, basis=TEXT), context)
     for code in sorted(registry.direct):

@@ -10,7 +10,13 @@ from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
 from thidua.deciding.corrections import check_publisher_may_withdraw, unknown_item_refusal
 from thidua.deciding.evolve import evolve_registry
-from thidua.deciding.registry import Frame, Registry, regulation_in_force, roles_held, year_members
+from thidua.deciding.registry import (
+    Frame,
+    Registry,
+    members_in_cycle_year,
+    regulation_in_force,
+    roles_held,
+)
 from thidua.deciding.registry_items import (
     latest_membership,
     registry_without_event,
@@ -118,7 +124,7 @@ def _contradicts_ranking(
     That is the case if it removes a ranked member or adds an unranked one.
     """
     old, new = (
-        set(year_members(registry, frame, context.day, context.version))
+        set(members_in_cycle_year(registry, frame, context.day, context.version))
         for registry in (context.registry, after)
     )
     if old == new:

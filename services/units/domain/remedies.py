@@ -186,7 +186,7 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
         case u.PaperAttached(event=event) if context.event.unit is not None:
             return signed_documents.check_may_attach_document(context, event)
         case c.ClassesAdopted():
-            return classes.check_classes_withdrawable(context)
+            return classes.check_classes_can_be_withdrawn(context)
         case c.UnitClassed(unit=unit):
             return classes.check_role_may_classify_units(context) or check_not_own_unit(
                 context, unit

@@ -14,8 +14,8 @@ from services.units.domain.ranking import record_and_recompute_ranking
 from services.units.domain.score_checks import (
     check_criterion_points,
     check_not_own_unit,
-    check_prescribed_points,
-    check_scorable,
+    check_points_prescribed_by_rules,
+    check_unit_can_be_scored,
 )
 from services.units.domain.score_sheets import check_adjusted_points
 from thidua.contracts import scoring as s
@@ -39,7 +39,7 @@ def judge_bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgem
     """
     if (
         refusal := check_publisher(context, data, data.unit)
-        or check_scorable(context, data.unit)
+        or check_unit_can_be_scored(context, data.unit)
         or check_not_own_unit(context, data.unit)
     ):
         return refusal
@@ -69,7 +69,9 @@ def judge_score_reviewed(
     table = rulebook.scoring
     return (
         check_criterion_points(table, data.unit, data.criterion, data.points)
-        or check_prescribed_points(context, data.unit, table.lines[data.criterion], data.points)
+        or check_points_prescribed_by_rules(
+            context, data.unit, table.lines[data.criterion], data.points
+        )
         or record_and_recompute_ranking(context, view)
     )
 

@@ -16,7 +16,7 @@ from services.units.domain.reports import report_deadline
 from services.units.domain.score_checks import (
     check_criterion_points,
     check_measured_points,
-    check_prescribed_points,
+    check_points_prescribed_by_rules,
 )
 from services.units.domain.score_sheets import check_self_assessed_points
 from services.units.domain.scoring_table import ZERO, is_same_scoring_table
@@ -120,7 +120,7 @@ def _scores_fit_table(context: CycleContext, table: ScoringTableV3, unit: str) -
         return False
     return checked is None or not any(
         check_criterion_points(table, unit, code, points)
-        or check_prescribed_points(context, unit, table.lines[code], points)
+        or check_points_prescribed_by_rules(context, unit, table.lines[code], points)
         or check_measured_points(
             table, table.criteria_for_unit(unit)[code], points, checked.values.get(code)
         )

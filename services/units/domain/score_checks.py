@@ -16,7 +16,7 @@ from services.units.domain.event_context import (
     check_scoring_open,
 )
 from services.units.domain.reports import points_for_report_punctuality
-from services.units.domain.scoring_table import check_points_range, find_band
+from services.units.domain.scoring_table import check_points_range, find_score_band
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV3, proportional_points
 from thidua.deciding import Refused, state_fault
@@ -24,7 +24,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def check_scorable(context: CycleContext, unit: str) -> Refused | None:
+def check_unit_can_be_scored(context: CycleContext, unit: str) -> Refused | None:
     """Refuse to score *unit* if scoring is closed, or if the unit is not a member or has not registered."""
     return (
         check_scoring_open(context)
@@ -79,11 +79,11 @@ def check_points_set_by_decision(
     return (
         check_criterion_points(table, unit, code, points)
         or check_not_reviewed(context, unit, code)
-        or check_prescribed_points(context, unit, table.lines[code], points)
+        or check_points_prescribed_by_rules(context, unit, table.lines[code], points)
     )
 
 
-def check_prescribed_points(
+def check_points_prescribed_by_rules(
     context: CycleContext, unit: str, criterion: Criterion, points: Decimal
 ) -> Refused | None:
     """
@@ -118,7 +118,7 @@ def check_measured_points(
         return (
             None if points == expected else _points_mismatch_refusal(criterion, (expected,), points)
         )
-    band = find_band(criterion.bands, value)
+    band = find_score_band(criterion.bands, value)
     if band is None:
         low, high = min(b.low for b in criterion.bands), max(b.high for b in criterion.bands)
         bounds = {"min": format_points(low), "max": format_points(high)}

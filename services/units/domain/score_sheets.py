@@ -11,7 +11,7 @@ from services.units.domain.reports import check_not_cross_checked
 from services.units.domain.score_checks import (
     check_measured_points,
     check_not_own_unit,
-    check_scorable,
+    check_unit_can_be_scored,
     unscored_criterion_refusal,
 )
 from services.units.domain.scoring_table import ZERO, check_points_range, is_same_scoring_table
@@ -32,7 +32,9 @@ def judge_score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleCon
 
     A later sheet replaces it until the unit is cross-checked.
     """
-    if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
+    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
+        context, data.unit
+    ):
         return refusal
     if refusal := check_not_cross_checked(context, data.unit):
         return refusal
@@ -107,7 +109,9 @@ def judge_points_adjusted(data: u.PointsAdjusted, context: CycleContext) -> Judg
 
     From version 3 of the decision rules, they replace earlier points with the same identifier.
     """
-    if refusal := check_publisher(context, data, data.unit) or check_scorable(context, data.unit):
+    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
+        context, data.unit
+    ):
         return refusal
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:

@@ -18,7 +18,7 @@ def is_same_scoring_table(first: Value, second: Value) -> bool:
     return first.model_dump(exclude_defaults=True) == second.model_dump(exclude_defaults=True)
 
 
-def group_sums(table: ScoringTable, points: dict[str, Decimal]) -> dict[str, Decimal]:
+def sum_points_by_group(table: ScoringTable, points: dict[str, Decimal]) -> dict[str, Decimal]:
     """Return the sum of *points* (keyed by criterion) for each group, in the table's order."""
     sums: dict[str, Decimal] = {}
     for code, criterion in table.lines.items():
@@ -46,12 +46,12 @@ def points_for_delay(ladder: Ladder, days: int) -> Decimal:
     return next((step.points for step in ladder.steps if days <= step.days), ladder.beyond)
 
 
-def find_band(bands: tuple[Band, ...], value: Decimal) -> Band | None:
+def find_score_band(bands: tuple[Band, ...], value: Decimal) -> Band | None:
     """Return the scoring range (band) that contains the measured *value*, or ``None``."""
-    return next((band for band in bands if _band_contains(band, value)), None)
+    return next((band for band in bands if _score_band_contains_value(band, value)), None)
 
 
-def _band_contains(band: Band, value: Decimal) -> bool:
+def _score_band_contains_value(band: Band, value: Decimal) -> bool:
     above = band.low < value or (band.low_belongs and band.low == value)
     below = value < band.high or (band.high_belongs and band.high == value)
     return above and below

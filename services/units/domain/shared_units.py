@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Unit
 
 
-def judge_unit_shared(data: u.UnitShared, context: RegistryContext) -> Judgement:
+def judge_unit_shared_with_authority(data: u.UnitShared, context: RegistryContext) -> Judgement:
     """Validate the consent to a unit joining a second authority's clusters; the unit or its own authority gives it."""
     registry, source = context.registry, context.event.source
     allowed = [Fact.AUTHORITY_SOURCE(registry.authority), Fact.UNIT_SOURCE(data.unit)]
@@ -70,7 +70,7 @@ def check_other_authorities_units(context: RegistryContext) -> Refused | None:
     return state_fault(Fact.NO_CONSENT_OF(unit), Fact.CONSENT)
 
 
-def reference_updates(context: RegistryContext) -> Iterator[Own]:
+def shared_unit_update_events(context: RegistryContext) -> Iterator[Own]:
     """Yield the derived events that bring other authorities' registries up to date with an accepted registry event."""
     before, home = context.registry, context.registry.authority
     holders = [other for other in context.all if home in other.referenced.values()]

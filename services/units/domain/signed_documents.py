@@ -30,7 +30,7 @@ def check_may_attach_document(context: CycleContext, event: str) -> Refused | No
 
     The argument *event* is the hash of that event.
     """
-    signable = context.cycle.signable_events()
+    signable = context.cycle.events_with_document_to_sign()
     if event not in signable:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.EVENT_SIGNED_ON_PAPER, "given": event})
     publisher, roles = signable[event], publisher_roles(context)

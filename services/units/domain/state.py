@@ -60,7 +60,7 @@ class Report:
 
 
 @dataclass(frozen=True, slots=True)
-class SignableEvent:
+class EventWithDocumentToSign:
     """
     A node in a linked list of the events from which a document is generated for signing.
 
@@ -70,7 +70,7 @@ class SignableEvent:
 
     event: str
     unit: str | None
-    before: SignableEvent | None = field(default=None, repr=False)
+    before: EventWithDocumentToSign | None = field(default=None, repr=False)
 
 
 @dataclass(frozen=True)
@@ -165,7 +165,7 @@ class Cycle:
     reviewed: bool = False
     committed: frozenset[tuple[str, str]] = frozenset()
     signers: frozenset[tuple[str, str]] = frozenset()
-    last_signable: SignableEvent | None = None
+    last_signable: EventWithDocumentToSign | None = None
     signed: frozenset[tuple[str, str]] = frozenset()
     classes: c.ClassesAdopted | None = None
     classed: Mapping[str, str] = field(default_factory=dict)
@@ -228,7 +228,7 @@ class Cycle:
             if adjustment.kind == "bonus" and adjustment.by == unit and not adjustment.approved
         }
 
-    def signable_events(self) -> Mapping[str, str | None]:
+    def events_with_document_to_sign(self) -> Mapping[str, str | None]:
         """
         Return the events from which a document is generated for signing, oldest first.
 
@@ -274,7 +274,8 @@ def evolve_cycle_state(cycle: Cycle, event: Event) -> Cycle:
         cycle = replace(cycle, records={**cycle.records, event.hash: record})
     if type(event.data) in _SIGNABLE_EVENTS:
         cycle = replace(
-            cycle, last_signable=SignableEvent(event.hash, event.unit, cycle.last_signable)
+            cycle,
+            last_signable=EventWithDocumentToSign(event.hash, event.unit, cycle.last_signable),
         )
     return _apply_scoring_event(cycle, event) if type(event.data) in TRACKED_EVENTS else cycle
 

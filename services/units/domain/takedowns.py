@@ -9,7 +9,7 @@ from thidua.deciding import Judgement, Recorded, Refused
 from thidua.refusals import Code
 
 
-def judge_text_withheld(data: u.TextWithheld, context: RegistryContext) -> Judgement:
+def judge_text_takedown(data: u.TextWithheld, context: RegistryContext) -> Judgement:
     """Refuse to withhold an entry twice. A judge does not know positions, so readers check whose entry it is."""
     if data.position in context.registry.withheld_entries:
         return Refused(Code.ALREADY_DONE, {"what": data.word()})

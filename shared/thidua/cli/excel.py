@@ -146,7 +146,7 @@ def check_workbook(
 
     Ví dụ: thidua excel check tu-cham-LCA.xlsx --marked tu-cham-LCA-loi.xlsx
     """
-    report = _check_file(file, _rules_finder(sources, cycle))
+    report = _check_file(file, _make_rules_lookup(sources, cycle))
     if marked is not None:
         with _report_missing_excel_extra():
             from thidua.excel.marking import marked as mark  # noqa: PLC0415 - part of thidua[excel]
@@ -207,7 +207,7 @@ def import_workbook(
         key_file=key_file, kid=kid, source=source, origin=origin, url=url, outbox=outbox
     )
     events, report = _load_events(
-        file, settings.values.get("source", ""), _rules_finder(sources, cycle)
+        file, settings.values.get("source", ""), _make_rules_lookup(sources, cycle)
     )
     if report is not None and (report.faults or dry_run):
         _print_report(report, as_json=as_json)
@@ -260,7 +260,7 @@ def export_workbook(
     _write_file(out, book)
 
 
-def _rules_finder(sources: list[Path] | None, cycle: str | None) -> RulesOf | None:
+def _make_rules_lookup(sources: list[Path] | None, cycle: str | None) -> RulesOf | None:
     """Return a function that looks up a cycle's rules in the given event files, for workbooks that do not contain them."""
     if not sources:
         return None

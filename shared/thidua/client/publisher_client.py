@@ -312,7 +312,7 @@ class PublisherClient:
     ) -> None:
         """Update the outbox from the server's replies: each event is logged, pending or permanently rejected."""
         entered = [
-            (version, self._original_if_repeated(version.hash, reply.document))
+            (version, self._original_receipt_if_duplicate(version.hash, reply.document))
             for version, reply in zip(versions, replies, strict=True)
             if reply.in_log
         ]
@@ -328,7 +328,9 @@ class PublisherClient:
                 self.outbox.stick(version.n, reply.document)
                 progress.block_service(version.service, code, retry=False)
 
-    def _original_if_repeated(self, event_hash: str, receipt: dict[str, Any]) -> dict[str, Any]:
+    def _original_receipt_if_duplicate(
+        self, event_hash: str, receipt: dict[str, Any]
+    ) -> dict[str, Any]:
         """Replace the refusal of an event that another outbox had already sent with that event's receipt."""
         if receipt.get("code") != Code.DUPLICATE_ID:
             return receipt
@@ -390,7 +392,11 @@ class PublisherClient:
             raise DoorBusyError(self.door.url, f"HTTP {reply.status}", reply.retry_after)
         if reply.is_pending:
             raise DoorBusyError(self.door.url, reply.outcome, reply.retry_after)
-        return self._original_if_repeated(event_hash, reply.document) if reply.in_log else None
+        return (
+            self._original_receipt_if_duplicate(event_hash, reply.document)
+            if reply.in_log
+            else None
+        )
 
     def _signed_events_between_heads(
         self, known: ChainHead, found: ChainHead

@@ -44,7 +44,7 @@ _SUBJECT_FIELDS: Final = ("unit", "nominee", "units", "nominees", "chosen", "mar
 """The fields that name the units about which an event decides."""
 
 
-def with_recording(judge: Judge[S]) -> Judge[S]:
+def with_on_behalf_recording(judge: Judge[S]) -> Judge[S]:
     """Return *judge* extended with the rules and the state of recording. Its cycle state must have a ``frame``."""
     return dataclasses.replace(
         judge,
@@ -53,7 +53,7 @@ def with_recording(judge: Judge[S]) -> Judge[S]:
     )
 
 
-def is_file(document: str | None) -> bool:
+def is_file_hash(document: str | None) -> bool:
     """Return whether the attribute ``document`` is the hash of a file, and not a document's number and date."""
     return document is not None and _FILE.fullmatch(document) is not None
 
@@ -134,7 +134,7 @@ def _check_record(event: Event, unit: str, frame: Frame) -> Refused | None:
     if (recorder, unit) not in frame.recording.grants:
         return Refused(Code.GRANT_REQUIRED, {"recorder": recorder, "unit": unit})
     is_interested = event.source.startswith("/units/") and is_about_unit(data, recorder)
-    if is_interested and not is_file(event.document):
+    if is_interested and not is_file_hash(event.document):
         return Refused(Code.SOURCE_FILE_REQUIRED, {"unit": recorder})
     authors = [frame.recording.authors.get(key) for key in affected_items(data)]
     for author in authors:

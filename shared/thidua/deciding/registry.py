@@ -38,10 +38,10 @@ __all__ = [
     "cycle_date_range",
     "heirs",
     "local_day",
+    "members_in_cycle_year",
     "more_deputies",
     "regulation_in_force",
     "roles_held",
-    "year_members",
 ]
 
 
@@ -210,7 +210,7 @@ class Registry:
         return self.keys.get(kid) if invitation is None else invitation.key
 
     @property
-    def own_units(self) -> Mapping[str, Unit]:
+    def directly_registered_units(self) -> Mapping[str, Unit]:
         """The units that this authority registered itself, and whose keys, names and status it keeps."""
         if not self.referenced:
             return self.units
@@ -352,7 +352,9 @@ def cycle_date_range(registry: Registry, frame: Frame) -> tuple[date, date]:
     return date(year, month, 1), date(year + 1, month, 1) - timedelta(days=1)
 
 
-def year_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
+def members_in_cycle_year(
+    registry: Registry, frame: Frame, day: date, version: int
+) -> tuple[str, ...]:
     """
     Return the sorted codes of the units that are ranked in a cycle: the cluster's members on *day*.
 
@@ -367,7 +369,7 @@ def year_members(registry: Registry, frame: Frame, day: date, version: int) -> t
 
 def active_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
     """Return the cycle's member units that exist on *day*; only they can act, hold office and vote."""
-    members = year_members(registry, frame, day, version)
+    members = members_in_cycle_year(registry, frame, day, version)
     return tuple(unit for unit in members if registry.units[unit].exists(day))
 
 
@@ -459,7 +461,9 @@ def _acting_chair_v2(
         if officer is not None and officer.status != "refused"
     ]
     members = active_members(registry, frame, day, version)
-    officers += _earlier_deputies_in_office(registry, _frame_for_deputies(frame, before), members)
+    officers += _earlier_deputies_in_office(
+        registry, _cycle_of_current_deputies(frame, before), members
+    )
     for unit in officers:
         if unit in members:
             return unit
@@ -505,7 +509,7 @@ def _earlier_deputies_in_office(
     return tuple(in_office[: registry.organised(frame.cluster, frame.year).deputies - 1])
 
 
-def _frame_for_deputies(frame: Frame, before: Frame) -> Frame:
+def _cycle_of_current_deputies(frame: Frame, before: Frame) -> Frame:
     """Return the year whose deputies are in office: this year or, until this year has officers, the previous one."""
     return before if frame.chair is None and frame.deputy is None else frame
 
@@ -545,7 +549,7 @@ def roles_held(
         if unit == acting_chair(registry, frame, before, day, version):
             roles.add(Role.CHAIR)
         deputies = _earlier_deputies_in_office(
-            registry, _frame_for_deputies(frame, before), members
+            registry, _cycle_of_current_deputies(frame, before), members
         )
         if unit in (acting_deputy(registry, frame, before, day, version), *deputies):
             roles.add(Role.DEPUTY)

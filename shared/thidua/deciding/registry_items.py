@@ -131,7 +131,7 @@ def _undo_restructuring(registry: Registry, item: Restructuring) -> Registry | N
         return None
     reset = {
         code: replace(unit, ended=None, into=(), predecessors=())
-        for code, unit in registry.own_units.items()
+        for code, unit in registry.directly_registered_units.items()
     }
     units = {**registry.units, **reset}
     return reduce(apply_restructuring, others, replace(registry, units=units, restructurings=()))

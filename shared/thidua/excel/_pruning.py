@@ -66,29 +66,29 @@ def _link_first_cell(match: re.Match[bytes]) -> bytes:
 
 def _prune_styles(styles: ET.Element, used: set[int]) -> dict[int, int]:
     """Remove the cell formats that are not in *used* and whatever only they refer to; return the new numbers."""
-    numbers = _keep_children(styles, "cellXfs", used)
+    numbers = _keep_used_styles(styles, "cellXfs", used)
     cell_formats = styles.findall("{*}cellXfs/*")
-    named = _renumber(styles, "cellStyleXfs", "xfId", cell_formats)
+    named = _renumber_styles(styles, "cellStyleXfs", "xfId", cell_formats)
     for names in styles.findall("{*}cellStyles"):
         names[:] = [name for name in names if int(name.get("xfId", 0)) in named]
         for name in names:
             name.set("xfId", str(named[int(name.get("xfId", 0))]))
     formats = cell_formats + styles.findall("{*}cellStyleXfs/*")
     for table, attribute in (("fonts", "fontId"), ("fills", "fillId"), ("borders", "borderId")):
-        _renumber(styles, table, attribute, formats)
+        _renumber_styles(styles, table, attribute, formats)
     return numbers
 
 
-def _renumber(
+def _renumber_styles(
     styles: ET.Element, table: str, attribute: str, formats: list[ET.Element]
 ) -> dict[int, int]:
-    numbers = _keep_children(styles, table, {int(item.get(attribute, 0)) for item in formats})
+    numbers = _keep_used_styles(styles, table, {int(item.get(attribute, 0)) for item in formats})
     for item in formats:
         item.set(attribute, str(numbers.get(int(item.get(attribute, 0)), 0)))
     return numbers
 
 
-def _keep_children(styles: ET.Element, table: str, used: set[int]) -> dict[int, int]:
+def _keep_used_styles(styles: ET.Element, table: str, used: set[int]) -> dict[int, int]:
     parent = styles.find("{*}" + table)
     if parent is None:
         return {}

@@ -153,7 +153,7 @@ def _build_report(book: Book, rules: Rules, unit: str | None, files: Files) -> R
         sum(reading.skipped for reading in readings),
         book.clean,
         {reading.sheet.name: reading.headings.row for reading in filled or readings[:1]},
-        tuple(_ignored_content(book, readings, filled)),
+        tuple(_ignored_sheets_and_columns(book, readings, filled)),
     )
 
 
@@ -162,7 +162,7 @@ def _sheet_order_key(fault: Fault) -> tuple[int, int, str]:
     return fault.row or 0, len(cell), cell
 
 
-def _ignored_content(
+def _ignored_sheets_and_columns(
     book: Book, readings: list[SheetReading], filled: list[SheetReading]
 ) -> Iterator[str]:
     """Yield the non-empty sheets and columns that are not part of the form, so that users know they are not submitted."""

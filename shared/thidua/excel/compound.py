@@ -65,11 +65,11 @@ class Compound:
         mini_stream = self._read_chain(self.streams.get(_ROOT, (len(self._next), 0))[0])
         return b"".join(
             mini_stream[number * _MINI_SECTOR_SIZE : (number + 1) * _MINI_SECTOR_SIZE]
-            for number in _follow_chain(sector, followers)
+            for number in _follow_sector_chain(sector, followers)
         )
 
     def _read_chain(self, sector: int) -> bytes:
-        return b"".join(map(self._read_sector, _follow_chain(sector, self._next)))
+        return b"".join(map(self._read_sector, _follow_sector_chain(sector, self._next)))
 
     def _read_sector(self, number: int) -> bytes:
         # The last sector may be truncated.
@@ -79,7 +79,7 @@ class Compound:
         return part.ljust(_SECTOR_SIZE, b"\0")
 
 
-def _follow_chain(sector: int, followers: list[int]) -> Iterator[int]:
+def _follow_sector_chain(sector: int, followers: list[int]) -> Iterator[int]:
     """Yield the sector numbers of the chain that starts at *sector*, at most as many as the table has."""
     for _ in followers:
         if sector >= len(followers):

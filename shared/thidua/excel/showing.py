@@ -159,7 +159,7 @@ def _displayed_number(number: Decimal, form: str, *, typed: bool) -> Shown | Non
 
     Return ``None`` for the formats that are not rendered here: fraction, scientific, text and general.
     """
-    sections = _split_sections(form)
+    sections = _split_format_sections(form)
     at = 1 if number < 0 and len(sections) > 1 else 2 if number == 0 and len(sections) > 2 else 0  # noqa: PLR2004 - positive; negative; zero
     section = sections[at]
     signs = "".join(sign for kind, sign in section if kind == "sign")
@@ -185,7 +185,7 @@ def _displayed_number(number: Decimal, form: str, *, typed: bool) -> Shown | Non
     return Shown(text.strip(), value, percent=percent > 0)
 
 
-def _split_sections(form: str) -> list[list[tuple[str, str]]]:
+def _split_format_sections(form: str) -> list[list[tuple[str, str]]]:
     """Split a number format into its sections, each a list of format symbols and literal texts."""
     sections: list[list[tuple[str, str]]] = [[]]
     for token in _TOKEN.finditer(form):

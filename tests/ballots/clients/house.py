@@ -18,7 +18,7 @@ from urllib.parse import parse_qs, urlsplit
 from services.archive.store import Archive
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import THREE
@@ -100,14 +100,14 @@ class House(PureDoor):
         return self.said[event_hash]
 
 
-def begun(folder: Path) -> tuple[House, Player]:
+def begun(folder: Path) -> tuple[House, ScenarioPlayer]:
     """Play the three-member scenario up to its first ballot; return the server and the player that holds all keys."""
     scenario = read_scenario(THREE)
     ends = next(at for at, line in enumerate(scenario.lines) if line.type == UNTIL)
     begun = replace(scenario, lines=scenario.lines[:ends], numbers=scenario.numbers[:ends])
     house = House(plan_sandbox_log(begun, folder), folder)
     door: Any = house
-    player = Player(begun, door, house.founding.root, house.founding.root_kid)
+    player = ScenarioPlayer(begun, door, house.founding.root, house.founding.root_kid)
     player.play()
     house.now = begun.lines[-1].arrival_time.astimezone(UTC)
     house.seal()

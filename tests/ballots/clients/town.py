@@ -20,7 +20,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.player import ScenarioPlayer
 
 BALLOT = "b-bk"
 UNITS = ("SOA", "SOB", "SOC")
@@ -181,7 +181,7 @@ def gone_on(folder: Path, other: Path, stage: Stage, closes: datetime | None) ->
         yield town
 
 
-def move_in(town: Town, player: Player, sits: Callable[[str, Path], Person]) -> None:
+def move_in(town: Town, player: ScenarioPlayer, sits: Callable[[str, Path], Person]) -> None:
     """Create each user's folder with the key from *player*; *sits* builds the user from its name and folder."""
     for name, source in SOURCES.items():
         home = town.folder / name

@@ -33,7 +33,7 @@ from thidua.voting.tally import tally_in
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.player import ScenarioPlayer
     from thidua.contracts import EventData
 
 pytestmark = pytest.mark.page
@@ -51,7 +51,7 @@ class Conference:
     """The sandbox on the morning of the conference, and everybody's hands but those of who sits at the page."""
 
     box: Sandbox
-    player: Player
+    player: ScenarioPlayer
     now: datetime = MORNING
     told: list[Any] = field(default_factory=list)
 

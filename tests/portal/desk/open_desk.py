@@ -20,7 +20,7 @@ from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
@@ -71,7 +71,7 @@ class OpenDesk(Served):
         self.port = free_port()
         self.keys = folder / "keys"
         self.is_sandbox = until is not None
-        self._player: Player | None = None
+        self._player: ScenarioPlayer | None = None
         self._waiting: tuple[Line, ...] = ()
         if until is None:
             self.founding, self.door = _founded(folder)
@@ -84,7 +84,7 @@ class OpenDesk(Served):
         self.founding = plan_sandbox_log(scenario, folder)
         self.door = PureDoor(self.founding)
         door: Any = self.door
-        self._player = Player(scenario, door, self.founding.root, self.founding.root_kid)
+        self._player = ScenarioPlayer(scenario, door, self.founding.root, self.founding.root_kid)
         self._player.keys = folder / "keys"
         self._waiting = scenario.lines
         self._play_until(until)

@@ -15,7 +15,7 @@ from services.portal.desk.ledger import Ledger, LiveLedger
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
@@ -86,7 +86,7 @@ def seed_year() -> tuple[tuple[Line, ...], list[tuple[int, bytes]], list[int]]:
         founding = plan_sandbox_log(scenario, Path(keys))
     door: Any = PureDoor(founding)
     before = [len(door.raw)]
-    player = Player(scenario, door, founding.root, founding.root_kid)
+    player = ScenarioPlayer(scenario, door, founding.root, founding.root_kid)
     player.on_progress = lambda *_: before.append(len(door.raw))
     player.play()
     return scenario.lines, list(enumerate(door.raw, 1)), before

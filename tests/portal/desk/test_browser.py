@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.player import ScenarioPlayer
     from services.tools.scenarios.sandbox import Sandbox
 
 pytestmark = pytest.mark.page
@@ -40,7 +40,7 @@ class Desks:
     """The sandbox on the morning on which the pledge is signed, and the units' keys."""
 
     box: Sandbox
-    player: Player
+    player: ScenarioPlayer
     at: int
 
     def sit_down(self, page: Page, unit: str) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING, Final
 
-from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD, Change, changed_fields
+from services.portal.desk.draft_changes import PREVIOUS_INPUT_FIELD, FieldChange, changed_fields
 from services.portal.desk.field_specs import field_specs
 from services.portal.desk.forms import Field
 from thidua.contracts.units import ReportSubmittedV2, ScoreSheetSubmitted
@@ -39,7 +39,7 @@ def test_other_points_are_a_change_and_an_empty_line_is_none() -> None:
 
     told = changed_fields(MARKS, sent(before, now), FIELDS, {})
 
-    assert told == (Change("I.1 Văn hóa, Điểm", "12", "11,5"),)
+    assert told == (FieldChange("I.1 Văn hóa, Điểm", "12", "11,5"),)
 
 
 def test_a_line_that_was_taken_out_is_told_by_its_table() -> None:
@@ -47,7 +47,7 @@ def test_a_line_that_was_taken_out_is_told_by_its_table() -> None:
 
     told = changed_fields(MARKS, sent(before, row(0, "I.1", "12")), FIELDS, {"I.2": "Gia đình"})
 
-    assert told == (Change("Bảng điểm", "Gia đình", ""), Change("Bảng điểm", "5", ""))
+    assert told == (FieldChange("Bảng điểm", "Gia đình", ""), FieldChange("Bảng điểm", "5", ""))
 
 
 def test_a_file_is_told_by_what_its_owner_calls_it() -> None:
@@ -55,7 +55,7 @@ def test_a_file_is_told_by_what_its_owner_calls_it() -> None:
     evidence = (Field("evidence", "files", "Tệp"),)
     given = sent({"summary": ("Đủ",)}, {"summary": ("Đủ",), "evidence": (file,)})
     assert changed_fields(field_specs(ReportSubmittedV2), given, evidence, {}) == (
-        Change("Tệp", "", "Báo cáo.pdf"),
+        FieldChange("Tệp", "", "Báo cáo.pdf"),
     )
 
 

@@ -12,7 +12,7 @@ import pytest
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.player import Player
+from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.played import PureDoor
 from tests.conftest import SEED
@@ -60,7 +60,7 @@ class Beginning:
         part = replace(year, lines=lines, numbers=tuple(range(len(lines))))
         founding = plan_sandbox_log(part, self.folder)
         door: Any = PureDoor(founding)
-        Player(part, door, founding.root, founding.root_kid).play()
+        ScenarioPlayer(part, door, founding.root, founding.root_kid).play()
         raw = list(enumerate(door.raw, 1))
         archive = archive_in(self.folder / "sealed")
         archive.seal(raw)

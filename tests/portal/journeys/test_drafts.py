@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Locator, Page
 
-    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.player import ScenarioPlayer
     from services.tools.scenarios.sandbox import Sandbox
 
 pytestmark = pytest.mark.desk
@@ -167,7 +167,7 @@ def test_a_clerk_prepares_the_head_returns_it_once_and_signs(
     errors.clear()
 
 
-def registered(player: Player, origin: str) -> bytes:
+def registered(player: ScenarioPlayer, origin: str) -> bytes:
     """The file of a new key that only prepares, registered by the head's."""
     key = SigningKey.generate(Algorithm.ES256)
     asked = KeyRequest.of(key, origin=origin, owner="/units/SLA", kid=CLERK, use="prepare")

@@ -39,7 +39,7 @@ if TYPE_CHECKING:
     from services.portal.desk.field_specs import FieldSpec
     from services.portal.desk.tasks import Task
     from services.tools.scenarios.format import Line
-    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.player import ScenarioPlayer
     from services.tools.scenarios.sandbox import Sandbox
 
 pytestmark = pytest.mark.desk
@@ -58,7 +58,7 @@ class Year:
     """A scenario of which some lines are said at the desk."""
 
     def __init__(
-        self, box: Sandbox, player: Player, new_page: Callable[[], Page], files: Path
+        self, box: Sandbox, player: ScenarioPlayer, new_page: Callable[[], Page], files: Path
     ) -> None:
         self.box, self.player, self.new_page, self.files = box, player, new_page, files
         self.ledger = LiveLedger(SealedLog(box.system.folder / "archive"))

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.archive.check_results import (
-    Check,
+    VerificationRecord,
     check_result_from_report,
     read_checks,
     status_indicators,
@@ -150,7 +150,9 @@ def test_a_lamp_is_lit_only_when_all_behind_it_was_checked_and_holds(
 
 def test_past_checks_are_kept_up_to_a_number_the_last_first(tmp_path: Path) -> None:
     for position in range(1, 30):
-        store_check(tmp_path, Check("2026-01-02T03:04:05.000Z", position, "00", "holds"))
+        store_check(
+            tmp_path, VerificationRecord("2026-01-02T03:04:05.000Z", position, "00", "holds")
+        )
     kept = read_checks(tmp_path)
     assert [one.position for one in kept] == list(range(29, 9, -1))
 

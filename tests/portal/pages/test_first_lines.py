@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.portal.pages.bars import Figure, build_chart_bars
+from services.portal.pages.bars import BarValue, build_chart_bars
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE
 
@@ -52,10 +52,10 @@ async def test_every_bar_has_its_figure_in_words_and_in_the_table(
 
 
 def test_bars_begin_at_zero_and_share_one_scale() -> None:
-    drawn = build_chart_bars([Figure("A", "10", "4", True), Figure("B", "2.5", "4", False)])
+    drawn = build_chart_bars([BarValue("A", "10", "4", True), BarValue("B", "2.5", "4", False)])
     assert [(one.length, one.mark) for one in drawn] == [("100.0", "40.0"), ("25.0", "40.0")]
 
 
 @pytest.mark.parametrize("values", [[], ["0", "0"], ["5", "-1"]])
 def test_figures_that_no_length_can_show_have_no_bars(values: list[str]) -> None:
-    assert build_chart_bars(Figure("A", value, None, False) for value in values) == []
+    assert build_chart_bars(BarValue("A", value, None, False) for value in values) == []

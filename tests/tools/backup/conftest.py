@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-    from services.tools.scenarios.player import Player
+    from services.tools.scenarios.player import ScenarioPlayer
 
 CYCLE = "BNV/KHOI-3/2023"
 BACKUPS = 6
@@ -33,7 +33,7 @@ class Played:
     during: list[Path]
     last: Path
     keys: Path
-    player: Player
+    player: ScenarioPlayer
 
 
 @pytest.fixture(scope="session")
@@ -71,7 +71,7 @@ class Backups:
         if done in {self.lines * number // BACKUPS for number in range(1, BACKUPS)}:
             self._both.wait(PATIENCE)
 
-    def make_while(self, player: Player) -> None:
+    def make_while(self, player: ScenarioPlayer) -> None:
         """Play the year and take the backups, starting the first one together with the player."""
         with ThreadPoolExecutor(1) as thread:
             playing = thread.submit(player.play)
@@ -91,7 +91,7 @@ class Backups:
             playing.result()
 
 
-def _store_evidence_file(house: House, player: Player, folder: Path) -> None:
+def _store_evidence_file(house: House, player: ScenarioPlayer, folder: Path) -> None:
     member = player._publishers["SOA"]
     path = folder / "bao-cao.pdf"
     path.write_bytes(pdf(1000))

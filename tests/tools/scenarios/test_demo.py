@@ -14,7 +14,7 @@ from services.tools.scenarios import processes
 from services.tools.scenarios.format import (
     InvalidUntilOptionError,
     read_scenario,
-    split_scenario_before,
+    split_scenario_at_day_or_line,
 )
 from services.tools.scenarios.processes import System
 from services.tools.scenarios.progress import Progress
@@ -67,7 +67,7 @@ def test_who_is_slow_is_named_and_the_machine_is_blamed(
 
 
 def test_a_year_is_stopped_before_a_day_with_the_clock_at_its_midnight() -> None:
-    year, left = split_scenario_before(YEAR, "2020-03-10")
+    year, left = split_scenario_at_day_or_line(YEAR, "2020-03-10")
     *told, last = year.lines
     assert (*told, *left) == YEAR.lines
     assert told[-1].arrival_time < last.arrival_time <= left[0].arrival_time
@@ -76,7 +76,7 @@ def test_a_year_is_stopped_before_a_day_with_the_clock_at_its_midnight() -> None
 
 def test_a_year_is_stopped_before_a_line_of_its_file() -> None:
     number = YEAR.numbers[len(YEAR.numbers) // 4]
-    year, left = split_scenario_before(YEAR, str(number))
+    year, left = split_scenario_at_day_or_line(YEAR, str(number))
     assert (*year.lines, *left) == YEAR.lines
     assert year.numbers[-1] < number == YEAR.numbers[len(year.lines)]
 
@@ -84,4 +84,4 @@ def test_a_year_is_stopped_before_a_line_of_its_file() -> None:
 @pytest.mark.parametrize("until", ["2019-12-31", "2031-01-01", "1", "9999", "10/3", "²", ""])
 def test_where_a_year_cannot_be_stopped_its_days_and_lines_are_named(until: str) -> None:
     with pytest.raises(InvalidUntilOptionError, match="2020-01-02"):
-        split_scenario_before(YEAR, until)
+        split_scenario_at_day_or_line(YEAR, until)

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 import pytest
 
-from services.door.recent_events import RecentEvents, UnloggedAnswer
+from services.door.recent_events import RecentEvents, UnloggedResponse
 from services.door.responses import dry_run_response
 from services.portal.desk.conference import conference_view
 from services.portal.documents import blocks as a
@@ -177,7 +177,7 @@ def test_refusals_at_the_door_and_duties_speak_as_the_cluster_does(
         receipts.apply_entry(read_entry(position, raw))
     facts = {"required": ["chair", "deputy"], "held": ["member"]}
     trial = {"outcome": "refused", "rx": "", "by": "units/2"}
-    told = UnloggedAnswer("ROLE_REQUIRED", facts, trial)
+    told = UnloggedResponse("ROLE_REQUIRED", facts, trial)
     _, refused = dry_run_response("x", told, receipts.terminology_for_subject(events[-1].subject))
     leading = next(one.data.unit for one in events if isinstance(one.data, b.OfficerCarriedOver))
     duties = format_task_list(compute_task_list(log, leading, None, None))

@@ -22,7 +22,7 @@ _HUNDREDTH: Final = Decimal("0.01")
 
 
 @dataclass(frozen=True, slots=True)
-class Figure:
+class ReportedFigure:
     """One figure, with each unit's value this year and last year. *target* is set if the pledge defines it."""
 
     name: str
@@ -54,7 +54,7 @@ def figure_name(code: str, target: PledgeTarget | None) -> str:
     return target.name_vi if target else code.replace("-", " ").capitalize()
 
 
-def collect_reported_figures(facts: DocumentData) -> list[Figure]:
+def collect_reported_figures(facts: DocumentData) -> list[ReportedFigure]:
     """Return the pledge's targets, followed by the other figures in the members' yearly reports."""
     targets, values = _year_figures(facts, facts.cycle, facts.precedes_signing)
     old_targets, old_values = _year_figures(facts, facts.cycle_at_year_offset(-1), lambda _: True)
@@ -63,7 +63,9 @@ def collect_reported_figures(facts: DocumentData) -> list[Figure]:
         target, old_target = targets.get(code), old_targets.get(code)
         is_comparable = not (target and old_target) or target.measure == old_target.measure
         previous = old_values.get(code, {}) if is_comparable else {}
-        figures.append(Figure(figure_name(code, target), target, values.get(code, {}), previous))
+        figures.append(
+            ReportedFigure(figure_name(code, target), target, values.get(code, {}), previous)
+        )
     return figures
 
 
@@ -90,7 +92,7 @@ def _year_figures(
     return targets, values
 
 
-def summary_table(facts: DocumentData, figures: list[Figure]) -> list[Block]:
+def summary_table(facts: DocumentData, figures: list[ReportedFigure]) -> list[Block]:
     """Return the table with one row for each figure of the whole cluster, and a note on how it is computed."""
     compares = any(figure.previous for figure in figures)
     rows = []
@@ -127,7 +129,7 @@ def summary_table(facts: DocumentData, figures: list[Figure]) -> list[Block]:
     return [table, Paragraph(note)] if any(figure.values for figure in figures) else [table]
 
 
-def detail_table(facts: DocumentData, figure: Figure) -> Table:
+def detail_table(facts: DocumentData, figure: ReportedFigure) -> Table:
     """Return the table of one figure with a row for each unit."""
 
     def comparison_cells(
@@ -172,7 +174,7 @@ def detail_table(facts: DocumentData, figure: Figure) -> Table:
     return Table(_figure_heading(figure), columns, tuple(rows), has_total=True)
 
 
-def _target_status_text(facts: DocumentData, figure: Figure, unit: str) -> str:
+def _target_status_text(facts: DocumentData, figure: ReportedFigure, unit: str) -> str:
     if figure.target is None:
         return ""
     if _is_target_met(facts, figure, unit):
@@ -180,7 +182,7 @@ def _target_status_text(facts: DocumentData, figure: Figure, unit: str) -> str:
     return "Đang thực hiện" if figure.target.ahead else "Chưa đạt"
 
 
-def _is_target_met(facts: DocumentData, figure: Figure, unit: str) -> bool:
+def _is_target_met(facts: DocumentData, figure: ReportedFigure, unit: str) -> bool:
     target = figure.target
     if target is None:
         return False
@@ -195,7 +197,7 @@ def _is_target_met(facts: DocumentData, figure: Figure, unit: str) -> bool:
     )
 
 
-def _figure_heading(figure: Figure) -> str:
+def _figure_heading(figure: ReportedFigure) -> str:
     return f"{figure.name} ({figure.target.measure})" if figure.target else figure.name
 
 

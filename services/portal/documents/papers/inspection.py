@@ -38,7 +38,7 @@ def build_inspection_plan(facts: DocumentData) -> OfficialDocument:
         *facts.cluster_document_opening(
             "KH", "KẾ HOẠCH", f"Kiểm tra phong trào thi đua năm {facts.year_label}"
         ),
-        *_details_and_scope(facts, inspection, f"từ {format_date(inspection.starts)}"),
+        *_details_and_scope_blocks(facts, inspection, f"từ {format_date(inspection.starts)}"),
         Heading("III. Tổ chức thực hiện"),
         Paragraph(
             "Đơn vị được kiểm tra chuẩn bị báo cáo, tài liệu theo các nội dung trên. Đoàn kiểm tra lập biên bản và gửi kết quả vào sổ thi đua."
@@ -58,7 +58,7 @@ def build_inspection_minutes(facts: DocumentData) -> OfficialDocument:
         *facts.cluster_document_opening(
             "BB", "BIÊN BẢN", f"Kiểm tra phong trào thi đua năm {facts.year_label}"
         ),
-        *_details_and_scope(facts, inspection, format_date(inspection.held_on)),
+        *_details_and_scope_blocks(facts, inspection, format_date(inspection.held_on)),
         Heading("III. Kết quả kiểm tra"),
         *split_paragraphs(inspection.result),
         Heading("IV. Tồn tại, hạn chế và kiến nghị"),
@@ -80,7 +80,9 @@ def _find_inspection(facts: DocumentData) -> Inspection:
     return next(inspection for inspection in every if inspection.inspection == facts.about)
 
 
-def _details_and_scope(facts: DocumentData, inspection: Inspection, when: str) -> tuple[Block, ...]:
+def _details_and_scope_blocks(
+    facts: DocumentData, inspection: Inspection, when: str
+) -> tuple[Block, ...]:
     others = (
         f"{PERSON}, {facts.short_name(unit)}, thành viên"
         for unit in inspection.members

@@ -36,7 +36,7 @@ def build_award_proposal_letter(facts: DocumentData) -> OfficialDocument | None:
     proposed = facts.proposed_awards
     if not proposed:
         return None
-    facts = _data_on_proposal_date(facts)
+    facts = _document_data_on_proposal_date(facts)
     counted = Counter(item.award for item in proposed)
     others = awarding_bodies_by_title(facts.read, facts.cycle)
     asked = tuple(
@@ -67,7 +67,7 @@ def build_award_proposal_letter(facts: DocumentData) -> OfficialDocument | None:
     )
 
 
-def _data_on_proposal_date(facts: DocumentData) -> DocumentData:
+def _document_data_on_proposal_date(facts: DocumentData) -> DocumentData:
     """Return the data on the day of the cluster's last proposal, with the rulebook of its ranking."""
     last = max(award.proposed or "" for award in facts.proposed_awards)
     return facts.as_of_date(last, facts.ranking.rulebook if facts.ranking else None)
@@ -110,7 +110,7 @@ def achievement_report(facts: DocumentData) -> OfficialDocument | None:
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
-    facts = _data_on_proposal_date(facts)
+    facts = _document_data_on_proposal_date(facts)
     titles = ", ".join(facts.formatter.title_or_office_name(item.award) for item in proposed)
     ranked = facts.ranking
     line = (
@@ -166,7 +166,7 @@ def build_council_minutes(facts: DocumentData) -> OfficialDocument | None:
     proposed = _unit_proposals(facts)
     if not proposed:
         return None
-    facts = _data_on_proposal_date(facts)
+    facts = _document_data_on_proposal_date(facts)
     rows = tuple(
         (f"{place}", facts.formatter.title_or_office_name(item.award), SHORT_BLANK, SHORT_BLANK)
         for place, item in enumerate(proposed, 1)

@@ -89,7 +89,8 @@ def _unit_report(facts: DocumentData, kind: str) -> OfficialDocument:
         *blocks,
         Heading("III. Kết quả thực hiện giao ước thi đua"),
         *_target_results(
-            facts, facts.signed_on or (_half_year_ends(facts) if kind == "half-year" else date.max)
+            facts,
+            facts.signed_on or (_half_year_end_date(facts) if kind == "half-year" else date.max),
         ),
         Heading("IV. Công tác thi đua, khen thưởng"),
         Paragraph(f"1. Tổ chức phong trào thi đua: {DOTS}"),
@@ -108,7 +109,7 @@ def _unit_report(facts: DocumentData, kind: str) -> OfficialDocument:
     )
 
 
-def _half_year_ends(facts: DocumentData) -> date:
+def _half_year_end_date(facts: DocumentData) -> date:
     """Return the last day of the year's sixth month."""
     years, month = divmod(facts.formatter.terms.first_month + 5, 12)
     return date(facts.year + years, month + 1, 1) - timedelta(days=1)
