@@ -270,6 +270,7 @@ services:
       THIDUA_WITNESSES: /run/secrets/witnesses
       # Trimming is safe because every process mounts the archive and reads older entries from it at startup.
       THIDUA_REDIS_ENTRIES: ${THIDUA_REDIS_ENTRIES:-100000}
+      THIDUA_EVENT_STREAM_LENGTH: ${THIDUA_EVENT_STREAM_LENGTH:-10000}
     # Redis's volume is mounted to report its free space, since a full disk stops Redis.
     volumes: ["archive:/archive", "redis-data:/redis:ro", "${THIDUA_SECRETS:-./secrets}/mounts/archive:/run/secrets:ro"]
     networks: [backend, database, edge]

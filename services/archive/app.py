@@ -11,6 +11,8 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.auto_trim import AutoTrimmer
 from services.archive.compaction import ArchiveCompactor
+from services.archive.event_source import EventSource
+from services.archive.event_streams import StreamPublisher
 from services.archive.fingerprint_publishing import publish_when_idle
 from services.archive.history_check import check_read_model_history
 from services.archive.metrics import ArchiveMetrics
@@ -143,6 +145,12 @@ class ArchiveComponent:
             else None,
         )
         self.follower = self.sealing.follower
+        self._streams = StreamPublisher(
+            EventSource(self.archive, engine),
+            side.log.client,
+            side.names,
+            settings.event_stream_length,
+        )
 
     @property
     def position(self) -> int:
@@ -172,11 +180,12 @@ class ArchiveComponent:
         Return the archive's background tasks.
 
         They allow or block writes to the log, publish hashes of the read models, verify the archive, compact
-        its files, and collect signatures from independent servers (witnesses).
+        its files, feed the subscribers' streams, and collect signatures from independent servers (witnesses).
         """
         polling = () if self._position_poller is None else (self._position_poller.poll_forever(),)
         return (
             self.sealing.run(),
+            self._streams.run(),
             publish_when_idle(self._engine, self.archive),
             verify_when_idle(self.archive, self._own_policy, WallClock().now),
             ArchiveCompactor(self.archive, time.monotonic).run(),

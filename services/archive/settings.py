@@ -35,6 +35,9 @@ class ReportingSettings(ArchiveReaderSettings):
     Older entries are trimmed once they are sealed, final, backed up and processed by every service.
     """
 
+    event_stream_length: Annotated[int, Field(ge=1)] = 10_000
+    """The number of recent events that each subscriber's Redis stream keeps."""
+
     redis_folder: Path | None = None
     """The Redis data directory, if this machine can see it. It is used only to monitor free disk space."""
 

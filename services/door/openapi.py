@@ -319,6 +319,7 @@ EVENTS_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
             for code, words in CATALOGUE.items()
             if words.stage == "answered"
             and words.status in (400, 401, 403, 408, 409, 413, 429, 503)
+            and code is not Code.PARAMETER_INVALID
         )
     ),
 }

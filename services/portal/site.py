@@ -13,6 +13,8 @@ from fastapi.staticfiles import StaticFiles
 from starlette.exceptions import HTTPException
 
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
+from services.archive.event_source import EventSource
+from services.portal.api.feed import add_feed
 from services.portal.api.routes import add_api
 from services.portal.desk.access_pages import PortalGate
 from services.portal.desk.ledger import LiveLedger
@@ -114,6 +116,7 @@ def add_site(
         lambda: archive.position, lambda after, until: archive.tile_folder().entries(after, until)
     )
     add_api(app, moments, archive, boxes, sandbox=sandbox)
+    add_feed(app, EventSource(archive, engine))
     add_pages(app, moments, archive, boxes, renderer)
     app.state.ledger = LiveLedger(archive, engine=engine)
     add_workspace_routes(app, moments, renderer, app.state.ledger)

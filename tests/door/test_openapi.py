@@ -72,7 +72,8 @@ def test_every_example_fits_its_schema() -> None:
 def test_every_answer_of_the_way_in_is_declared_with_its_status_and_an_example() -> None:
     answers = document()["paths"]["/v1/events"]["post"]["responses"]
     for code, words in CATALOGUE.items():
-        if words.stage is not Stage.ANSWERED or words.status in (404, 405, 504):
+        is_of_the_feed = code in ("PARAMETER_INVALID", "HISTORY_LOST")
+        if words.stage is not Stage.ANSWERED or words.status in (404, 405, 504) or is_of_the_feed:
             assert "422" in answers
             continue
         problems = answers[str(words.status)]["content"]["application/problem+json"]["examples"]

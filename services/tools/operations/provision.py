@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
+from services.archive.subscribers import SUBSCRIBER
 from services.tools.operations.founding_record import (
     GenesisRecord,
     generate_log_name,
@@ -96,7 +97,12 @@ def redis_write_permissions(role: str) -> Grants:
         case "projector":
             return (("+hset", (n.followed,)),)
         case "archive":
-            return ("+hset", (n.followed,)), ("+set", (n.open,)), ("+xtrim", (n.log,))
+            return (
+                ("+hset", (n.followed,)),
+                ("+set", (n.open,)),
+                ("+xtrim", (n.log,)),
+                ("+xadd +xtrim +xdel +acl|users", (n.events("*"),)),
+            )
         case "vault":
             return (("+hdel", (n.said,)),)
         case _:
@@ -134,6 +140,29 @@ def publisher_acl_rule(publisher: str, digest: str) -> str:
     return f"on #{digest} resetchannels -@all {PUBLISHING} {keys}"
 
 
+SUBSCRIBING: Final = "+ping +hello +auth +client|setinfo +client|setname"
+_SUBSCRIBER_LINE: Final = re.compile(
+    rf"^user {SUBSCRIBER}(\S+) on .*?#([0-9a-f]{{64}})", re.MULTILINE
+)
+
+
+def subscriber_grants(subscriber: str) -> Grants:
+    """Return the permissions to consume one stream with consumer groups, without changing its entries."""
+    commands = "+xreadgroup +xack +xautoclaim +xclaim +xpending +xgroup|create +xinfo|groups"
+    return ((commands, (Names().events(subscriber),)),)
+
+
+def subscriber_acl_rule(subscriber: str, digest: str) -> str:
+    """Return the Redis ACL rule for a subscriber. *digest* is the SHA-256 of its password."""
+    [(commands, [key])] = subscriber_grants(subscriber)
+    return f"on #{digest} resetchannels -@all {SUBSCRIBING} {commands} +xread +xrange ~{key}"
+
+
+def parse_acl_subscribers(access: str) -> dict[str, str]:
+    """Return the subscribers listed in an ACL file, with the SHA-256 of each password."""
+    return dict(_SUBSCRIBER_LINE.findall(access))
+
+
 ROLES: Final = ("init", "door", *SERVICES, "projector", "archive", "vault")
 
 
@@ -142,11 +171,16 @@ def parse_acl_publishers(access: str) -> dict[str, str]:
     return dict(_PUBLISHER_LINE.findall(access))
 
 
-def render_redis_acl(passwords: dict[str, str], operator: str, publishers: dict[str, str]) -> str:
+def render_redis_acl(
+    passwords: dict[str, str],
+    operator: str,
+    publishers: dict[str, str],
+    subscribers: dict[str, str] | None = None,
+) -> str:
     """
-    Return the Redis ACL file: a user for each role and publisher, one for health checks, and an unrestricted operator.
+    Return the Redis ACL file: a user for each role, publisher and subscriber, for health checks and for the operator.
 
-    *publishers* maps each code to its password digest, since only the publisher has the password.
+    *publishers* and *subscribers* map each name to its password digest, since only its owner has the password.
     """
     lines = [
         # If the default user is only switched off, Redis 8.0 drops every script when it loads its data file.
@@ -164,6 +198,8 @@ def render_redis_acl(passwords: dict[str, str], operator: str, publishers: dict[
         lines.append(f"{head} {CONNECT} {READ_COMMANDS} {readable_keys} {changes}")
     for publisher, digest in sorted(publishers.items()):
         lines.append(f"user {PUBLISHER}{publisher} {publisher_acl_rule(publisher, digest)}")
+    for subscriber, digest in sorted((subscribers or {}).items()):
+        lines.append(f"user {SUBSCRIBER}{subscriber} {subscriber_acl_rule(subscriber, digest)}")
     return "\n".join(lines) + "\n"
 
 
@@ -245,9 +281,10 @@ class SecretsFolder:
         if self.redis.is_given or urlsplit(stored_url).password != operator:
             self._write_if_changed("redis_url_operator", STORE_UID, operator_url)
         acl_file = self.folder / ACCESS_LIST
-        publishers = parse_acl_publishers(acl_file.read_text("utf-8")) if acl_file.exists() else {}
+        stored = acl_file.read_text("utf-8") if acl_file.exists() else ""
+        granted = parse_acl_publishers(stored), parse_acl_subscribers(stored)
         self._write_if_changed(
-            ACCESS_LIST, STORE_UID, render_redis_acl(passwords, operator, publishers)
+            ACCESS_LIST, STORE_UID, render_redis_acl(passwords, operator, *granted)
         )
         self._read_or_create("publisher_tokens", APPLICATION_UID, lambda: TOKENS)
         self._read_or_create("witnesses", APPLICATION_UID, lambda: WITNESSES)

@@ -1,7 +1,8 @@
-"""``thidua access``: commands that create and delete the Redis users of units that may publish directly to Redis."""
+"""``thidua access``: commands that create and delete the Redis users of direct publishers and of subscribers."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -10,22 +11,29 @@ from typing import Annotated, Any, Final
 import typer
 from redis.exceptions import ResponseError
 
+from services.archive.subscribers import (
+    BUILT_IN_SUBSCRIBERS,
+    SUBSCRIBER,
+    subscribers_with_redis_user,
+)
 from services.door.recent_events import RecentEvents
 from services.tools.operations.provision import (
     PUBLISHER,
     new_password,
-    parse_acl_publishers,
     password_digest,
     publisher_acl_rule,
+    subscriber_acl_rule,
     write_private_file,
 )
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from thidua.errors import RejectError, StopError
 from thidua.log import Names
+from thidua.log.names import order
 
 PAGE: Final = 1000
 LAST_ID: Final = b"18446744073709551615-18446744073709551615"
 """The highest possible stream id; a stream that has reached it accepts no more entries."""
+_SUBSCRIBER_NAME: Final = re.compile(r"[a-z][a-z0-9-]{1,31}")
 
 
 class AccessNotGrantedError(RejectError):
@@ -38,6 +46,35 @@ class AccessNotGrantedError(RejectError):
             f"{publisher}: trong sổ không có quyền gửi thẳng đang hiệu lực (access-granted) / "
             "the log grants it no access now; nothing was changed"
         )
+
+
+class SubscriberNameError(RejectError):
+    """The name cannot be given to a subscriber."""
+
+    remedy = (
+        "Dùng 2 đến 32 chữ thường, chữ số hoặc dấu gạch ngang, như so-noi-vu. / "
+        "Use 2 to 32 lower-case letters, digits or hyphens, such as so-noi-vu."
+    )
+
+    def __init__(self, name: str) -> None:
+        super().__init__(
+            f"{name[:40]!r}: tên không hợp lệ hoặc dành cho hệ thống / the name is invalid or reserved"
+        )
+
+
+class UnknownSubscriberError(RejectError):
+    """There is no such subscriber."""
+
+    remedy = "Xem danh sách / see the list: thidua access list"
+
+    def __init__(self, name: str) -> None:
+        super().__init__(f"{name}: không có hệ thống nhận này / there is no such subscriber")
+
+
+def check_subscriber_name(name: str) -> None:
+    """Raise :class:`SubscriberNameError` unless *name* is safe in a key pattern and not that of a built-in service."""
+    if not _SUBSCRIBER_NAME.fullmatch(name) or name in BUILT_IN_SUBSCRIBERS:
+        raise SubscriberNameError(name)
 
 
 class AclNotSavedError(StopError):
@@ -54,7 +91,7 @@ class AclNotSavedError(StopError):
 @dataclass(frozen=True, slots=True)
 class RedisAccessManager:
     """
-    A manager of the publishers' users and permissions in one Redis server.
+    A manager of the publishers' and subscribers' users and permissions in one Redis server.
 
     The field ``kept`` is the path of the ACL file, which this class updates if Redis cannot write the file
     itself.
@@ -88,7 +125,7 @@ class RedisAccessManager:
         )
         if await self._is_stream_exhausted(publisher):
             await self._delete_stream(publisher)
-        await self._save_acl(publisher, digest)
+        await self._save_acl(PUBLISHER + publisher, rule)
 
     async def revoke(self, publisher: str) -> bool:
         """
@@ -99,8 +136,42 @@ class RedisAccessManager:
         """
         await self.client.execute_command("ACL", "DELUSER", PUBLISHER + publisher)
         await self._delete_stream(publisher)
-        await self._save_acl(publisher, None)
+        await self._save_acl(PUBLISHER + publisher, None)
         return publisher in await self.granted_publishers()
+
+    async def subscribe(self, subscriber: str, digest: str) -> None:
+        """Create a subscriber's Redis user, stream and consumer group. An existing group keeps its place."""
+        user, rule = SUBSCRIBER + subscriber, subscriber_acl_rule(subscriber, digest)
+        try:
+            stream = self.names.events(subscriber)
+            await self.client.xgroup_create(stream, subscriber, "0", mkstream=True)
+        except ResponseError as error:
+            if "BUSYGROUP" not in str(error):
+                raise
+        await self.client.execute_command("ACL", "SETUSER", user, "reset", *rule.split())
+        await self._save_acl(user, rule)
+
+    async def unsubscribe(self, subscriber: str) -> None:
+        """Delete a subscriber's Redis user and stream. Raise :class:`UnknownSubscriberError` if it has neither."""
+        had_user = await self.client.execute_command("ACL", "DELUSER", SUBSCRIBER + subscriber)
+        had_stream = await self.client.delete(self.names.events(subscriber))
+        await self._save_acl(SUBSCRIBER + subscriber, None)
+        if not (had_user or had_stream):
+            raise UnknownSubscriberError(subscriber)
+
+    async def subscriber_positions(self) -> dict[str, tuple[int, int]]:
+        """Return, for each subscriber, the last log position that its slowest group has read and the last one written."""
+        positions = {}
+        for subscriber in await subscribers_with_redis_user(self.client):
+            stream, read, written = self.names.events(subscriber), [], 0
+            if await self.client.exists(stream):
+                groups = await self.client.xinfo_groups(stream)
+                read = [_position_in(group["last-delivered-id"]) for group in groups]
+                written = _position_in(
+                    (await self.client.xinfo_stream(stream))["last-generated-id"]
+                )
+            positions[subscriber] = min(read, default=0), written
+        return positions
 
     async def publishers_with_redis_user(self) -> frozenset[str]:
         """Return the publishers that currently have a Redis user."""
@@ -122,9 +193,9 @@ class RedisAccessManager:
             pipe.hdel(self.names.offsets, f"in:{publisher}")
             await pipe.execute()
 
-    async def _save_acl(self, publisher: str, digest: str | None) -> None:
+    async def _save_acl(self, user: str, rule: str | None) -> None:
         if self.kept is not None:
-            self._update_acl_file(self.kept, publisher, digest)
+            self._update_acl_file(self.kept, user, rule)
             return
         try:
             await self.client.execute_command("ACL", "SAVE")
@@ -132,35 +203,32 @@ class RedisAccessManager:
             raise AclNotSavedError(str(error)) from None
 
     @staticmethod
-    def _update_acl_file(path: Path, publisher: str, digest: str | None) -> None:
+    def _update_acl_file(path: Path, user: str, rule: str | None) -> None:
         try:
             text = path.read_text(encoding="utf-8")
-            others = {name for name in parse_acl_publishers(text) if name != publisher}
-            lines = [
-                line
-                for line in text.splitlines()
-                if not line.startswith(f"user {PUBLISHER}")
-                or _publisher_in_acl_line(line) in others
-            ]
-            if digest is not None:
-                lines.append(f"user {PUBLISHER}{publisher} {publisher_acl_rule(publisher, digest)}")
+            lines = [line for line in text.splitlines() if line.split()[:2] != ["user", user]]
+            if rule is not None:
+                lines.append(f"user {user} {rule}")
             write_private_file(path, "\n".join(lines) + "\n")
         except OSError as error:
             raise AclNotSavedError(f"{path}: {error.strerror}") from None
 
 
-def _publisher_in_acl_line(line: str) -> str:
-    return line.split()[1].removeprefix(PUBLISHER)
+def _position_in(stream_id: bytes) -> int:
+    return order(stream_id.decode())[1]
 
 
 app = typer.Typer(
     no_args_is_help=True,
-    help="Quyền gửi thẳng vào Redis. / Manage direct publishing to Redis.",
+    help="Quyền gửi và nhận thẳng qua Redis. / Manage direct publishing to Redis, and subscribers.",
 )
 
 _Publisher = Annotated[
     str,
     typer.Argument(help="Code of the unit, such as LCA.", metavar="PUBLISHER"),
+]
+_Subscriber = Annotated[
+    str, typer.Argument(help="Name of the receiving system, such as so-noi-vu.", metavar="NAME")
 ]
 _UrlFile = Annotated[
     Path,
@@ -233,9 +301,54 @@ def revoke(
     typer.echo(f"{publisher}: đã cắt quyền / access revoked")
 
 
+@app.command()
+def subscribe(
+    subscriber: _Subscriber,
+    redis_url_file: _UrlFile,
+    password_file: Annotated[
+        Path | None,
+        typer.Option(
+            help="Owner-only file for the password; an existing file is reused. "
+            "Default: redis_password_subscriber-<NAME>."
+        ),
+    ] = None,
+    access_list: _AccessListFile = None,
+) -> None:
+    """
+    Cấp luồng sự kiện riêng cho một hệ thống tin cậy. / Give a trusted system its own event stream and consumer group.
+
+    The system receives every accepted event, also in a members-only installation. The password is written to
+    a file and never printed.
+    """
+    check_subscriber_name(subscriber)
+    path = password_file or Path(f"redis_password_{SUBSCRIBER}{subscriber}")
+
+    async def create_user(access: RedisAccessManager) -> None:
+        if not path.exists():
+            write_private_file(path, new_password())
+        digest = password_digest(path.read_text(encoding="utf-8").strip())
+        await access.subscribe(subscriber, digest)
+
+    _run_with_access(redis_url_file, access_list, create_user)
+    typer.echo(
+        f"Luồng / stream: {Names().events(subscriber)}; nhóm / group: {subscriber}; "
+        f"người dùng / user: {SUBSCRIBER}{subscriber}; mật khẩu / password: {path}"
+    )
+
+
+@app.command()
+def unsubscribe(
+    subscriber: _Subscriber, redis_url_file: _UrlFile, access_list: _AccessListFile = None
+) -> None:
+    """Cắt quyền nhận và xóa luồng của một hệ thống. / Delete a subscriber's Redis user and its stream."""
+    check_subscriber_name(subscriber)
+    _run_with_access(redis_url_file, access_list, lambda access: access.unsubscribe(subscriber))
+    typer.echo(f"{subscriber}: đã cắt quyền / access revoked")
+
+
 @app.command("list")
 def list_access(redis_url_file: _UrlFile) -> None:
-    """Ai có quyền trong sổ, ai vào được Redis. / List the units that have access according to the log and in Redis."""
+    """Ai có quyền trong sổ, ai vào được Redis. / List who has access according to the log and in Redis, and how far subscribers have read."""
 
     async def print_access(access: RedisAccessManager) -> None:
         granted, let_in = (
@@ -246,6 +359,8 @@ def list_access(redis_url_file: _UrlFile) -> None:
             by_log = "có / yes" if publisher in granted else "không / no"
             in_redis = "có / yes" if publisher in let_in else "không / no"
             typer.echo(f"{publisher}: sổ / log {by_log}; Redis {in_redis}")
+        for subscriber, (read, written) in (await access.subscriber_positions()).items():
+            typer.echo(f"{SUBSCRIBER}{subscriber}: đã đọc đến / has read to {read} / {written}")
 
     _run_with_access(redis_url_file, None, print_access)
 

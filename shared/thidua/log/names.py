@@ -104,6 +104,10 @@ class Names:
         """Return the key of the stream with a publisher's latest thousand receipts."""
         return f"{self.prefix}receipts:{publisher}"
 
+    def events(self, subscriber: str) -> str:
+        """Return the key of the stream with a subscriber's copy of the latest accepted and sealed events."""
+        return f"{self.prefix}events:{subscriber}"
+
     def ids(self, shard: str) -> str:
         """
         Return the key of a Redis hash that maps digests of event ids to log positions.

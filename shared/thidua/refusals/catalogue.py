@@ -67,6 +67,8 @@ class Code(StrEnum):
     RATE_LIMITED = "RATE_LIMITED"
     GATE_CLOSED = "GATE_CLOSED"
     NOT_FOUND = "NOT_FOUND"
+    PARAMETER_INVALID = "PARAMETER_INVALID"
+    HISTORY_LOST = "HISTORY_LOST"
     METHOD_UNKNOWN = "METHOD_UNKNOWN"
     RECEIPT_UNKNOWN = "RECEIPT_UNKNOWN"
     RECEIPT_UNSIGNED = "RECEIPT_UNSIGNED"
@@ -829,6 +831,39 @@ _ROWS: Final = (
             "Not found",
             "There is no “{given}”.",
             "Check the address or the code.",
+        ),
+    ),
+    _define_refusal(
+        Code.PARAMETER_INVALID,
+        Stage.ANSWERED,
+        400,
+        "path",
+        "given",
+        vi=(
+            "Tham số không dùng được",
+            "Không có tham số “{path}”, hoặc tham số này không nhận giá trị “{given}”.",
+            "Xem tên và giới hạn của tham số ở /v1/openapi.json; mã cụm, mã đơn vị phải đã đăng ký.",
+        ),
+        en=(
+            "The parameter is not valid",
+            "There is no parameter “{path}”, or it does not take the value “{given}”.",
+            "See /v1/openapi.json for names and limits; a cluster or unit must be registered.",
+        ),
+    ),
+    _define_refusal(
+        Code.HISTORY_LOST,
+        Stage.ANSWERED,
+        410,
+        "given",
+        vi=(
+            "Sổ không còn vị trí đọc này",
+            "Vị trí đọc “{given}” không có trong sổ hiện tại: sổ đã được khôi phục, hoặc đây là sổ khác.",
+            "Bỏ các sự kiện đã nhận sau vị trí ghi trong sự kiện khôi phục sổ, rồi đọc lại từ vị trí đó.",
+        ),
+        en=(
+            "The cursor is not in the log's history",
+            "The cursor “{given}” is not in this log: the log was restored, or it is another one.",
+            "Discard what you received after the position in log-restored, and read on from there.",
         ),
     ),
     _define_refusal(

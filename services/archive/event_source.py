@@ -1,0 +1,210 @@
+"""
+The accepted and sealed events after a cursor, read from the archive for the streams, the feed and notifications.
+
+A cursor is a position and a prefix of the Merkle root at that position, so it identifies one history.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from functools import cache
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.archive.outgoing import OutgoingEvent, outgoing_event
+from services.reporting.projections.invitations import invitations
+from services.reporting.projections.keys import keys
+from services.reporting.projections.takedowns import withheld_positions
+from services.reporting.projections.unit_queries import list_cluster_members
+from services.reporting.projections.units import clusters, units
+from services.reporting.snapshot import read_snapshot
+from services.reporting.withholding import TextMask, load_mask
+from thidua.client.feed import FeedFilter, FeedPage, HistoryLostError
+from thidua.errors import RejectError
+from thidua.log import read_entry
+from thidua.tlog.tiles import WIDTH
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+    from datetime import date
+
+    from sqlalchemy import Engine
+
+    from services.archive.store import SealedLog
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.tlog.tiles import TileFolder
+
+START: Final = "0"
+LATEST: Final = "latest"
+CURSOR: Final = re.compile(r"(0|[1-9][0-9]{0,15})(-[0-9a-f]{16})?")
+EVERYTHING: Final = FeedFilter()
+MAX_SCANNED_ENTRIES: Final = 2048
+"""The number of entries after which a read returns, even if its filter has matched none."""
+MAX_BATCH_BYTES: Final = 512 * 1024
+"""The size at which a batch ends. It bounds the memory that a consumer who stops reading can hold."""
+
+
+class InvalidCursorError(RejectError):
+    """The text is not a cursor, a position or ``latest``."""
+
+    def __init__(self, given: str) -> None:
+        super().__init__(f"{given[:40]!r} is not a cursor")
+
+
+class Batch(NamedTuple):
+    """Consecutive matching events, the cursor to continue from, and whether the log goes on after it."""
+
+    events: list[OutgoingEvent]
+    cursor: str
+    more: bool
+
+    def to_json(self) -> bytes:
+        """Return the body of a feed response."""
+        events = b",".join(event.json for event in self.events)
+        more = b"true" if self.more else b"false"
+        return b'{"events":[%b],"cursor":"%b","more":%b}' % (events, self.cursor.encode(), more)
+
+
+@dataclass(frozen=True, slots=True)
+class Head:
+    """
+    The end of what can be delivered, and the withholdings in force.
+
+    An entry must also be in the read models, which supply the withholdings and the members of each cluster.
+    """
+
+    position: int
+    withheld: frozenset[tuple[str, int]]
+
+
+def position_of(cursor: str) -> int:
+    """Return the position in a cursor."""
+    return int(cursor.partition("-")[0])
+
+
+def take_batch(events: Iterable[OutgoingEvent], limit: int) -> tuple[list[OutgoingEvent], bool]:
+    """Return the events that fit into one batch, and whether the batch is full."""
+    taken, size = [], 0
+    for event in events:
+        taken.append(event)
+        size += len(event.json)
+        if len(taken) >= limit or size >= MAX_BATCH_BYTES:
+            return taken, True
+    return taken, False
+
+
+class EventSource:
+    """A reader of outgoing events. Its methods block, and may be called from several threads."""
+
+    def __init__(self, archive: SealedLog, engine: Engine) -> None:
+        self.archive = archive
+        self.engine = engine
+        self._mask: tuple[frozenset[tuple[str, int]], TextMask] = frozenset(), TextMask()
+
+    def head(self) -> Head:
+        """Return the current head. Raise :class:`NoReadModelsError` before the first entry is projected."""
+        with read_snapshot(self.engine) as read:
+            return _head(read, self.archive.position)
+
+    def registered(self) -> FeedFilter:
+        """Return all clusters and units that a filter can name."""
+        with read_snapshot(self.engine) as read:
+            return FeedFilter(
+                clusters={"/".join(row) for row in read.values(clusters, "authority", "cluster")},
+                units={code for (code,) in read.values(units, "unit")},
+            )
+
+    def contains(self, cursor: str) -> bool:
+        """Return whether a cursor belongs to the archive's history."""
+        return _is_in_history(self.archive.tile_folder(), cursor)
+
+    def page(
+        self, after: str = START, *, wanted: FeedFilter = EVERYTHING, limit: int = 100
+    ) -> FeedPage:
+        """Return what :meth:`thidua.client.feed.Feed.page` would fetch over HTTP."""
+        return FeedPage.model_validate_json(self.read(after, wanted, limit).to_json())
+
+    def read(self, after: str, wanted: FeedFilter = EVERYTHING, limit: int = 100) -> Batch:
+        """
+        Return the matching events after a cursor, a position or ``latest``.
+
+        Raise :class:`InvalidCursorError`, or :class:`HistoryLostError` if the archive lacks the cursor.
+        """
+        files = self.archive.tile_folder()
+        if after != LATEST and not _is_in_history(files, after):
+            raise HistoryLostError(after)
+        with read_snapshot(self.engine) as read:
+            head = _head(read, files.size)
+            start = head.position if after == LATEST else position_of(after)
+            end = max(start, min(head.position, start + MAX_SCANNED_ENTRIES))
+            events = self._convert(files, start, end, read, head)
+            taken, is_full = take_batch(filter(wanted.matches, events), limit)
+        if is_full:
+            end = taken[-1].position
+        return Batch(taken, _cursor_at(files, end), end < head.position)
+
+    def _convert(
+        self, files: TileFolder, start: int, end: int, read: ReadSnapshot, head: Head
+    ) -> Iterator[OutgoingEvent]:
+        if start == end:
+            return
+        memberships, mask = _ReadModelMemberships(read), self._mask_for(head, files)
+        previous = _cursor_at(files, _last_accepted(files, start))
+        for position, raw in files.entries(start, end):
+            entry = read_entry(position, raw)
+            if entry.is_recorded:
+                cursor = _cursor_at(files, position)
+                yield outgoing_event(entry, cursor, previous, memberships, mask)
+                previous = cursor
+
+    def _mask_for(self, head: Head, files: TileFolder) -> TextMask:
+        withheld, mask = self._mask
+        if withheld != head.withheld:
+            mask = load_mask(head.withheld, lambda at: next(files.entries(at - 1, at))[1])
+            self._mask = head.withheld, mask
+        return mask
+
+
+def _head(read: ReadSnapshot, sealed: int) -> Head:
+    position = min(sealed, read.position)
+    withheld = (pair for pair in withheld_positions(read) if pair[1] <= position)
+    return Head(position, frozenset(withheld))
+
+
+def _cursor_at(files: TileFolder, position: int) -> str:
+    return f"{position}-{files.root(position).hex()[:16]}" if position else START
+
+
+def _is_in_history(files: TileFolder, cursor: str) -> bool:
+    if not CURSOR.fullmatch(cursor):
+        raise InvalidCursorError(cursor)
+    position = position_of(cursor)
+    return position <= files.size and ("-" not in cursor or cursor == _cursor_at(files, position))
+
+
+def _last_accepted(files: TileFolder, until: int) -> int:
+    """Return the position of the last accepted entry up to a position, or 0."""
+    while until:
+        start = (until - 1) // WIDTH * WIDTH
+        for position, raw in reversed(list(files.entries(start, until))):
+            if read_entry(position, raw).is_recorded:
+                return position
+        until = start
+    return 0
+
+
+class _ReadModelMemberships:
+    """The memberships and key owners in one snapshot of the read models."""
+
+    def __init__(self, read: ReadSnapshot) -> None:
+        self._read = read
+        self._cluster_members = cache(list_cluster_members)
+
+    def members(self, authority: str, cluster: str | None, day: date) -> Iterator[str]:
+        rows = () if cluster else self._read.rows(clusters, authority=authority)
+        for code in [cluster] if cluster else [row["cluster"] for row in rows]:
+            yield from self._cluster_members(self._read, authority, code, day)
+
+    def key_owner(self, kid: str) -> str | None:
+        row = self._read.first(keys, kid=kid) or self._read.first(invitations, kid=kid)
+        return None if row is None else str(row["owner"])

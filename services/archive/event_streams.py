@@ -1,0 +1,138 @@
+"""
+The publisher that copies outgoing events to the bounded Redis stream of each subscriber.
+
+A stream is its own record of progress, so a crash can neither skip nor repeat an event. An entry's id is
+``<epoch>-<position>``. The epoch increases when the stream holds a history that the archive has lost.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from contextlib import suppress
+from typing import TYPE_CHECKING, Any, Final
+
+import structlog
+from redis.exceptions import RedisError, ResponseError
+from sqlalchemy.exc import SQLAlchemyError
+
+from services.archive.event_source import position_of
+from services.archive.subscribers import BUILT_IN_SUBSCRIBERS, subscribers_with_redis_user
+from thidua.errors import ThiduaError
+from thidua.log.names import order
+
+if TYPE_CHECKING:
+    from services.archive.event_source import EventSource, Head
+    from thidua.log import Names
+
+log = structlog.get_logger(__name__)
+
+BODY_FIELD: Final = b"__data__"
+"""The field from which FastStream takes a message's body."""
+_BATCH_SIZE: Final = 500
+_POLL_SECONDS: Final = 0.05
+_IDLE_SECONDS: Final = 1.0
+"""The interval at which new or emptied streams are looked for while nothing is sealed."""
+
+
+class StreamPublisher:
+    """
+    The task that keeps about *length* recent events in each subscriber's stream.
+
+    It writes only to streams that exist: ``thidua access subscribe`` or the subscriber itself creates them.
+    """
+
+    def __init__(self, source: EventSource, client: Any, names: Names, length: int) -> None:
+        self._source, self._client, self._names, self._length = source, client, names, length
+        self._masked: dict[str, frozenset[tuple[str, int]]] = {}
+
+    async def run(self) -> None:
+        """Publish until cancelled. Failures are retried and never delay sealing."""
+        clock, published, due = asyncio.get_running_loop().time, 0, 0.0
+        while True:
+            try:
+                if self._source.archive.position != published or clock() >= due:
+                    published, due = await self.publish(), clock() + _IDLE_SECONDS
+            except (RedisError, OSError, SQLAlchemyError, ThiduaError) as error:
+                log.warning("event_streams_failed", error=type(error).__name__)
+                await asyncio.sleep(_IDLE_SECONDS)
+            await asyncio.sleep(_POLL_SECONDS)
+
+    async def publish(self) -> int:
+        """Bring every stream up to date, and return the position reached."""
+        streams = await self._existing_streams()
+        if not streams or not self._source.archive.position:
+            return self._source.archive.position
+        head = await asyncio.to_thread(self._source.head)
+        for stream in streams:
+            try:
+                await self._append_new_events(stream, head)
+                if self._masked.get(stream, frozenset()) != head.withheld:
+                    await self._delete_withheld_events(stream, head)
+                    self._masked[stream] = head.withheld
+            except ResponseError as error:
+                # The stream was deleted meanwhile, or another replica was faster. The others must go on.
+                log.warning("event_stream_skipped", stream=stream, reason=str(error))
+        return head.position
+
+    async def _existing_streams(self) -> list[str]:
+        subscribers = set(BUILT_IN_SUBSCRIBERS)
+        # A hosted Redis may forbid the command, and then has no users of ours either.
+        with suppress(ResponseError):
+            subscribers.update(await subscribers_with_redis_user(self._client))
+        streams = map(self._names.events, sorted(subscribers))
+        return [stream for stream in streams if await self._client.exists(stream)]
+
+    async def _append_new_events(self, stream: str, head: Head) -> None:
+        epoch, position = await self._resume_point(stream)
+        after, more = str(max(position, head.position - self._length)), position < head.position
+        while more:
+            batch = await asyncio.to_thread(self._source.read, after, limit=_BATCH_SIZE)
+            async with self._client.pipeline(transaction=False) as pipe:
+                for event in batch.events:
+                    entry_id = f"{epoch}-{event.position}"
+                    fields = {BODY_FIELD: event.json}
+                    pipe.xadd(stream, fields, entry_id, nomkstream=True)
+                pipe.xtrim(stream, self._length, approximate=False)
+                await pipe.execute()
+            after = batch.cursor
+            more = batch.more and position_of(after) < head.position
+
+    async def _resume_point(self, stream: str) -> tuple[int, int]:
+        """Return the epoch to write in and the last position written. Empty the stream if its history is lost."""
+        info = await self._client.xinfo_stream(stream)
+        epoch, position = order(info["last-generated-id"].decode())
+        if info["length"]:
+            cursor = json.loads(info["last-entry"][1][BODY_FIELD])["cursor"]
+            if await asyncio.to_thread(self._source.contains, cursor):
+                return epoch, position
+            log.warning("event_stream_history_lost", stream=stream, position=position)
+            await self._client.xtrim(stream, 0, approximate=False)
+        return epoch + 1, 0
+
+    async def _delete_withheld_events(self, stream: str, head: Head) -> None:
+        """Delete the messages whose text was withheld after they were written. The feed has the masked ones."""
+        if not head.withheld:
+            return
+        first = "-"
+        while entries := await self._client.xrange(stream, first, count=_BATCH_SIZE):
+            written = {order(name.decode())[1]: (name, fields) for name, fields in entries}
+            after = str(min(written) - 1)
+            batch = await asyncio.to_thread(self._source.read, after, limit=_BATCH_SIZE)
+            outdated = [
+                written[event.position][0]
+                for event in batch.events
+                if event.position in written
+                and _reveals_more(written[event.position][1][BODY_FIELD], event.json)
+            ]
+            if outdated:
+                await self._client.xdel(stream, *outdated)
+            if not batch.more or not batch.events:
+                return
+            first = f"{order(entries[0][0].decode())[0]}-{batch.events[-1].position + 1}"
+
+
+def _reveals_more(written: bytes, current: bytes) -> bool:
+    old, new = json.loads(written), json.loads(current)
+    texts = ("data", "correction", "document")
+    return bool(new.get("withheld")) and any(old.get(name) != new.get(name) for name in texts)

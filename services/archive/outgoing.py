@@ -1,0 +1,156 @@
+"""The conversion of a sealed log entry to the CloudEvent that the streams and the feed deliver."""
+
+from __future__ import annotations
+
+import json
+from datetime import date
+from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol
+
+from thidua.clock import format_ms, from_ms, local_day
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import secret_ballots as s
+from thidua.contracts import units as u
+from thidua.contracts import wire_names
+from thidua.signing.jws import believe_jws
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator
+
+    from services.reporting.withholding import TextMask
+    from thidua.log import Entry
+
+_COPIED_ATTRIBUTES: Final = (
+    *("specversion", "id", "source", "type", "subject", "time", "datacontenttype"),
+    *("cause", "correction", "onbehalfof", "document", "stated"),
+)
+_UNIT_FIELDS: Final = (
+    *("unit", "units", "into", "predecessors", "receiving"),
+    *("nominee", "member", "recorder"),
+)
+_AUTHORITY_NEWS: Final = wire_names(
+    u.LogRestored,
+    u.JudgeActivatedV2,
+    u.CalendarPublishedV2,
+    u.BaseSalarySet,
+    u.RegulationIssuedV3,
+    u.DossierRequirementsSet,
+    u.TextWithheld,
+    u.FileTakenDown,
+    p.MovementApproved,
+)
+"""The registry events that concern the members of all of an authority's clusters."""
+_CLUSTER_NEWS: Final = wire_names(
+    b.OfficerCarriedOver,
+    b.ChairElected,
+    b.DeputyElected,
+    b.OfficerElectionAnnulled,
+    b.OfficerRecognised,
+    b.RecognitionRefused,
+)
+"""The events that name one unit but concern its whole cluster."""
+_VOTERS_ACTS: Final = wire_names(
+    b.VoteCast,
+    b.VoteCorrected,
+    b.WrittenOpinionReceived,
+    s.CredentialRegistered,
+    s.SecretVoteCast,
+    s.TrackerChecked,
+)
+"""The events that concern only the voter, never the units that the vote is about."""
+_NEWS_NAMES: Final = frozenset(name.split(".")[2] for name in _AUTHORITY_NEWS | _CLUSTER_NEWS)
+_VOTE_NAMES: Final = frozenset(name.split(".")[2] for name in _VOTERS_ACTS)
+
+
+class Memberships(Protocol):
+    """What the conversion must know about the registries."""
+
+    def members(self, authority: str, cluster: str | None, day: date) -> Iterable[str]:
+        """Return the members of a cluster on a day, or of all of the authority's clusters."""
+
+    def key_owner(self, kid: str) -> str | None:
+        """Return the source that owns a key or an invitation, such as ``/units/LCA``."""
+
+
+class OutgoingEvent(NamedTuple):
+    """A CloudEvent's JSON, with the attributes that delivery and filters need."""
+
+    position: int
+    cursor: str
+    type: str
+    cluster: str | None
+    units: tuple[str, ...]
+    json: bytes
+
+
+def outgoing_event(
+    entry: Entry, cursor: str, previous: str, memberships: Memberships, mask: TextMask
+) -> OutgoingEvent:
+    """
+    Convert an accepted entry to a CloudEvent. *previous* is the cursor of the preceding accepted entry.
+
+    The signature is never included, because it would reveal text that is withheld now or later.
+    """
+    _, event_hash, payload = believe_jws(entry.jws or b"")
+    signed = json.loads(payload)
+    event = mask.mask_payload(signed, entry.position) if mask else signed
+    cluster = _cluster_of(signed)
+    day = local_day(from_ms(entry.rx_ms))
+    units = tuple(sorted(set(_concerned_units(signed, cluster, day, memberships))))
+    attributes = {name: event.get(name) for name in _COPIED_ATTRIBUTES} | {
+        "position": entry.position,
+        "cursor": cursor,
+        "previous": previous,
+        "eventhash": event_hash,
+        "recordedtime": format_ms(entry.rx_ms),
+        "authority": signed["subject"].partition("/")[0],
+        "cluster": cluster,
+        # A CloudEvents attribute cannot be a list.
+        "units": " ".join(units) or None,
+        "withheld": event != signed or None,
+        "data": event["data"],
+    }
+    document = {name: value for name, value in attributes.items() if value is not None}
+    text = json.dumps(document, ensure_ascii=False, separators=(",", ":"))
+    return OutgoingEvent(entry.position, cursor, signed["type"], cluster, units, text.encode())
+
+
+def _described_item(event: dict[str, Any]) -> tuple[str, dict[str, Any]]:
+    """Return the short type name and the fields of what the event is about: for a withdrawal, the withdrawn item."""
+    name, data = event["type"].split(".")[2], event["data"]
+    if name.endswith("-event-withdrawn"):
+        return data["event"], data.get("item", {})
+    return name, data
+
+
+def _cluster_of(event: dict[str, Any]) -> str | None:
+    subject: str = event["subject"]
+    if "/" in subject:
+        return subject.rpartition("/")[0]
+    code = _described_item(event)[1].get("cluster")
+    return None if code is None else f"{subject}/{code}"
+
+
+def _concerned_units(
+    event: dict[str, Any], cluster: str | None, day: date, memberships: Memberships
+) -> Iterator[str]:
+    name, fields = _described_item(event)
+    kid = fields.get("invitation") or fields.get("kid")
+    owner = fields.get("owner") or (memberships.key_owner(kid) if kid else None)
+    for source in (event["source"], owner):
+        if source and source.startswith("/units/"):
+            yield source.removeprefix("/units/")
+    for value in (event.get("onbehalfof"), *map(fields.get, _UNIT_FIELDS)):
+        if isinstance(value, str):
+            yield value
+        elif isinstance(value, list):
+            yield from value
+    is_for_all = cluster is not None and not fields.get("unit") and name not in _VOTE_NAMES
+    if is_for_all or name in _NEWS_NAMES:
+        authority, _, year = event["subject"].partition("/")
+        code = cluster and cluster.partition("/")[2]
+        yield from memberships.members(authority, code, day)
+        if year:
+            # A year can be prepared before it begins, and concluded or entered after it has ended.
+            first, last = date(int(year[-4:]), 1, 1), date(int(year[-4:]), 12, 31)
+            yield from memberships.members(authority, code, min(max(day, first), last))

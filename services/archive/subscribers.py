@@ -1,0 +1,15 @@
+"""The systems that have an event stream of their own. The Redis access list is their only register."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+SUBSCRIBER: Final = "subscriber-"
+"""The prefix of a subscriber's Redis user name."""
+BUILT_IN_SUBSCRIBERS: Final = ("notifications",)
+
+
+async def subscribers_with_redis_user(client: Any) -> list[str]:
+    """Return the sorted names of the subscribers in the server's access list."""
+    users = (name.decode() for name in await client.execute_command("ACL", "USERS"))
+    return sorted(name.removeprefix(SUBSCRIBER) for name in users if name.startswith(SUBSCRIBER))

@@ -1,0 +1,118 @@
+"""Waiting for new events on the event loop, with one watcher and shared reads however many requests wait."""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.exc import SQLAlchemyError
+
+from services.archive.event_source import EVERYTHING, Batch, position_of, take_batch
+from thidua.errors import ThiduaError
+
+if TYPE_CHECKING:
+    from services.archive.event_source import EventSource
+    from thidua.client.feed import FeedFilter
+
+MAX_LIMIT: Final = 500
+MAX_WAITING_REQUESTS: Final = 1000
+_POLL_SECONDS: Final = 0.05
+_CACHED_BATCHES: Final = 16
+_READING_THREADS: Final = 2
+"""The number of concurrent reads. More would take threads and database connections from the pages."""
+
+
+class LongPolls:
+    """The feed's reader. A waiting request holds neither a thread nor a database connection."""
+
+    def __init__(self, source: EventSource) -> None:
+        self.source = source
+        self._batches: dict[tuple[str, int], asyncio.Task[Batch]] = {}
+        self._batches_root: bytes | None = None
+        self._readers = asyncio.Semaphore(_READING_THREADS)
+        self._waiting: dict[asyncio.Event, int] = {}
+        self._watcher: asyncio.Task[None] | None = None
+        self._is_leaving = False
+
+    @property
+    def waiting(self) -> int:
+        """The number of requests that are waiting."""
+        return len(self._waiting)
+
+    def leave(self) -> None:
+        """Answer the waiting requests now, because the process is stopping."""
+        self._is_leaving = True
+        for wake_up in self._waiting:
+            wake_up.set()
+
+    async def read(self, after: str, wanted: FeedFilter, limit: int, wait: float) -> Batch:
+        """Return the matching events after a cursor, waiting up to *wait* seconds if the log has none yet."""
+        clock = asyncio.get_running_loop().time
+        deadline = clock() + wait
+        while True:
+            batch = await self._shared_read(after, limit if wanted == EVERYTHING else MAX_LIMIT)
+            events, is_full = take_batch(filter(wanted.matches, batch.events), limit)
+            if is_full and events[-1] is not batch.events[-1]:
+                return Batch(events, events[-1].cursor, more=True)
+            if events or batch.more or self._is_leaving or clock() >= deadline:
+                return batch._replace(events=events)
+            after = batch.cursor
+            await self._wait_for_entry(position_of(after), deadline)
+
+    async def _shared_read(self, after: str, limit: int) -> Batch:
+        """Read unfiltered events once for all requests with the same cursor, until the archive changes."""
+        checkpoint = self.source.archive.checkpoint()
+        sealed, root = (checkpoint.size, checkpoint.root) if checkpoint else (0, None)
+        if root != self._batches_root:
+            self._batches, self._batches_root = {}, root
+        key = after, limit
+        if key not in self._batches:
+            if len(self._batches) >= _CACHED_BATCHES:
+                del self._batches[next(iter(self._batches))]
+            self._batches[key] = asyncio.create_task(self._read_in_thread(after, limit))
+            self._batches[key].add_done_callback(partial(self._forget_unless_final, key, sealed))
+        return await asyncio.shield(self._batches[key])
+
+    async def _read_in_thread(self, after: str, limit: int) -> Batch:
+        async with self._readers:
+            return await asyncio.to_thread(self.source.read, after, limit=limit)
+
+    def _forget_unless_final(
+        self, key: tuple[str, int], sealed: int, read: asyncio.Task[Batch]
+    ) -> None:
+        # A batch that ends before the archive does may be outdated by a withholding that is not projected yet.
+        is_failed = read.cancelled() or read.exception() is not None
+        if self._batches.get(key) is read and (
+            is_failed or position_of(read.result().cursor) < sealed
+        ):
+            del self._batches[key]
+
+    async def _wait_for_entry(self, position: int, deadline: float) -> None:
+        wake_up = asyncio.Event()
+        self._waiting[wake_up] = position
+        if self._watcher is None or self._watcher.done():
+            self._watcher = asyncio.create_task(self._watch())
+        try:
+            with suppress(TimeoutError):
+                async with asyncio.timeout_at(deadline):
+                    await wake_up.wait()
+        finally:
+            del self._waiting[wake_up]
+
+    async def _watch(self) -> None:
+        """Wake each request when the head passes its position. The database is asked only after a seal."""
+        head = 0
+        while self._waiting:
+            try:
+                sealed = self.source.archive.position
+                if head != sealed:
+                    head = (await asyncio.to_thread(self.source.head)).position
+            except (OSError, SQLAlchemyError, ThiduaError):
+                # Each request reads again and reports the error itself.
+                head = sealed = -1
+            for wake_up, position in self._waiting.items():
+                if position < head or position > sealed:
+                    wake_up.set()
+            await asyncio.sleep(_POLL_SECONDS)

@@ -1,0 +1,276 @@
+"""Consuming events: the client of the HTTP feed, and the filling of gaps in a Redis stream from that feed."""
+
+from __future__ import annotations
+
+import time
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Any, Final, Protocol, Self
+
+import httpx
+from pydantic import BaseModel, ConfigDict, ValidationError
+
+from thidua.client._feed_event import FeedEvent, of_type
+from thidua.client.client_proof import ClientProof
+from thidua.errors import RejectError, RetryError, StopError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator
+
+__all__ = [
+    "Feed",
+    "FeedEvent",
+    "FeedFilter",
+    "FeedPage",
+    "FeedRequestError",
+    "FeedUnavailableError",
+    "GapFiller",
+    "HistoryLostError",
+    "of_type",
+]
+
+_WAIT_SECONDS: Final = 25
+_TIMEOUT_SECONDS: Final = 20.0
+"""The time allowed for a response, in addition to the time that the server was asked to wait."""
+_MAX_RETRY_SECONDS: Final = 30.0
+
+
+class HistoryLostError(StopError):
+    """The cursor belongs to a history that the log no longer has, usually because it was restored from a backup."""
+
+    remedy = (
+        "Sổ đã được khôi phục: bỏ các sự kiện đã nhận sau vị trí ghi trong log-restored rồi đọc lại từ vị trí đó. / "
+        "The log was restored: discard what you received after the position in log-restored, and read on from there."
+    )
+
+    def __init__(self, cursor: str) -> None:
+        super().__init__(f"{cursor}: không có trong sổ hiện tại / is not in the log's history")
+        self.cursor = cursor
+
+
+class FeedUnavailableError(RetryError):
+    """The feed did not answer, or is temporarily unavailable."""
+
+    def __init__(self, url: str, reason: str) -> None:
+        super().__init__(f"máy chủ không trả lời / the feed does not answer: {url}: {reason}")
+
+
+class FeedRequestError(RejectError):
+    """The server refused the request, for example for an unknown filter or missing credentials."""
+
+    def __init__(self, problem: dict[str, Any]) -> None:
+        self.code = str(problem.get("code"))
+        super().__init__(f"{self.code}: {problem.get('detail_vi')} / {problem.get('detail_en')}")
+        self.remedy = f"{problem.get('fix_vi')} / {problem.get('fix_en')}"
+
+
+class _Filterable(Protocol):
+    @property
+    def type(self) -> str: ...
+    @property
+    def cluster(self) -> str | None: ...
+    @property
+    def units(self) -> tuple[str, ...]: ...
+
+
+@dataclass(frozen=True, slots=True)
+class FeedFilter:
+    """
+    A selection of events. An event must match one value of each field that is not empty.
+
+    A type, such as ``chair-elected`` or ``thidua.ballots.chair-elected.v1``, matches all of its versions. A
+    cluster is written ``<authority>/<cluster>``.
+    """
+
+    types: Collection[str] = ()
+    clusters: Collection[str] = ()
+    units: Collection[str] = ()
+
+    def matches(self, event: _Filterable) -> bool:
+        """Return whether *event* is selected."""
+        return (
+            (not self.types or _short_name(event.type) in map(_short_name, self.types))
+            and (not self.clusters or event.cluster in self.clusters)
+            and (not self.units or any(unit in event.units for unit in self.units))
+        )
+
+
+def _short_name(event_type: str) -> str:
+    return event_type.split(".")[2] if event_type.count(".") > 1 else event_type
+
+
+_EVERYTHING: Final = FeedFilter()
+_NO_PROOF: Final = ClientProof()
+
+
+class FeedPage(BaseModel):
+    """Consecutive events. ``cursor`` advances even if no event matched, and ``more`` is false at the end of the log."""
+
+    model_config = ConfigDict(frozen=True, extra="ignore")
+
+    events: tuple[FeedEvent[Any], ...]
+    cursor: str
+    more: bool
+
+
+class Feed:
+    """
+    A client for the feed of the site at *url*. Use it as a context manager, or call :meth:`close`.
+
+    *proof* holds the credentials for a members-only installation.
+    """
+
+    def __init__(
+        self,
+        url: str,
+        *,
+        proof: ClientProof = _NO_PROOF,
+        transport: httpx.BaseTransport | None = None,
+    ) -> None:
+        self.url = url.rstrip("/")
+        self._http = httpx.Client(
+            base_url=self.url, verify=proof.verify, auth=proof.auth, transport=transport
+        )
+
+    def __enter__(self) -> Self:
+        """Return the client."""
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        """Close the connection."""
+        self.close()
+
+    def close(self) -> None:
+        """Close the connection."""
+        self._http.close()
+
+    def page(
+        self, after: str = "0", *, wanted: FeedFilter = _EVERYTHING, limit: int = 100, wait: int = 0
+    ) -> FeedPage:
+        """
+        Fetch the events after a cursor, a position or ``latest``, waiting up to *wait* seconds for the first.
+
+        Raise :class:`HistoryLostError`, :class:`FeedRequestError` or :class:`FeedUnavailableError`.
+        """
+        query = httpx.QueryParams(
+            after=after,
+            limit=limit,
+            wait=wait,
+            type=list(wanted.types),
+            cluster=list(wanted.clusters),
+            unit=list(wanted.units),
+        )
+        try:
+            response = self._http.get("/v1/feed", params=query, timeout=wait + _TIMEOUT_SECONDS)
+        except httpx.HTTPError as error:
+            raise FeedUnavailableError(self.url, str(error) or type(error).__name__) from error
+        status = response.status_code
+        if status == HTTPStatus.GONE:
+            raise HistoryLostError(after)
+        if response.is_server_error or status == HTTPStatus.TOO_MANY_REQUESTS:
+            raise FeedUnavailableError(self.url, f"HTTP {status}")
+        if response.headers.get("content-type", "").startswith("application/problem+json"):
+            raise FeedRequestError(response.json())
+        try:
+            return FeedPage.model_validate_json(response.content)
+        except ValidationError:
+            raise FeedRequestError(_not_a_feed(self.url, status)) from None
+
+    def follow(
+        self,
+        after: str = "0",
+        *,
+        wanted: FeedFilter = _EVERYTHING,
+        wait: bool = True,
+        on_retry: Callable[[FeedUnavailableError], object] | None = None,
+    ) -> Iterator[FeedEvent[Any]]:
+        """
+        Yield every matching event after a cursor, in log order.
+
+        If *wait* is true, the iterator never ends: it waits for new events, and retries while the server is
+        unavailable, calling *on_retry* each time. Otherwise it stops at the end of the log.
+        """
+        for page in self.pages(after, wanted=wanted, wait=wait, on_retry=on_retry):
+            yield from page.events
+
+    def pages(
+        self,
+        after: str = "0",
+        *,
+        wanted: FeedFilter = _EVERYTHING,
+        wait: bool = True,
+        on_retry: Callable[[FeedUnavailableError], object] | None = None,
+    ) -> Iterator[FeedPage]:
+        """Yield the pages behind :meth:`follow`, for a consumer that also stores the cursor of an empty page."""
+        delay = 0.0
+        while True:
+            # "latest" is resolved at once, so that no event is missed if the connection drops during a wait.
+            seconds = _WAIT_SECONDS if wait and after != "latest" else 0
+            try:
+                page = self.page(after, wanted=wanted, wait=seconds)
+            except FeedUnavailableError as error:
+                if not wait:
+                    raise
+                if on_retry is not None:
+                    on_retry(error)
+                time.sleep(delay)
+                delay = min(2 * delay or 0.5, _MAX_RETRY_SECONDS)
+                continue
+            yield page
+            after, delay = page.cursor, 0.0
+            if not wait and not page.more:
+                return
+
+
+def _not_a_feed(url: str, status: int) -> dict[str, str]:
+    return {
+        "code": f"HTTP {status}",
+        "detail_vi": f"{url} không trả về dòng sự kiện.",
+        "detail_en": f"{url} did not return a feed.",
+        "fix_vi": "Hãy dùng địa chỉ trang chủ của hệ thống.",
+        "fix_en": "Use the address of the site's home page.",
+    }
+
+
+class _Pages(Protocol):
+    def page(self, after: str, /) -> FeedPage: ...
+
+
+class GapFiller:
+    """
+    An adapter that turns a stream with gaps and repeats into every event once, in order.
+
+    ``cursor`` belongs to the last event that the caller has finished with: it advances when the caller asks
+    for the next one. An event whose handler raised is therefore yielded again. Store each event's ``cursor``
+    with its effect, and pass it here after a restart.
+    """
+
+    def __init__(self, feed: _Pages, cursor: str = "0") -> None:
+        self.cursor = feed.page(cursor).cursor if cursor == "latest" else cursor
+        self._feed = feed
+        self._last_repeat: str | None = None
+
+    def receive(self, event: FeedEvent[Any]) -> Iterator[FeedEvent[Any]]:
+        """
+        Yield the events missed before *event*, and then the event itself. Yield nothing for a repeat.
+
+        Raise :class:`HistoryLostError` if the log no longer contains the cursor.
+        """
+        is_repeat = event.position <= int(self.cursor.partition("-")[0])
+        if event.previous == self.cursor:
+            yield event
+            self.cursor = event.cursor
+        elif not (is_repeat and event.previous == self._last_repeat):
+            # Only the feed can tell a repeat from another history. One request covers a whole run of repeats.
+            yield from self.catch_up()
+        self._last_repeat = event.cursor if is_repeat else None
+
+    def catch_up(self) -> Iterator[FeedEvent[Any]]:
+        """Yield the events between the cursor and the end of the feed."""
+        after, more = self.cursor, True
+        while more:
+            page = self._feed.page(after)
+            for event in page.events:
+                yield event
+                self.cursor = event.cursor
+            after, more = page.cursor, page.more
