@@ -36,7 +36,7 @@ class AccessRule(NamedTuple):
 
 _READ: Final = "GET HEAD"
 POLICY: Final = (
-    AccessRule(AccessLevel.OPERATOR, "/health/** /metrics /asyncapi/** /asyncapi.json"),
+    AccessRule(AccessLevel.OPERATOR, "/health/** /metrics /asyncapi /asyncapi.json", _READ),
     # Decided results and checkpoints.
     AccessRule(AccessLevel.OPEN, "/ket-qua /archive/checkpoint /archive/checkpoints/*", _READ),
     AccessRule(AccessLevel.OPEN, "/v1/archive /v1/status", _READ),

@@ -134,7 +134,9 @@ async def installation(tmp_path_factory):
 def routes_of(app):
     """Yield the method, the path pattern and an example path of each route."""
     if not isinstance(app, FastAPI):
-        yield from (("GET", path, path) for path, _ in app.routes)
+        for path, handler in app.routes:
+            # A guarded route hides its handler; a test below sends it other methods.
+            yield from ((method, path, path) for method in getattr(handler, "methods", ["GET"]))
         return
     for route in iter_route_contexts(app.routes):
         if isinstance(route.original_route, Mount):
@@ -184,6 +186,14 @@ async def test_every_route_has_a_policy_and_only_the_intended_ones_are_open(inst
             if rule.level is AccessLevel.OPEN and not is_voting_file:
                 open_routes.add(pattern.removeprefix("/en/").strip("/"))
     assert open_routes == {path.strip("/") for path in OPEN_TO_ANYBODY}
+
+
+async def test_the_deciding_services_accept_no_request_that_could_write(installation):
+    for process in APPS:
+        app = installation.apps[process]
+        for path, _ in app.routes:
+            status, _ = await response_head(app, "POST", path, installation.session(MEMBER))
+            assert status == 405, (process, path)
 
 
 @pytest.mark.parametrize("process", ["web", "door", "ballots"])

@@ -14,6 +14,8 @@ from thidua.cli.keygen import keygen
 from thidua.cli.outline import outline
 
 PARTS = ("commands", "events", "exits", "library", "routes", "settings")
+REMOVED_FOR_SECURITY = ["routes › ballots › /asyncapi/try: gone"]
+"""FastStream's "try it" route published messages to Redis without authentication."""
 
 
 def test_the_api_of_a_release_is_still_supported(release: str) -> None:
@@ -22,7 +24,7 @@ def test_the_api_of_a_release_is_still_supported(release: str) -> None:
         for part in PARTS
     }
 
-    assert list(breaks(released, surface(released))) == []
+    assert list(breaks(released, surface(released))) == REMOVED_FOR_SECURITY
 
 
 def test_the_cli_modules_of_0_2_0_are_still_supported() -> None:

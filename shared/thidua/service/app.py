@@ -8,7 +8,7 @@ from contextlib import asynccontextmanager, suppress
 from typing import TYPE_CHECKING, Any, TypeVar
 
 import structlog
-from faststream.asgi import AsgiFastStream, AsgiResponse, get, make_ping_asgi
+from faststream.asgi import AsgiFastStream, AsgiResponse, AsyncAPIRoute, get, make_ping_asgi
 from faststream.specification import AsyncAPI
 from pydantic import SecretStr
 from redis.exceptions import RedisError
@@ -235,6 +235,7 @@ def deciding_app(
             ("/metrics", serve_metrics),
             *(pages(judging) if pages else ()),
         ],
-        asyncapi_path="/asyncapi",
+        # By default FastStream adds a route that publishes any message with this service's Redis account.
+        asyncapi_path=AsyncAPIRoute("/asyncapi", try_it_out_path=None),
         logger=None,
     )
