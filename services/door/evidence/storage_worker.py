@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-import fcntl
-import os
-from contextlib import contextmanager
 from typing import TYPE_CHECKING, Final
 
 import structlog
@@ -21,12 +18,11 @@ from services.door.evidence.store import (
     StoreDamagedError,
     StoreFullError,
     StoreUnavailableError,
+    deletion_lock,
 )
 from thidua.refusals import Code
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from services.door.evidence.scanning import Scan
     from services.door.evidence.spool import Spool, Upload
     from services.door.evidence.store import EvidenceStore
@@ -64,7 +60,7 @@ class StorageWorker:
 
     def reload(self, now_ms: int) -> None:
         """Reload from the evidence store the records of which unit submitted which file."""
-        with self._store_lock(fcntl.LOCK_SH):
+        with deletion_lock(self.spool.folder):
             for use in self.store.usage_records():
                 self._cache_usage_record(use)
         self._reloaded_ms = now_ms
@@ -105,22 +101,12 @@ class StorageWorker:
 
     def delete(self, use: FileUsage) -> None:
         """Delete a unit's upload from the store and from the cache."""
-        with self._store_lock(fcntl.LOCK_EX):
+        with deletion_lock(self.spool.folder, exclusive=True):
             self.store.delete(use)
             if self.uses.get(use.id) == use:
                 del self.uses[use.id]
                 self._by_file[use.sha256] = [u for u in self._by_file[use.sha256] if u != use]
         log.info("evidence_deleted", upload=use.id)
-
-    @contextmanager
-    def _store_lock(self, mode: int) -> Iterator[None]:
-        """Keep any replica from deleting content between another upload's ``put`` and its usage record."""
-        descriptor = os.open(self.spool.folder, os.O_RDONLY)
-        try:
-            fcntl.flock(descriptor, mode)
-            yield
-        finally:
-            os.close(descriptor)
 
     def _process_upload(self, upload: Upload, now_ms: int) -> None:
         try:
@@ -166,7 +152,7 @@ class StorageWorker:
             detect_file_type(path) or "",
             upload.name,
         )
-        with self._store_lock(fcntl.LOCK_SH):
+        with deletion_lock(self.spool.folder):
             self.store.put(upload.sha256, path)
             self.store.record_usage(use)
         # In this order, a concurrent request finds the file in at least one of the two places.

@@ -9,9 +9,11 @@ log.
 from __future__ import annotations
 
 import errno
+import fcntl
 import hashlib
 import json
 import os
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Protocol
@@ -23,6 +25,7 @@ from thidua.errors import RetryError, StopError
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
+SPOOL_FOLDER: Final = "uploads"
 DISK_FULL_ERRNOS: Final = {errno.ENOSPC, errno.EDQUOT, errno.EFBIG}
 
 
@@ -226,6 +229,22 @@ class translate_disk_full:  # noqa: N801 - a context manager, named like a funct
         """Raise :class:`StoreFullError` if the block failed because the disk is full."""
         if isinstance(error, OSError) and error.errno in DISK_FULL_ERRNOS:
             raise StoreFullError(str(self._where)) from error
+
+
+@contextmanager
+def deletion_lock(spool_folder: Path, *, exclusive: bool = False) -> Iterator[None]:
+    """
+    Lock the store across processes; a deletion takes the lock exclusively.
+
+    A shared lock keeps content from being deleted between an upload's ``put`` and its usage record, or
+    between a backup's snapshot of the log and its copy of the files.
+    """
+    descriptor = os.open(spool_folder, os.O_RDONLY)
+    try:
+        fcntl.flock(descriptor, fcntl.LOCK_EX if exclusive else fcntl.LOCK_SH)
+        yield
+    finally:
+        os.close(descriptor)
 
 
 def write_and_fsync(path: Path, content: Iterable[bytes]) -> None:

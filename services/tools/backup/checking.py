@@ -13,7 +13,8 @@ from itertools import islice
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.temporary_rebuilds import fingerprints_at_position
-from services.tools.backup.create import ARCHIVE, EVIDENCE, read_model_schemas
+from services.tools.backup.create import ARCHIVE, read_model_schemas
+from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.manifest import (
     MANIFEST,
     MAX_FILE_BYTES,

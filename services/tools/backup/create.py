@@ -7,8 +7,8 @@ one:
 1. the archive's checkpoint;
 2. the read models' fingerprints;
 3. an atomic snapshot of Redis;
-4. the archive's immutable files;
-5. the evidence files, which are always stored before the log mentions them.
+4. the evidence files, most of which were copied beforehand; none is deleted between steps 3 and 4;
+5. the archive's immutable files.
 
 Read models are not copied: they can be rebuilt from the log on any database, and their fingerprints verify
 the result.
@@ -33,6 +33,7 @@ from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
 from services.tools.backup.atomic_folder import AtomicFolderWriter
+from services.tools.backup.evidence_copy import EvidenceCopy, file_size
 from services.tools.backup.manifest import (
     MANIFEST,
     SUM,
@@ -73,7 +74,6 @@ if TYPE_CHECKING:
     from thidua.tlog.policy import Policy
 
 ARCHIVE: Final = "archive"
-EVIDENCE: Final = "evidence"
 CONFIGURATION: Final = "configuration"
 SEAL_SECONDS: Final = 120.0
 POLL_SECONDS: Final = 0.1
@@ -166,12 +166,16 @@ async def create_backup(
         raise LogMismatchError(sources.policy.log.name, origin)
     await _wait_for_checkpoint(sources.archive, on_wait)
     with AtomicFolderWriter(target) as draft:
+        evidence = EvidenceCopy(draft, sources.evidence)
+        await asyncio.to_thread(evidence.copy_contents)
         public = archive_folder(sources.archive)
         checkpoint, final = await asyncio.to_thread(_latest_checkpoint, public, sources.policy)
         figures = await asyncio.to_thread(_read_fingerprints, sources.engine)
-        beyond = await take_snapshot(sources.log, checkpoint.size)
+        with evidence.pause_deletions():
+            beyond = await take_snapshot(sources.log, checkpoint.size)
+            await asyncio.to_thread(evidence.finish)
         return await asyncio.to_thread(
-            _write_backup, draft, sources, (checkpoint, final), figures, beyond, now
+            _write_backup, draft, sources, (checkpoint, final), figures, beyond, evidence, now
         )
 
 
@@ -193,27 +197,17 @@ def _write_backup(
     sealed: tuple[Checkpoint, bool],
     figures: ManifestFingerprints | None,
     beyond: RedisSnapshot,
+    evidence: EvidenceCopy,
     now: datetime,
 ) -> tuple[Manifest, str]:
     checkpoint, final = sealed
     public = archive_folder(sources.archive)
     members = list(archive_paths(public, checkpoint.size))
-    stored = list(_evidence_files(sources.evidence)) if sources.evidence else []
-    draft.check_space(sum(map(_file_size, (*(public / member for member in members), *stored))))
+    draft.check_space(sum(file_size(public / member) for member in members))
     copy_archive_files(draft, public, members)
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
     check_merkle_tree(draft.folder / ARCHIVE, checkpoint)
     draft.write(REDIS, beyond.model_dump_json().encode())
-    absent = list(_describe_omissions(sources, figures))
-    evidence = 0
-    for path in stored:
-        relative = f"{EVIDENCE}/{path.relative_to(sources.evidence or path).as_posix()}"
-        is_file = relative.startswith(f"{EVIDENCE}/files/")
-        if draft.copy(path, relative) != path.name and is_file:
-            draft.remove_file(relative)
-            absent.append(f"{relative}: hỏng trong kho / damaged in the store")
-        else:
-            evidence += is_file
     for path in sources.configuration:
         draft.copy(path, f"{CONFIGURATION}/{path.name}")
     manifest = Manifest(
@@ -229,8 +223,8 @@ def _write_backup(
         ),
         figures=figures,
         waiting=beyond.pending_event_count,
-        evidence=evidence if sources.evidence else None,
-        absent=absent,
+        evidence=evidence.count,
+        absent=[*_describe_omissions(sources, figures), *evidence.omissions],
         files=draft.files,
     )
     return manifest, draft.finish(manifest)
@@ -342,26 +336,6 @@ def _tile_paths(public: Path, path_of: Callable[[int, int], str], count: int) ->
     for partial_width in range(1, width + 1):
         if partial_width == width or (public / path_of(full_tiles, partial_width)).exists():
             yield path_of(full_tiles, partial_width)
-
-
-def _file_size(path: Path) -> int:
-    try:
-        return path.stat().st_size
-    except FileNotFoundError:
-        return 0
-
-
-def _evidence_files(folder: Path) -> Iterator[Path]:
-    """
-    Yield the paths of all files in an evidence store.
-
-    The records of who submitted which file come first. Every evidence file that they mention is then
-    included, even if uploads continue during the backup.
-    """
-    for kind in ("uses", "files"):
-        for path in sorted((folder / kind).rglob("*")):
-            if path.is_file():
-                yield path
 
 
 def _describe_omissions(

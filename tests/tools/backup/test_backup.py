@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import json
 import os
 import shutil
@@ -9,8 +10,10 @@ import signal
 import stat
 import subprocess
 import sys
+from contextlib import suppress
 from dataclasses import replace
 from datetime import UTC, datetime
+from hashlib import sha256
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -20,6 +23,7 @@ from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 from typer.testing import CliRunner
 
+from services.door.evidence.store import SPOOL_FOLDER, FolderStore
 from services.tools.backup import create
 from services.tools.backup.atomic_folder import (
     AtomicFolderWriter,
@@ -28,12 +32,12 @@ from services.tools.backup.atomic_folder import (
 )
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.create import (
-    EVIDENCE,
     BackupSources,
     NotSealedError,
     check_folders_separate,
     create_backup,
 )
+from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.manifest import (
     MANIFEST,
     SUM,
@@ -207,6 +211,57 @@ def test_a_file_of_evidence_that_rotted_in_the_store_is_left_out_and_named_by_th
     assert (found.exit_code, file.name in found.output) == (4, True)
 
 
+async def test_files_that_are_deleted_during_a_backup_neither_abort_nor_spoil_it(
+    played: Played, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    system = played.house.box.system
+    store = FolderStore(shutil.copytree(system.folder / EVIDENCE, tmp_path / "store"))
+    [announced] = store.usage_records()
+
+    def upload(content: bytes):
+        use = replace(announced, sha256=sha256(content).hexdigest())
+        (tmp_path / "upload").write_bytes(content)
+        store.put(use.sha256, tmp_path / "upload")
+        store.record_usage(use)
+        return use
+
+    def delete_unless_paused(use) -> None:
+        descriptor = os.open(store.folder / SPOOL_FOLDER, os.O_RDONLY)
+        with suppress(BlockingIOError):
+            fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            store.delete(use)
+        os.close(descriptor)
+
+    before_copy, after_copy, late = upload(b"listed"), upload(b"copied"), []
+    copy, take_snapshot = AtomicFolderWriter.copy, create.take_snapshot
+
+    def copy_during_deletions(draft: AtomicFolderWriter, source: Path, relative: str) -> str:
+        if source.name == before_copy.sha256:
+            delete_unless_paused(before_copy)
+        digest = copy(draft, source, relative)
+        if source.name == after_copy.sha256:
+            delete_unless_paused(after_copy)
+            late.append(upload(b"uploaded during the backup"))
+        return digest
+
+    async def snapshot_then_delete(*arguments):
+        snapshot = await take_snapshot(*arguments)
+        delete_unless_paused(announced)
+        return snapshot
+
+    monkeypatch.setattr(AtomicFolderWriter, "copy", copy_during_deletions)
+    monkeypatch.setattr(create, "take_snapshot", snapshot_then_delete)
+    client, policy = new_client(system.redis_url), played.house.policy
+    log = RedisLog(client, Names())
+    sources = BackupSources(log, system.folder / "archive", policy, evidence=store.folder)
+    await create_backup(sources, tmp_path / "new", datetime.now(UTC))
+    await client.aclose()
+    assert verify_backup(tmp_path / "new", policy).manifest.evidence == 2
+    backed_up = tmp_path / "new" / EVIDENCE
+    assert set(FolderStore(backed_up).usage_records()) == {announced, *late}
+    assert files_in(backed_up / "files") == files_in(store.folder / "files")
+
+
 def test_a_disk_with_too_little_room_is_named_before_anything_is_written(tmp_path: Path) -> None:
     free = shutil.disk_usage(tmp_path).free
     with (
@@ -300,13 +355,13 @@ def test_figures_that_do_not_follow_from_the_log_are_named(played: Played, copie
 
 PAUSED = """
 import os, sys, time
-from services.tools.backup.atomic_folder import Draft
-whole = Draft.finish
+from services.tools.backup.atomic_folder import AtomicFolderWriter
+whole = AtomicFolderWriter.finish
 def paused(self, manifest):
     print("writing", flush=True)
     while True:
         time.sleep(1)
-Draft.finish = paused
+AtomicFolderWriter.finish = paused
 sys.argv = sys.argv[1:]
 from thidua.cli.app import main
 main()
