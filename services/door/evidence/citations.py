@@ -27,9 +27,7 @@ class FileCitationIndex:
         """Note the files that a log entry cites."""
         if entry.is_recorded and _MAY_CITE.search(payload_of(entry.jws or b"")):
             event = recorded_event(entry)
-            for key in cited_files_by_owner(
-                event.data, event.source, event.onbehalfof, event.document
-            ):
+            for key in cited_files_by_owner(event.data, event.source, event.document):
                 self._subjects.setdefault(key, set()).add(event.subject)
 
     def is_cited(self, use: FileUsage) -> bool:

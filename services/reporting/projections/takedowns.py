@@ -88,9 +88,7 @@ def _record_file_citations(
     entry: ProjectedEntry, data: EventData | None, rows: BufferedRows
 ) -> None:
     if entry.outcome == "recorded" and data is not None:
-        for unit, sha256 in cited_files_by_owner(
-            data, entry.source, entry.onbehalfof, entry.document
-        ):
+        for unit, sha256 in cited_files_by_owner(data, entry.source, entry.document):
             rows.put(cited_files, sha256=sha256, unit=unit, subject=entry.subject)
 
 

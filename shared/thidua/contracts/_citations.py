@@ -1,4 +1,4 @@
-"""The stored files that an event cites, and the offices for which it cites them."""
+"""The stored files that an event cites, and the office that discloses them."""
 
 from __future__ import annotations
 
@@ -20,24 +20,22 @@ _FILE_FIELDS: Final = frozenset({"evidence", "document", "documents"})
 
 
 def cited_files_by_owner(
-    data: EventData, source: str, onbehalfof: str | None, document: str | None
+    data: EventData, source: str, document: str | None
 ) -> set[tuple[str, str]]:
     """
     Return a pair of office code and file hash for each upload that a recorded event discloses.
 
-    An event discloses the uploads of its signer and of the unit that it is about. Hashes are visible in the
-    log, so a member that cites another unit's hash in its own event must disclose nothing. Events of services,
-    such as the store's announcements, cite nothing.
+    An event discloses only its signer's uploads. Hashes are visible in the log, so a checker, an officer or a
+    recorder could otherwise open a unit's private file by citing it. Events of services, such as the store's
+    announcements, cite nothing.
     """
     if document is None and not _fields_with_files(type(data)):
         return set()
     if Role.SERVICE in data.ROLES:
         return set()
-    hashes = {
-        text for text in (document, *_file_values(data)) if text and FILE_HASH.fullmatch(text)
-    }
-    offices = (source.rpartition("/")[2], onbehalfof, getattr(data, "unit", None))
-    return {(office, sha256) for office in offices if office for sha256 in hashes}
+    office = source.rpartition("/")[2]
+    texts = (document, *_file_values(data))
+    return {(office, text) for text in texts if text and FILE_HASH.fullmatch(text)}
 
 
 def _file_values(value: object) -> Iterator[str]:
