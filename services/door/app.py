@@ -140,12 +140,13 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
             allow_headers=["content-type", "prefer", ACCESS_HEADER, CLIENT_TOKEN_HEADER],
         )
 
-    app.include_router(evidence_routes(door, settings))
+    drafts = DraftStore(client, names)
+    app.include_router(evidence_routes(door, drafts, settings))
     app.state.draining = draining
 
     install_error_handlers(app, door.metrics)
     app.include_router(publisher_routes(door, settings))
-    app.include_router(draft_routes(door, DraftStore(client, names), settings))
+    app.include_router(draft_routes(door, drafts, settings))
 
     # FastAPI's documented way to customise the OpenAPI document.
     app.openapi = partial(build_openapi, app)  # type: ignore[method-assign]

@@ -121,6 +121,15 @@ class DraftStore:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name})
         return draft
 
+    async def is_file_in_use(self, owner: str, sha256: str) -> bool:
+        """Return whether a draft that can be signed as it is refers to a file. A returned draft is edited first."""
+        return any(
+            sha256 in value
+            for draft in await self.list_pending(owner)
+            if draft.reason is None
+            for _, value in draft.fields or ()
+        )
+
     async def put(self, owner: str, name: str, submitted: HandedOver, by: str, at: str) -> Draft:
         """Save a new version of a draft, or raise :class:`NotAdmittedError`. *by* is the submitter's signing key."""
         await self._require_unsigned(owner, name)

@@ -18,6 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
 
     from services.door.door import Door
+    from services.door.drafts import DraftStore
     from services.door.evidence.announcer import EvidenceAnnouncer
     from services.door.evidence.store import FileUsage
 
@@ -25,7 +26,10 @@ if TYPE_CHECKING:
 class EvidenceAuthorizer:
     """The access checks for evidence requests. A failed check raises :class:`NotAdmittedError`."""
 
-    def __init__(self, door: Door, clock: WallClock, announcer: EvidenceAnnouncer) -> None:
+    def __init__(
+        self, door: Door, clock: WallClock, announcer: EvidenceAnnouncer, drafts: DraftStore
+    ) -> None:
+        self._drafts = drafts
         self._announcer = announcer
         self._door = door
         self._clock = clock
@@ -101,7 +105,7 @@ class EvidenceAuthorizer:
     async def authorize_deletion(
         self, header: str | None, sha256: str, uses: Sequence[FileUsage]
     ) -> list[FileUsage]:
-        """Return the requester's uploads of a file that no event cites; raise an error if there are none."""
+        """Return the requester's uploads of a file that no event or draft cites; raise an error if there are none."""
         statement, key = await verify_signed_request(
             self._door, self._clock, header, RequestStatement
         )
@@ -120,6 +124,8 @@ class EvidenceAuthorizer:
         uncited = [use for use in own if not self._announcer.cited.is_cited(use)]
         if not uncited or self._door.receipts.judge_version("units") < EvidenceDeleted.SINCE:
             raise NotAdmittedError(Code.EVIDENCE_KEPT)
+        if await self._drafts.is_file_in_use(key.owner, sha256):
+            raise NotAdmittedError(Code.EVIDENCE_IN_DRAFT)
         return uncited
 
     def _is_member(self, unit: str, subject: str) -> bool:

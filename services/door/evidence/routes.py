@@ -23,7 +23,7 @@ from services.door.evidence.scanning import create_scanner
 from services.door.evidence.signatures import SignatureReader
 from services.door.evidence.spool import Spool
 from services.door.evidence.storage_worker import StorageWorker
-from services.door.evidence.store import StoreFullError, upload_id
+from services.door.evidence.store import SPOOL_FOLDER, StoreFullError, upload_id
 from services.door.evidence.uploads import UploadHandler
 from services.door.responses import busy_error, error_response
 from thidua.clock import WallClock
@@ -32,6 +32,7 @@ from thidua.service.tasks import ended
 
 if TYPE_CHECKING:
     from services.door.door import Door
+    from services.door.drafts import DraftStore
     from services.door.evidence.settings import EvidenceSettings
     from services.door.evidence.store import FileUsage
 
@@ -73,13 +74,13 @@ class TusRoute(APIRoute):
         return handle_errors
 
 
-def evidence_routes(door: Door, settings: EvidenceSettings) -> APIRouter:
+def evidence_routes(door: Door, drafts: DraftStore, settings: EvidenceSettings) -> APIRouter:
     """Build the router for evidence files. It has no routes if no evidence folder is configured."""
     if settings.evidence_folder is None:
         return APIRouter()
     clock = WallClock()
     folder = settings.evidence_folder
-    spool = Spool(folder / "uploads", settings.accepted_file_types)
+    spool = Spool(folder / SPOOL_FOLDER, settings.accepted_file_types)
     worker = StorageWorker(
         spool, settings.open_store(folder), create_scanner(settings.evidence_scan)
     )
@@ -88,7 +89,7 @@ def evidence_routes(door: Door, settings: EvidenceSettings) -> APIRouter:
     door.metrics.watch_disk({"evidence": folder})
     door.metrics.watch_evidence(lambda: worker.fault is not None, lambda: len(spool.list_uploads()))
     uploads = UploadHandler(settings, worker, announcer)
-    authorizer = EvidenceAuthorizer(door, clock, announcer)
+    authorizer = EvidenceAuthorizer(door, clock, announcer, drafts)
     routes = APIRouter(lifespan=_background_tasks(worker, announcer, clock))
     routes.include_router(_upload_routes(uploads, authorizer, clock, settings))
     routes.include_router(_file_routes(worker, signatures, authorizer, settings))

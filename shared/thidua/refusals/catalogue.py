@@ -90,6 +90,7 @@ class Code(StrEnum):
     EVIDENCE_UNSCANNED = "EVIDENCE_UNSCANNED"
     EVIDENCE_STORE_FULL = "EVIDENCE_STORE_FULL"
     EVIDENCE_KEPT = "EVIDENCE_KEPT"
+    EVIDENCE_IN_DRAFT = "EVIDENCE_IN_DRAFT"
     EVIDENCE_TAKEN_DOWN = "EVIDENCE_TAKEN_DOWN"
 
     DRAFT_CHANGED = "DRAFT_CHANGED"
@@ -1201,6 +1202,21 @@ _ROWS: Final = (
             "This file cannot be deleted",
             "A recorded event cites the file, or the log does not use version 3 of the rules yet.",
             "Ask the authority to take the file down, or to activate version 3.",
+        ),
+    ),
+    _define_refusal(
+        Code.EVIDENCE_IN_DRAFT,
+        Stage.FILE,
+        409,
+        vi=(
+            "Tệp đang được dùng",
+            "Một bản soạn đang chờ ký còn dùng tệp này.",
+            "Sửa hoặc bỏ bản soạn đó rồi xóa lại tệp.",
+        ),
+        en=(
+            "This file is in use",
+            "A draft that awaits signature still uses the file.",
+            "Change or remove that draft, then delete the file again.",
         ),
     ),
     _define_refusal(

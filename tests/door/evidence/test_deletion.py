@@ -1,6 +1,8 @@
 """A file is private until it is cited; its owner can delete it until then, and the authority at any time."""
 
 import hashlib
+import json
+import uuid
 from types import SimpleNamespace
 
 import pytest
@@ -9,6 +11,8 @@ from services.door.evidence.store import FolderStore
 from services.tools.backup.checking import _evidence_recorded_as_stored
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import Sender
+from tests.door.stack import CYCLE
+from tests.door.test_drafts import FORM, holder
 from thidua.contracts import units as u
 from thidua.testing.waiting import until
 
@@ -47,6 +51,37 @@ async def test_only_its_owners_citation_discloses_a_file_and_ends_the_right_to_d
     await Sender(house, "SOA").cite(content)
     assert await statuses(house, sha256) == [200, 200, 200]
     assert (await Sender(house, "SOA").delete(sha256)).json()["code"] == "EVIDENCE_KEPT"
+
+
+async def test_an_officers_event_about_a_unit_does_not_disclose_that_units_upload(house):
+    private = await upload(house, pdf(5003, "private"), "SOB")
+    own = await upload(house, pdf(5004, "the chair's"), "SOA")
+    adjustment = {
+        "unit": "SOB",
+        "adjustment": "sang-kien",
+        "kind": "bonus",
+        "points": "1",
+        "reason": "Có sáng kiến",
+    }
+    data = {**adjustment, "evidence": [private, own]}
+    jws = house.sign("SOA", u.PointsAdjusted.TYPE, data, subject=CYCLE)
+    receipt = (await house.send("SOA", jws)).json()
+    assert receipt.get("outcome") == "recorded", receipt
+    assert await statuses(house, own) == [200, 200, 200]
+    assert await statuses(house, private) == [403, 200, 403]
+    assert (await Sender(house, "SOB").delete(private)).status_code == 204
+
+
+async def test_a_file_is_kept_while_its_offices_draft_awaits_signature_with_it(house):
+    sha256, name = await upload(house, pdf(5005, "draft"), "SOA", "SOB"), str(uuid.uuid4())
+    clerk = holder(house, house.publishers["SOA"])
+    draft = {**FORM, "fields": [["evidence", json.dumps({"sha256": sha256, "name": "a.pdf"})]]}
+    assert (await clerk.ask("PUT", name, draft)).status_code == 200
+    assert (await Sender(house, "SOA").delete(sha256)).json()["code"] == "EVIDENCE_IN_DRAFT"
+    assert (await Sender(house, "SOB").delete(sha256)).status_code == 204
+    returned = {**draft, "after": 1, "reason": "Nhầm tệp"}
+    assert (await clerk.ask("PUT", name, returned)).status_code == 200
+    assert (await Sender(house, "SOA").delete(sha256)).status_code == 204
 
 
 async def test_an_owner_deletes_only_its_own_copy_and_may_upload_it_again(house, folder):

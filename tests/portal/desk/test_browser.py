@@ -265,6 +265,14 @@ def test_a_unit_reports_with_two_files_and_scores_itself(
     mistake = tmp_path / "Nhầm.pdf"
     mistake.write_bytes(b"%PDF-1.7\n" + bytes(5000))
     page.locator("#o-evidence").set_input_files(mistake)
+    reference = page.locator(".files li", has_text="Nhầm.pdf").locator("input").input_value()
+    on_other_draft = "(text) => import('/ban-lam-viec/tep/drafts.js').then((m) => m.keepDraft('SLA/other.0', [['evidence', text]]))"
+    page.evaluate(on_other_draft, reference)
+    page.get_by_role("button", name="Bỏ Nhầm.pdf").click()
+    expect(page.locator(".files li.help")).to_contain_text("bản nháp khác còn dùng")
+    assert not desks.said(u.EvidenceDeleted)
+    page.evaluate(on_other_draft, "")
+    page.locator("#o-evidence").set_input_files(mistake)
     with page.expect_response(lambda r: r.request.method == "DELETE" and r.ok):
         page.get_by_role("button", name="Bỏ Nhầm.pdf").click()
     [tombstone] = desks.said(u.EvidenceDeleted)

@@ -1,5 +1,6 @@
 /** File fields: files are hashed locally, uploaded to the evidence store with the unit's key and referenced by hash. */
 
+import { draftOf, formsWithDraft } from "./drafts.js";
 import { askKey } from "./key_state.js";
 import { openStoredKey } from "./keys.js";
 import { deleteFile, storeFile } from "./uploading.js";
@@ -20,8 +21,13 @@ function sizeOf(bytes) {
 async function deleteRemoved(form, sha256) {
   // The same file may support another criterion.
   if ([...form.querySelectorAll(".files input[type=hidden]")].some(({ value }) => value.includes(sha256))) return "";
-  const { root, origin, source } = form.dataset;
+  const { root, origin, source, draft } = form.dataset;
   const kept = english ? "removed from the form, but not deleted from the store." : "đã bỏ khỏi biểu mẫu nhưng chưa xóa khỏi kho.";
+  // The door checks the drafts that await signature; only this browser knows its own.
+  const otherForms = formsWithDraft(source.split("/")[2]).filter((other) => other !== draft);
+  if (otherForms.some((other) => JSON.stringify(draftOf(other).fields).includes(sha256))) {
+    return `${kept} ${english ? "Another draft still uses it." : "Một bản nháp khác còn dùng tệp này."}`;
+  }
   const signer = await openStoredKey(root);
   if (signer === null || signer.source !== source) return `${kept} ${english ? "The key is locked." : "Khóa đang đóng."}`;
   try {
