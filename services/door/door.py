@@ -145,8 +145,8 @@ class Door:
                 )
             except NotAdmittedError as error:
                 results.append(error)
-        if client.visit is not None:
-            client.visit.record_verification(results)
+        if client.request_trace is not None:
+            client.request_trace.record_verification(results)
         return results
 
     def _check_client(
@@ -246,8 +246,8 @@ class Door:
         if new_events:
             events = [*new_events.values()]
             with (
-                client.visit.trace_admission(events)
-                if client.visit
+                client.request_trace.trace_admission(events)
+                if client.request_trace
                 else nullcontext(events) as traced
             ):
                 errors = await self.store_in_inboxes(traced)

@@ -25,12 +25,12 @@ class ClientCredentials(NamedTuple):
     """
     The client credentials of a request: a bearer token and the certificate subject passed on by the TLS proxy.
 
-    ``visit`` holds the request's spans if it is traced.
+    ``request_trace`` holds the request's spans if it is traced.
     """
 
     token: str | None = None
     subject: str | None = None
-    visit: RequestTrace | None = None
+    request_trace: RequestTrace | None = None
 
 
 @dataclass(slots=True)

@@ -108,12 +108,18 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
         `dry_run=true` returns the response that the event would get now and records nothing.
         """
         tracing = door.tracing
-        with nullcontext() if tracing is None else RequestTrace(tracing, traceparent) as visit:
+        with (
+            nullcontext()
+            if tracing is None
+            else RequestTrace(tracing, traceparent) as request_trace
+        ):
             body = await read_body(request, settings.max_body, settings.body_seconds)
-            if visit is not None:
-                visit.mark_body_received()
+            if request_trace is not None:
+                request_trace.mark_body_received()
             tokens, batch = read_tokens(body, settings.max_batch)
-            client = read_client(request, settings.client_subject_header)._replace(visit=visit)
+            client = read_client(request, settings.client_subject_header)._replace(
+                request_trace=request_trace
+            )
             wait = min(read_preferred_wait(prefer), settings.wait_most)
             if idempotency_key is not None and not batch:
                 check_idempotency_key(idempotency_key, tokens[0])
@@ -121,8 +127,8 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
                 wait = wait or min(DRY_RUN_SECONDS, settings.wait_most)
             submit = door.dry_run_events if dry_run else door.submit
             results = await submit(tokens, wait=wait, arrival=thidua_arrival, client=client)
-            if visit is not None:
-                visit.status = results[0][0] if not batch else 0
+            if request_trace is not None:
+                request_trace.status = results[0][0] if not batch else 0
         headers = {"preference-applied": f"wait={wait:g}"} if wait and prefer else {}
         if not batch:
             status, document = results[0]

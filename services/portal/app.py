@@ -44,7 +44,7 @@ def create_web(settings: ArchiveReaderSettings | None = None) -> FastAPI:
         try:
             yield
         finally:
-            app.state.moments.dispose()
+            app.state.read_models.dispose()
             engine.dispose()
             log.info("service_stopped")
 

@@ -110,16 +110,16 @@ def add_site(
         branding=branding,
         members_only=access.members_only,
     )
-    moments = ReadModelProvider(engine, archive)
-    app.state.moments = moments
+    read_models = ReadModelProvider(engine, archive)
+    app.state.read_models = read_models
     boxes = BallotArchiveCache(
         lambda: archive.position, lambda after, until: archive.tile_folder().entries(after, until)
     )
-    add_api(app, moments, archive, boxes, sandbox=sandbox)
+    add_api(app, read_models, archive, boxes, sandbox=sandbox)
     add_feed(app, EventSource(archive, engine))
-    add_pages(app, moments, archive, boxes, renderer)
+    add_pages(app, read_models, archive, boxes, renderer)
     app.state.ledger = LiveLedger(archive, engine=engine)
-    add_workspace_routes(app, moments, renderer, app.state.ledger)
+    add_workspace_routes(app, read_models, renderer, app.state.ledger)
     # Before the first entry is sealed there is nothing to serve yet.
     app.mount("/archive", ArchiveFiles(directory=archive.public, check_dir=False), name="archive")
 
@@ -133,7 +133,7 @@ def add_site(
         return renderer.render_error_page(request.url.path, document)
 
     add_error_handlers(app, render_error_page)
-    gate = PortalGate(moments, renderer, app.state.ledger)
+    gate = PortalGate(read_models, renderer, app.state.ledger)
     app.add_middleware(AccessControlMiddleware, access, gate.load_key_directory, gate.render_denial)
 
     @app.middleware("http")

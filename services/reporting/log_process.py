@@ -145,8 +145,8 @@ class LogConsumerProcess:
             stop(self.side.tracing)
             for part in self.parts:
                 await part.release_resources()
-            if hasattr(app.state, "moments"):
-                app.state.moments.dispose()
+            if hasattr(app.state, "read_models"):
+                app.state.read_models.dispose()
             self.engine.dispose()
             log.info("service_stopped", **self.component_positions())
 

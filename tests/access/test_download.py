@@ -36,10 +36,10 @@ def test_verify_downloads_with_a_read_token_until_it_is_revoked(tmp_path):
         ]
         command += ["--download", desk.url("/archive"), "--read-token-file", str(token)]
 
-        desk.says(u.ReadTokenIssued(digest=digest, name="Thanh tra Bộ", purpose="auditor"))
+        desk.publish_event(u.ReadTokenIssued(digest=digest, name="Thanh tra Bộ", purpose="auditor"))
         verified = CliRunner().invoke(app, command)
         assert "V06 ✓" in verified.output, verified.output
 
-        desk.says(u.ReadTokenRevoked(digest=digest))
+        desk.publish_event(u.ReadTokenRevoked(digest=digest))
         denied = CliRunner().invoke(app, command)
         assert (denied.exit_code, "read_token_file" in denied.output) == (9, True)

@@ -128,7 +128,7 @@ async def installation(tmp_path_factory):
                 "web": create_web(ArchiveReaderSettings(**stores, **access)),
             }
             yield Installation(stack, apps)
-        apps["web"].state.moments.live.dispose()
+        apps["web"].state.read_models.live.dispose()
 
 
 def routes_of(app):

@@ -42,7 +42,7 @@ class GrowingLog:
 
     def add(self, source, data, subject=None, **options):
         """Record, project and seal an event, and return its position."""
-        self.entries.says(source, data, subject, **options)
+        self.entries.publish_event(source, data, subject, **options)
         self.commit()
         return len(self.entries.raw)
 

@@ -18,7 +18,7 @@ from services.archive.store import (
     ForeignArchiveError,
     SealedLog,
 )
-from tests.reporting.archives import ORIGIN, Believing, archive_in, signer
+from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, signer
 from thidua.errors import LogCorruptError
 from thidua.log import Entry, Gate, Outline, read_entry
 from thidua.signing import Algorithm, SigningKey
@@ -217,7 +217,7 @@ def test_one_process_writes_and_the_next_takes_up_where_it_ended(
     tmp_path: Path, year: Entries
 ) -> None:
     first = sealed(tmp_path, year.raw[:30])
-    second = Archive(tmp_path, signer(), lambda: Believing(ORIGIN))
+    second = Archive(tmp_path, signer(), lambda: AcceptAllAuthenticity(ORIGIN))
     with pytest.raises(ArchiveLockedError):
         second.start()
     with pytest.raises(ArchiveLockedError):
@@ -264,7 +264,7 @@ def test_an_archive_of_another_key_or_log_is_not_gone_on_with(
         NoteSigner("sandbox/other/p0", signer().key),
     ):
         with pytest.raises(ForeignArchiveError):
-            Archive(tmp_path, other, lambda: Believing(ORIGIN)).start()
+            Archive(tmp_path, other, lambda: AcceptAllAuthenticity(ORIGIN)).start()
 
 
 @settings(max_examples=20, suppress_health_check=[HealthCheck.function_scoped_fixture])

@@ -16,7 +16,7 @@ from services.reporting import projector as following
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
-from tests.reporting.archives import ORIGIN, Believing, archive_in, signer
+from tests.reporting.archives import ORIGIN, AcceptAllAuthenticity, archive_in, signer
 from thidua.log.names import Names
 from thidua.log.redis_log import RedisLog
 from thidua.service.stream_reader import new_broker, new_client, wait_for_redis
@@ -118,5 +118,5 @@ def sealing_in(
     folder: Path, broker: Any, log: RedisLog, others: dict[str, Callable[[], int]]
 ) -> LogArchiver:
     """The archive's place in a process, over one folder."""
-    archive = Archive(folder, signer(), lambda: Believing(ORIGIN))
+    archive = Archive(folder, signer(), lambda: AcceptAllAuthenticity(ORIGIN))
     return LogArchiver(broker, log.names.log, archive, log, others)

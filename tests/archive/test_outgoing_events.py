@@ -92,9 +92,13 @@ def test_a_revoked_key_concerns_its_owner(log):
 
 def test_a_cluster_with_the_same_code_under_another_authority_is_kept_apart(log):
     province, since = "/authorities/UBND", {"valid_from": date(2019, 1, 1), "basis": "QĐ 2"}
-    log.entries.says(MINISTRY, u.AuthorityEstablished(authority="UBND", name_vi="Ủy ban"))
-    log.entries.says(province, u.ClusterFormed(cluster="BGPB", name_vi="Khối", **since), "UBND")
-    log.entries.says(province, u.MembershipStarted(cluster="BGPB", unit="LCA", **since), "UBND")
+    log.entries.publish_event(MINISTRY, u.AuthorityEstablished(authority="UBND", name_vi="Ủy ban"))
+    log.entries.publish_event(
+        province, u.ClusterFormed(cluster="BGPB", name_vi="Khối", **since), "UBND"
+    )
+    log.entries.publish_event(
+        province, u.MembershipStarted(cluster="BGPB", unit="LCA", **since), "UBND"
+    )
     log.add(province, u.CycleOpened(), "UBND/BGPB/2020")
     opened = log.source.page(wanted=FeedFilter(["cycle-opened"], ["UBND/BGPB"])).events
     assert [(event.authority, event.units) for event in opened] == [("UBND", ("LCA",))]
@@ -115,7 +119,7 @@ def test_a_correction_and_a_withdrawal_reach_the_unit_of_the_original(log):
 @pytest.mark.parametrize("step", ["seal", "project"])
 def test_an_event_waits_until_it_is_both_sealed_and_projected(log, step):
     cursor = log.source.page("latest").cursor
-    log.entries.says(unit("LCH"), adjustment())
+    log.entries.publish_event(unit("LCH"), adjustment())
     getattr(log, step)()
     assert (log.source.page(cursor).events, log.source.page(cursor).cursor) == ((), cursor)
     log.commit()

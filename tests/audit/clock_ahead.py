@@ -42,13 +42,13 @@ class ClockAhead:
         """Publish a routine event (a base salary) that is always recorded."""
         self._amount += 1
         data = {"amount": self._amount, "valid_from": "2026-01-01", "basis": "NĐ 1"}
-        return self.say(SALARY, data, arrival)
+        return self.publish(SALARY, data, arrival)
 
     def corrected(self, now: datetime, arrival: datetime) -> Reply:
         """Publish a clock correction stating that the true time is *now*."""
-        return self.say(CORRECTED, {"reason": "Pin máy chủ hỏng"}, arrival, now)
+        return self.publish(CORRECTED, {"reason": "Pin máy chủ hỏng"}, arrival, now)
 
-    def say(
+    def publish(
         self, kind: str, data: dict[str, Any], arrival: datetime, time: datetime | None = None
     ) -> Reply:
         """Sign an event, have it judged and return the reply."""

@@ -184,7 +184,7 @@ def member_twice(raw: bytes) -> bytes:
     return raw.replace(b"{", b'{"aud":"log.khac.vn/p0",', 1)
 
 
-def said_twice(entries: list[bytes]) -> list[bytes]:
+def duplicate_refusal_code(entries: list[bytes]) -> list[bytes]:
     """Give a refusal two ``code`` fields; a lenient JSON parser would use the second."""
     at = next(n for n, raw in enumerate(entries) if b'"refused":{"code":' in raw)
     twice = entries[at].replace(b'"refused":{', b'"refused":{"code":"CHAIN_EXPECTED",', 1)
@@ -296,7 +296,7 @@ MANIPULATIONS: Final[tuple[Manipulation, ...]] = (
     Manipulation("a payload changed", by_the_log(at_100(with_payload(renamed))), "V06"),
     Manipulation("a member twice", by_the_log(at_100(member_twice)), "V12"),
     Manipulation("a payload's member twice", by_the_log(at_100(with_payload(member_twice))), "V12"),
-    Manipulation("a refusal with two codes", by_the_log(said_twice), "V12"),
+    Manipulation("a refusal with two codes", by_the_log(duplicate_refusal_code), "V12"),
     Manipulation("a payload without end", by_the_log(at_100(with_payload(lambda _: DEEP))), "V12"),
     *(
         Manipulation(f"an entry that is {name}", by_the_log(at_100(lambda _, raw=raw: raw)), "V12")

@@ -98,7 +98,7 @@ class Persons:
                     "proof": "A" * 86,
                 }
             )
-            self.log.says(MINISTRY, registered)
+            self.log.publish_event(MINISTRY, registered)
         delegate = u.DelegateAppointed(
             unit="LCA",
             delegate="dai-dien-1",
@@ -106,16 +106,16 @@ class Persons:
             commitment=commitment("LCA"),
             valid_from=date(2020, 1, 15),
         )
-        self.log.says(unit("LCA"), delegate)
+        self.log.publish_event(unit("LCA"), delegate)
         self.delegate = len(self.log.raw)
         counter = b.BoardMember(member="m-1", unit="HGI", head=True, commitment=commitment("HGI"))
         board = b.CountingBoardElected(conference="tong-ket", members=(counter,))
-        self.log.says(unit("LCH"), board)
+        self.log.publish_event(unit("LCH"), board)
         self.counter = len(self.log.raw)
 
     def erase(self, code: str) -> int:
         """Append the erasure of a unit's commitment and return its position."""
-        self.log.says(unit(code), erased(code))
+        self.log.publish_event(unit(code), erased(code))
         return len(self.log.raw)
 
     def hold(self, *tokens: str) -> tuple[Findings, tuple[RowFound, ...]]:

@@ -62,7 +62,7 @@ def test_rows_open_the_commitments_of_a_delegate_and_of_a_counter(persons: Perso
 def test_a_row_opens_who_signed_a_pledge_or_stands_in_an_example(
     persons: Persons, named: EventData
 ) -> None:
-    persons.log.says("/units/LCA", named)
+    persons.log.publish_event("/units/LCA", named)
     found, rows = persons.hold(token(row(subject=CYCLE)))
     assert verdict(found).verdict is Verdict.HOLDS
     assert [one.position for one in rows] == [len(persons.log.raw)]
@@ -80,7 +80,7 @@ def test_another_units_erasure_of_the_same_commitment_erases_nothing(persons: Pe
     copied = u.PersonalDataErased(
         unit="HGI", commitment=row().commitment, ground="request", basis="Điều 14"
     )
-    persons.log.says("/units/HGI", copied)
+    persons.log.publish_event("/units/HGI", copied)
     _, [one] = persons.hold(token())
     assert one.erased is None
 
@@ -118,9 +118,9 @@ def test_a_revoked_key_discloses_nothing_and_a_rotated_one_goes_on(persons: Pers
             "proof": "A" * 86,
         }
     )
-    persons.log.says("/units/LCA", fresh)
+    persons.log.publish_event("/units/LCA", fresh)
     assert verdict(persons.hold(token())[0]).verdict is Verdict.HOLDS
-    persons.log.says(MINISTRY, u.KeyRevoked(kid="LCA/pd", reason="Lộ khóa"))
+    persons.log.publish_event(MINISTRY, u.KeyRevoked(kid="LCA/pd", reason="Lộ khóa"))
     assert verdict(persons.hold(token())[0]).verdict is Verdict.FAILS
 
 

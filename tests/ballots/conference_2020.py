@@ -233,25 +233,25 @@ def all_cast(story: Story[Cycle], at: str, name: str, votes: Mapping[str, Iterab
 
 def outcome(story: Story[Cycle], name: str) -> b.OutcomeDecided:
     """Return the outcome of the named ballot."""
-    matches = [item for item in told(story, b.OutcomeDecided) if item.ballot == name]
+    matches = [item for item in recorded_data(story, b.OutcomeDecided) if item.ballot == name]
     assert len(matches) == 1, matches
     return matches[0]
 
 
 def tally(story: Story[Cycle], name: str) -> b.TallyPublished:
     """Return the tally of the named ballot."""
-    (matches,) = (item for item in told(story, b.TallyPublished) if item.ballot == name)
+    (matches,) = (item for item in recorded_data(story, b.TallyPublished) if item.ballot == name)
     return matches
 
 
 def proposed(story: Story[Cycle], title: str = "co-bo") -> tuple[str, ...]:
     """Return the units proposed for a title, in proposal order."""
-    proposals = [item for item in told(story, b.ProposalRecorded) if item.title == title]
+    proposals = [item for item in recorded_data(story, b.ProposalRecorded) if item.title == title]
     assert [item.order for item in proposals] == list(range(1, len(proposals) + 1))
     return tuple(item.unit for item in proposals)
 
 
-def told(story: Story[Cycle], kind: type[Data]) -> list[Data]:
+def recorded_data(story: Story[Cycle], kind: type[Data]) -> list[Data]:
     """Return the data of all recorded events of one type."""
     return [event.data for event in story.events if isinstance(event.data, kind)]
 

@@ -59,7 +59,7 @@ class _Conference:
     player: ScenarioPlayer
     now: datetime = MORNING
 
-    def say(self, source: str, data: EventData) -> float:
+    def publish(self, source: str, data: EventData) -> float:
         """Publish an event one second after the previous one and return the door's response time in seconds."""
         self.now += timedelta(seconds=1)
         signer = self.player._publishers[source.rsplit("/", 1)[-1]]
@@ -82,23 +82,23 @@ def _time_votes(
         SimulatedTrustees(drafted, randbelow),
         Voters(drafted.ballot, drafted.uuid, randbelow),
     )
-    conference.say("LCH", drafted)
+    conference.publish("LCH", drafted)
     for message in trustees.key_generation_events():
-        conference.say(trustees.trustee_source_uri(message.owner), message)
+        conference.publish(trustees.trustee_source_uri(message.owner), message)
     conference.player.wait_until_caught_up()
     election = read_election(set_up(drafted.ballot)["election"])
     for seat in trustees.seats:
         passed = trustees.prove_test_decryption(
             drafted.ballot, election.uuid, election.fingerprint, seat.owner
         )
-        conference.say(seat.source, passed)
+        conference.publish(seat.source, passed)
     for unit in UNITS:
-        conference.say(unit, voters.register(unit))
+        conference.publish(unit, voters.register(unit))
     names = ("ballot", "conference", "about", "nominees", "for_year")
     opening = {name: getattr(drafted, name) for name in names}
     opening |= {"mode": "secret", "closes": conference.now + timedelta(hours=1)}
-    conference.say("LCH", b.BallotOpened.model_validate(opening))
+    conference.publish("LCH", b.BallotOpened.model_validate(opening))
     choices = [(0, 1, 0)] * len(NOMINEES)
     for _ in range(VOTES_EACH):
         for unit in UNITS:
-            yield conference.say(unit, voters.vote(unit, election, choices))
+            yield conference.publish(unit, voters.vote(unit, election, choices))

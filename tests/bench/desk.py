@@ -95,7 +95,7 @@ def _keys(on: Bench) -> Iterator[Publisher]:
                 public = key.verifying_key
                 data = {"kid": kid, "owner": first.source, "alg": public.alg.value}
                 data |= {"spki": public.spki, "proof": possession_proof(key, ORIGIN, kid)}
-                registration = on.cluster.say(
+                registration = on.cluster.sign_next_event(
                     authority, KEY_REGISTERED, authority, data, to_ms(arrival)
                 )
                 reply = door.send(registration.jws.decode(), arrival=arrival)
@@ -105,7 +105,7 @@ def _keys(on: Bench) -> Iterator[Publisher]:
 
 
 @dataclass
-class Told:
+class DeskTimings:
     """Milliseconds to each page's first byte and to each event's recording, and counts of unexpected responses."""
 
     pages: list[float] = field(default_factory=list)
@@ -126,7 +126,7 @@ class Person:
     turns: int = 0
 
     async def does_all(
-        self, web: httpx.AsyncClient, door: httpx.AsyncClient, timings: Told
+        self, web: httpx.AsyncClient, door: httpx.AsyncClient, timings: DeskTimings
     ) -> None:
         """Open the task list, then fill in, check, hand over and sign a form."""
         home = f"{ROOT}/{self.publisher.source.rpartition('/')[2]}"
@@ -157,7 +157,7 @@ class Person:
         _expect(await door.put(path, content=body, headers=headers))
 
     async def _sign(
-        self, door: httpx.AsyncClient, timings: Told, name: str, event: dict[str, Any]
+        self, door: httpx.AsyncClient, timings: DeskTimings, name: str, event: dict[str, Any]
     ) -> None:
         service = service_of(event["type"]) or ""
         answer = await door.get(f"/v1/keys/{self.publisher.kid}/head", params={"service": service})
@@ -178,7 +178,7 @@ class Person:
 
 
 async def _page(
-    web: httpx.AsyncClient, timings: Told, path: str, typed: dict[str, str] | None = None
+    web: httpx.AsyncClient, timings: DeskTimings, path: str, typed: dict[str, str] | None = None
 ) -> str:
     """Fetch a page, record the time to its first byte, and return its text."""
     began = time.perf_counter()
@@ -195,9 +195,9 @@ def _expect(answer: httpx.Response) -> httpx.Response:
     return answer
 
 
-async def _run_users(people: list[Person], crowd: Crowd, web: str, door: str) -> Told:
+async def _run_users(people: list[Person], crowd: Crowd, web: str, door: str) -> DeskTimings:
     """Run all users concurrently, with their starts staggered evenly over each interval."""
-    timings, began = Told(), time.monotonic()
+    timings, began = DeskTimings(), time.monotonic()
 
     async def works(number: int, person: Person) -> None:
         due = began + crowd.every * number / len(people)

@@ -106,7 +106,9 @@ class Cluster:
             self.moment += 1
             rx_ms = to_ms(datetime.fromisoformat(f"{year}{OCTOBER}")) + self.moment
             subject = f"BVHTTDL/BGPB/{year}"
-            yield self.say(self.founding.authority, CycleClosed.TYPE, subject, {}, rx_ms)
+            yield self.sign_next_event(
+                self.founding.authority, CycleClosed.TYPE, subject, {}, rx_ms
+            )
 
     def _year(
         self, scenario: Scenario, year: int, only: str | None, units: Sequence[str]
@@ -117,9 +119,13 @@ class Cluster:
         for kind, data in cycle(kinds):
             self.moment += 1
             for unit in units:
-                yield self.say(unit, kind, subject, {**data, "unit": unit}, begins + self.moment)
+                yield self.sign_next_event(
+                    unit, kind, subject, {**data, "unit": unit}, begins + self.moment
+                )
 
-    def say(self, code: str, kind: str, subject: str, data: dict[str, Any], rx_ms: int) -> Signed:
+    def sign_next_event(
+        self, code: str, kind: str, subject: str, data: dict[str, Any], rx_ms: int
+    ) -> Signed:
         """Sign a publisher's next event and advance its chain as if the event had been recorded."""
         publisher = self.publishers[code]
         jws = publisher.sign(kind, subject, data)
@@ -200,7 +206,9 @@ class _Prelude:
             data = json.loads(shifted(json.dumps(line.data, ensure_ascii=False), shift))
             subject = shifted(f"{line.subject} ", shift).strip()
             rx_ms = to_ms(datetime.fromisoformat(shifted(line.arrival_time.isoformat(), shift)))
-            await self._record([self.of.say(line.publisher, line.type, subject, data, rx_ms)])
+            await self._record(
+                [self.of.sign_next_event(line.publisher, line.type, subject, data, rx_ms)]
+            )
             if name == "unit-registered":
                 alg = Algorithm.EDDSA if len(self.of.publishers) % 2 else Algorithm.ES256
                 await self._record([self._key(str(data["unit"]), alg, rx_ms)])
@@ -216,7 +224,9 @@ class _Prelude:
             "proof": possession_proof(key, ORIGIN, kid),
         }
         authority = self.of.founding.authority
-        return self.of.say(authority, "thidua.units.key-registered.v1", authority, data, rx_ms)
+        return self.of.sign_next_event(
+            authority, "thidua.units.key-registered.v1", authority, data, rx_ms
+        )
 
     async def _record(self, events: Sequence[Signed]) -> None:
         await admit(self.log, iter(events))

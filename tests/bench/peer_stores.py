@@ -47,7 +47,7 @@ SELECT message_store.write_message(id, stream, type, data::jsonb, NULL, version)
 FROM unnest(%s::text[], %s::text[], %s::text[], %s::text[], %s::bigint[]) AS of (id, stream, type, data, version)"""
 
 
-class Said(NamedTuple):
+class VerifiedEvent(NamedTuple):
     """A verified event with its sequence number for its key and its read-model row."""
 
     kid: str
@@ -74,7 +74,7 @@ class Intake:
     ) -> None:
         self._keys, self._begins, self._versions = keys, begins, dict(versions)
 
-    def new(self, tokens: Sequence[bytes]) -> list[Said]:
+    def new(self, tokens: Sequence[bytes]) -> list[VerifiedEvent]:
         """Return the events that are not recorded yet; fail if one is out of sequence for its key."""
         read = [(token, parse_jws(token)) for token in tokens]
         # Verify all signatures before parsing, as the door does, to make good use of the CPU cache.
@@ -96,14 +96,14 @@ class Intake:
                 version,
                 envelope.time.isoformat(),
             )
-            events.append(Said(kid, version, envelope.type, jws.digest, token, row))
+            events.append(VerifiedEvent(kid, version, envelope.type, jws.digest, token, row))
         return events
 
 
 class Store(Protocol):
     """An event store with its read model."""
 
-    def put(self, events: Sequence[Said]) -> None:
+    def put(self, events: Sequence[VerifiedEvent]) -> None:
         """Record events and their rows atomically; fail if a key's sequence number already exists."""
 
     def versions(self) -> dict[str, int]:
@@ -155,7 +155,7 @@ class Eventsourcing:
         )
         self._recorder = self._factory.application_recorder()
 
-    def put(self, events: Sequence[Said]) -> None:
+    def put(self, events: Sequence[VerifiedEvent]) -> None:
         """Record events, using each one's sequence number as the unique version in its stream."""
         stored = [StoredEvent(event.kid, event.version, event.type, event.jws) for event in events]
         self._recorder.insert_events(stored, rows=[event.row for event in events])
@@ -203,7 +203,7 @@ class MessageDb:
         with psycopg.connect(url, dbname="message_store") as database:
             database.execute(_TABLE)
 
-    def put(self, events: Sequence[Said]) -> None:
+    def put(self, events: Sequence[VerifiedEvent]) -> None:
         """Record events, using each one's hash as its id and its predecessor as the expected stream version."""
         if not events:
             return

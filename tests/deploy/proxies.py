@@ -29,7 +29,7 @@ PORTS: Final = {"loopback": 8080, "tls": 8443, "tls, the door's": 8444}
 
 
 @dataclass
-class House:
+class StubServers:
     """The stub servers, and the events with which a test observes and controls them."""
 
     servers: dict[str, ThreadingHTTPServer] = field(default_factory=dict)
@@ -44,7 +44,7 @@ class House:
         self.servers[name].server_close()
 
 
-def _answering(house: House, name: str) -> type[BaseHTTPRequestHandler]:
+def _answering(house: StubServers, name: str) -> type[BaseHTTPRequestHandler]:
     class Answering(BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
 
@@ -86,9 +86,9 @@ def _answering(house: House, name: str) -> type[BaseHTTPRequestHandler]:
 
 
 @contextmanager
-def house() -> Iterator[House]:
+def house() -> Iterator[StubServers]:
     """Run a stub server for each process behind the site."""
-    stubs = House()
+    stubs = StubServers()
     for name in PROCESSES:
         server = ThreadingHTTPServer((LOOPBACK, 0), _answering(stubs, name))
         Thread(target=server.serve_forever, args=(0.02,), daemon=True).start()
@@ -100,7 +100,7 @@ def house() -> Iterator[House]:
 
 
 @contextmanager
-def forwarder(behind: House) -> Iterator[str]:
+def forwarder(behind: StubServers) -> Iterator[str]:
     """Run the sandbox's forwarder and yield its URL."""
     with serve_proxy(
         0, lambda process: f"http://{LOOPBACK}:{behind.servers[process].server_port}"
@@ -109,7 +109,7 @@ def forwarder(behind: House) -> Iterator[str]:
 
 
 @contextmanager
-def nginx(behind: House, folder: Path, servers: str, clients: bytes = b"") -> Iterator[str]:
+def nginx(behind: StubServers, folder: Path, servers: str, clients: bytes = b"") -> Iterator[str]:
     """
     Run Debian's nginx through ``deploy/proxy/start``, with local paths, ports and names, and yield its URL.
 

@@ -12,7 +12,7 @@ import pytest
 
 from services.routing import PROXY, ROUTES, nginx_map, process_for_path
 from services.tools.scenarios.forwarder import PortTakenError, serve_proxy
-from tests.deploy.proxies import PORTS, House, forwarder, house, nginx
+from tests.deploy.proxies import PORTS, StubServers, forwarder, house, nginx
 from thidua.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
@@ -44,7 +44,7 @@ INSIDE = ("/metrics", "/health/ready", "/asyncapi")
 
 class Site(NamedTuple):
     client: httpx.Client
-    behind: House
+    behind: StubServers
     kind: str
 
     def told(self, method: str, path: str, **more: Any) -> dict[str, Any]:

@@ -33,7 +33,7 @@ from tests.deploy.steps import Steps
 from tests.faults.cases import CASES
 from tests.faults.long_form import play_round
 from tests.faults.running import Run
-from tests.faults.tape import founded_at, record, system, with_access
+from tests.faults.tape import initialise_log, record, system, with_access
 from thidua.testing.servers import engine_answers
 
 if TYPE_CHECKING:
@@ -164,7 +164,7 @@ def _record_baseline(folder: Path, part: float) -> Tape:
     end = round(len(scenario.lines) * part)
     scenario = replace(scenario, lines=scenario.lines[:end], numbers=scenario.numbers[:end])
     seed = folder / "seed"
-    asyncio.run(founded_at(scenario, seed))
+    asyncio.run(initialise_log(scenario, seed))
     with system(scenario, seed, folder / "calm") as box:
         return record(box, seed)
 

@@ -45,7 +45,7 @@ class OtherAnswerError(AssertionError):
 
 
 @dataclass(frozen=True, slots=True)
-class Said:
+class TapeEvent:
     """A signed event with its arrival time and outcome."""
 
     jws: str
@@ -64,7 +64,7 @@ class Tape:
 
     scenario: Scenario
     seed: Path
-    said: Sequence[Said]
+    said: Sequence[TapeEvent]
     entries: Sequence[Entry]
     unfit: Sequence[str]
 
@@ -78,12 +78,12 @@ class RecordingDoor(DoorClient):
 
     def __init__(self, url: str) -> None:
         super().__init__(url)
-        self.said: list[Said] = []
+        self.said: list[TapeEvent] = []
 
     def send(self, jws: str, *, wait: int = 10, arrival: datetime | None = None) -> Reply:
         reply = super().send(jws, wait=wait, arrival=arrival)
         if reply.in_log:
-            self.said.append(Said(jws, arrival or datetime.now(UTC), outcome(reply)))
+            self.said.append(TapeEvent(jws, arrival or datetime.now(UTC), outcome(reply)))
         return reply
 
 
@@ -103,7 +103,7 @@ def outcome(reply: Reply) -> str:
     return str(reply.document.get("code") or reply.outcome)
 
 
-def hold_to(number: int, event: Said, reply: Reply) -> None:
+def hold_to(number: int, event: TapeEvent, reply: Reply) -> None:
     """Raise ``OtherAnswerError`` if an event's response differs from the one in the fault-free year."""
     if outcome(reply) != event.outcome or not reply.in_log:
         raise OtherAnswerError(number, event.outcome, reply)
@@ -147,7 +147,7 @@ def with_access(scenario: Scenario) -> Scenario:
     return replace(scenario, lines=tuple(lines), numbers=tuple(numbers))
 
 
-async def founded_at(scenario: Scenario, folder: Path) -> None:
+async def initialise_log(scenario: Scenario, folder: Path) -> None:
     """Initialise a log for *scenario* in *folder*, then stop its server."""
     founding = plan_sandbox_log(scenario, folder)
     valkey = RedisServer(folder / "valkey")
@@ -170,7 +170,7 @@ def record(box: Sandbox, seed: Path) -> Tape:
     return Tape(box.scenario, seed, tuple(door.said), tuple(box.entries()), tuple(unfit))
 
 
-def play(box: Sandbox, said: Sequence[Said], on_step: Callable[[int], None]) -> None:
+def play(box: Sandbox, said: Sequence[TapeEvent], on_step: Callable[[int], None]) -> None:
     """Send the tape as its publishers would, resending each event until the response is final."""
     doors = [box.system.url(name) for name in box.system.ports if name.partition("@")[0] == "door"]
     door = TurningDoor(doors)

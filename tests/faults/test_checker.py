@@ -37,7 +37,7 @@ def receipts(entries: list[Entry]) -> Ledger:
 
 def test_a_projector_that_is_broken_on_purpose_is_found(monkeypatch: pytest.MonkeyPatch) -> None:
     told = Entries()
-    told.says(MINISTRY, AuthorityEstablished(authority="BVHTTDL", name_vi="Bộ"))
+    told.publish_event(MINISTRY, AuthorityEstablished(authority="BVHTTDL", name_vi="Bộ"))
     entries = [read_entry(position, raw) for position, raw in told.raw]
     right = read_models(entries, bound_to_log=True)
     assert not_served(right, right) == []

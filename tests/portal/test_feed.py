@@ -127,7 +127,7 @@ async def test_a_long_poll_outlasts_other_events_and_a_lagging_projector(app, ge
     poll = asyncio.create_task(get(after="latest", unit="HGI", wait=25))
     await waiting(app, 1)
     log.adjust(code="LCA")
-    log.entries.says(unit("LCH"), adjustment(code="HGI"))
+    log.entries.publish_event(unit("LCH"), adjustment(code="HGI"))
     log.seal()
     assert positions(await get(after=len(log.entries.raw) - 1)) == []
     log.project()

@@ -41,7 +41,7 @@ from tests.shared.browser.script import Script
 from tests.shared.custody.desks import PASSPHRASE, voter
 from tests.shared.custody.story import GROUP, closed
 from tests.shared.voting.making import chance
-from tests.tools.backup.houses import at_rest, house_of
+from tests.tools.backup.houses import at_rest, create_installation
 from thidua import browser
 from thidua.cli.app import app as commands
 from thidua.custody.recount import recount
@@ -93,14 +93,14 @@ def system(folder: Path, target: Path) -> None:
         outbox(box, folder / "outbox", moment + timedelta(hours=1))
         draft = stored_draft(box)
         published(box)
-        home = house_of(box, folder / "home")
+        home = create_installation(box, folder / "home")
         done = home.backup(folder / "backup" / "backup", "--keys", str(folder / "backup" / "keys"))
         if done.exit_code:
             raise SystemExit(done.output)
         served = {
             "draft": draft,
-            "outcome": told(box, f"/v1/outcome?cycle={CYCLE}"),
-            "fingerprints": told(box, "/v1/fingerprints")["fingerprints"],
+            "outcome": get_json(box, f"/v1/outcome?cycle={CYCLE}"),
+            "fingerprints": get_json(box, "/v1/fingerprints")["fingerprints"],
         }
     kept = shutil.ignore_patterns("*.log", "*.lock", "policy.txt")
     shutil.copytree(there, folder / "data", ignore=kept, dirs_exist_ok=True)
@@ -121,7 +121,7 @@ def published(box: Sandbox) -> None:
         time.sleep(0.2)
 
 
-def told(box: Sandbox, path: str) -> Any:
+def get_json(box: Sandbox, path: str) -> Any:
     """Return a JSON response of the reporting API."""
     return httpx.get(f"{box.system.url('reporting')}{path}", timeout=60).raise_for_status().json()
 

@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 ORIGIN = "sandbox/test/p0"
 
 
-class Believing(Authenticity):
+class AcceptAllAuthenticity(Authenticity):
     """An authenticity checker that accepts every entry, because test entries have dummy signatures."""
 
     def take(self, entry: Entry, *, signatures: bool = True) -> None:
@@ -34,6 +34,6 @@ def signer() -> NoteSigner:
 
 def archive_in(folder: Path) -> Archive:
     """Return a started archive that is the writer of *folder*."""
-    archive = Archive(folder, signer(), lambda: Believing(ORIGIN))
+    archive = Archive(folder, signer(), lambda: AcceptAllAuthenticity(ORIGIN))
     archive.start()
     return archive

@@ -46,7 +46,7 @@ class Entries:
     _chains: dict[tuple[str, str], tuple[int, str]] = field(default_factory=dict)
     _event_count: int = 0
 
-    def says(
+    def publish_event(
         self,
         source: str,
         data: EventData,

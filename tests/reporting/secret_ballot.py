@@ -38,5 +38,5 @@ def entries(held: Held) -> Entries:
     log = Entries()
     for event in held.story.events:
         local = (event.rx + timedelta(hours=7)).strftime("%Y-%m-%d %H:%M")
-        log.says(event.source, event.data, event.subject, local)
+        log.publish_event(event.source, event.data, event.subject, local)
     return log

@@ -73,8 +73,10 @@ def test_an_entry_that_cannot_be_projected_is_left_out_as_it_is_where_it_is_serv
     log = Entries()
     founding(log)
     log.broken()
-    log.says(unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=(u.Aim(title="co-bo"),)))
-    log.says("/authorities/BVHTTDL", u.CycleOpened())
+    log.publish_event(
+        unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=(u.Aim(title="co-bo"),))
+    )
+    log.publish_event("/authorities/BVHTTDL", u.CycleOpened())
     project = ProjectionPlan.project
 
     def fail(plan: ProjectionPlan, entry: ProjectedEntry, rows: BufferedRows) -> None:

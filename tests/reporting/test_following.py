@@ -192,7 +192,7 @@ def test_an_entry_that_cannot_be_projected_is_parked_and_the_others_go_on(engine
     log = Entries()
     founding(log)
     log.broken()
-    log.says("/authorities/BVHTTDL", u.CycleOpened())
+    log.publish_event("/authorities/BVHTTDL", u.CycleOpened())
     projector = followed(engine, log.raw)
     assert projector.position == len(log.raw)
     with read_snapshot(engine) as read:
@@ -208,8 +208,10 @@ def test_a_parked_entry_leaves_no_half_written_rows(
 ) -> None:
     log = Entries()
     founding(log)
-    log.says("/authorities/BVHTTDL", u.CycleOpened())
-    log.says(unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=(u.Aim(title="co-bo"),)))
+    log.publish_event("/authorities/BVHTTDL", u.CycleOpened())
+    log.publish_event(
+        unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=(u.Aim(title="co-bo"),))
+    )
     projector = Projector(engine)
     projector.start()
     project = projector.plan.project
@@ -252,7 +254,9 @@ def test_another_interleaving_of_two_cycles_differs_only_in_what_is_bound_to_the
         founding(log)
         for cycle in order:
             log.at = f"{cycle[-4:]}-03-01 08:00"
-            log.says(f"/units/{'LCA' if cycle == CYCLE else 'HGI'}", u.CycleOpened(), cycle)
+            log.publish_event(
+                f"/units/{'LCA' if cycle == CYCLE else 'HGI'}", u.CycleOpened(), cycle
+            )
         engine = new_engine()
         followed(engine, log.raw)
         engines.append(engine)
@@ -291,7 +295,7 @@ def test_a_time_with_another_offset_is_shown_as_the_log_writes_times(engine: Eng
     assert in_vietnam(local("2020-03-12 08:00")) == "2020-03-12T08:00:00+07:00"
     log = Entries(written=in_vietnam)
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-03-12 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-03-12 08:00")
     followed(engine, log.raw)
     with read_snapshot(engine) as read:
         assert timeline_entries(read, most=1)[0].time == "2020-03-12T01:00:00.000Z"

@@ -116,7 +116,7 @@ def test_a_unit_shows_names_validity_and_memberships(read: ReadSnapshot) -> None
 def test_a_merged_unit_ends_and_its_heir_keeps_its_history(engine: Engine) -> None:
     log = Entries()
     founding(log)
-    log.says(
+    log.publish_event(
         MINISTRY,
         u.UnitRegistered(
             unit="TQU",
@@ -130,9 +130,11 @@ def test_a_merged_unit_ends_and_its_heir_keeps_its_history(engine: Engine) -> No
         at="2025-06-30 08:00",
     )
     on = date(2025, 7, 1)
-    log.says(MINISTRY, u.UnitMerged(units=("HGI",), into="TQU", on=on, basis="NQ 202/2025/QH15"))
+    log.publish_event(
+        MINISTRY, u.UnitMerged(units=("HGI",), into="TQU", on=on, basis="NQ 202/2025/QH15")
+    )
     ended = {"last_day": date(2025, 6, 30), "basis": "NQ 202/2025/QH15"}
-    log.says(MINISTRY, u.MembershipEnded(cluster="BGPB", unit="HGI", **ended))
+    log.publish_event(MINISTRY, u.MembershipEnded(cluster="BGPB", unit="HGI", **ended))
     with read_snapshot(follow(engine, log)) as read:
         old, heir = find_unit(read, "HGI"), find_unit(read, "TQU")
         assert old is not None
@@ -149,7 +151,7 @@ def test_a_unit_is_called_what_it_was_called_on_the_day(engine: Engine) -> None:
     founding(log)
     named = {"name_vi": "Sở Văn hóa Lào Cai", "short_vi": "Sở VH Lào Cai"}
     renamed = u.UnitRenamed(unit="LCA", valid_from=date(2021, 1, 1), basis="QĐ 2", **named)
-    log.says(MINISTRY, renamed)
+    log.publish_event(MINISTRY, renamed)
     with read_snapshot(follow(engine, log)) as read:
         called = get_name_lookup(read)
         assert called.short_name("LCA", date(2020, 12, 31)) == "Sở VHTTDL Lào Cai"
@@ -187,9 +189,11 @@ def test_the_board_tells_done_late_open_and_missed(read: ReadSnapshot) -> None:
 def test_the_board_says_what_comes_next_until_when(engine: Engine) -> None:
     log = Entries()
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     aims = (u.Aim(title=FLAG),)
-    log.says(unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=aims), at="2020-03-01 08:00")
+    log.publish_event(
+        unit("LCA"), u.ParticipationRegistered(unit="LCA", aims=aims), at="2020-03-01 08:00"
+    )
     with read_snapshot(follow(engine, log)) as read:
         first = read_progress_board(read, CYCLE).next[0]
         assert (first.step, first.until, first.overdue) == ("registration", "2020-03-24", False)
@@ -220,7 +224,7 @@ def test_a_dossier_is_overdue_only_for_a_unit_that_was_proposed(engine: Engine) 
             if one.step == "dossier"
         ] == [False]
     proposal = {"order": 1, "ballot": "p", "votes": 7, "against_ranking": False}
-    log.says("/services/ballots", b.ProposalRecorded(title=FLAG, unit="LCA", **proposal))
+    log.publish_event("/services/ballots", b.ProposalRecorded(title=FLAG, unit="LCA", **proposal))
     with read_snapshot(follow(engine, log)) as read:
         found = dossiers(read)
         assert found.pop("LCA") == "missed"
@@ -234,9 +238,11 @@ def test_a_dossier_is_overdue_only_for_a_unit_that_was_proposed(engine: Engine) 
 def test_a_withdrawn_report_is_open_again(engine: Engine) -> None:
     log = Entries()
     founding(log)
-    log.says(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly"), at="2020-10-01 08:00")
+    log.publish_event(
+        unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly"), at="2020-10-01 08:00"
+    )
     withdrawn = u.ReportWithdrawn(unit="LCA", kind="yearly", reason="Nhầm tệp")
-    log.says(unit("LCA"), withdrawn)
+    log.publish_event(unit("LCA"), withdrawn)
     with read_snapshot(follow(engine, log)) as read:
         row = next(row for row in read_progress_board(read, CYCLE).rows if row.unit == "LCA")
         assert next(cell for cell in row.cells if cell.step == "report").state == "open"
@@ -247,10 +253,12 @@ def test_a_withdrawal_shows_the_report_again_that_had_been_replaced(engine: Engi
     log = Entries(judge=2)
     founding(log)
     first = u.ReportSubmitted(unit="LCA", kind="yearly", figures={"khach": Decimal(12)})
-    log.says(unit("LCA"), first, at="2020-10-26 08:00")
-    log.says(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly"), at="2020-11-02 08:00")
+    log.publish_event(unit("LCA"), first, at="2020-10-26 08:00")
+    log.publish_event(
+        unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly"), at="2020-11-02 08:00"
+    )
     withdrawn = u.ReportWithdrawn(unit="LCA", kind="yearly", reason="Gửi nhầm lần hai")
-    log.says(unit("LCA"), withdrawn, at="2020-11-02 09:00")
+    log.publish_event(unit("LCA"), withdrawn, at="2020-11-02 09:00")
     with read_snapshot(follow(engine, log)) as read:
         (report,) = list_reports(read, CYCLE, "LCA")
         assert (report["state"], report["figures"]) == ("submitted", {"khach": "12.0"})
@@ -290,16 +298,16 @@ def test_a_file_shows_whether_the_store_holds_it_and_where_else_it_is_used(engin
         for sha256 in (first, third)
     }
     report = EvidenceV2(sha256=first, bytes=10, name="Báo cáo.pdf", criterion="I.1")
-    log.says(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly", evidence=(report,)))
+    log.publish_event(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly", evidence=(report,)))
     mark = u.Mark(criterion="I.2", points=Decimal(5), evidence=(first, second))
-    log.says(unit("LCA"), u.ScoreSheetSubmitted(unit="LCA", rulebook=1, marks=(mark,)))
-    log.says(unit("HGI"), u.ReportSubmitted(unit="HGI", kind="yearly", evidence=(report,)))
+    log.publish_event(unit("LCA"), u.ScoreSheetSubmitted(unit="LCA", rulebook=1, marks=(mark,)))
+    log.publish_event(unit("HGI"), u.ReportSubmitted(unit="HGI", kind="yearly", evidence=(report,)))
     store = "/services/door"
-    log.says(store, u.EvidenceStored(unit="LCA", evidence=of_store[first]))
-    log.says(store, u.EvidenceStored(unit="LCA", evidence=of_store[third]))
-    log.says(store, u.EvidenceStored(unit="SLA", evidence=of_store[first]))
-    log.says(store, u.EvidenceStored(unit="HGI", evidence=of_store[first]))
-    log.says(store, u.EvidenceStored(unit="LCA", evidence=of_store[first]), NEXT)
+    log.publish_event(store, u.EvidenceStored(unit="LCA", evidence=of_store[first]))
+    log.publish_event(store, u.EvidenceStored(unit="LCA", evidence=of_store[third]))
+    log.publish_event(store, u.EvidenceStored(unit="SLA", evidence=of_store[first]))
+    log.publish_event(store, u.EvidenceStored(unit="HGI", evidence=of_store[first]))
+    log.publish_event(store, u.EvidenceStored(unit="LCA", evidence=of_store[first]), NEXT)
 
     with read_snapshot(follow(engine, log)) as read:
         files = {one.sha256: one for one in list_evidence_files(read, CYCLE, "LCA")}
@@ -331,8 +339,8 @@ def test_a_corrected_ranking_is_a_new_version_and_the_approved_one_stays_readabl
 ) -> None:
     log = Entries()
     founding(log)
-    log.says("/services/units", ranked(1), at="2020-11-13 08:00")
-    log.says(CHAIR, b.RankingApproved(ranking=1))
+    log.publish_event("/services/units", ranked(1), at="2020-11-13 08:00")
+    log.publish_event(CHAIR, b.RankingApproved(ranking=1))
     corrected = u.ScoreCorrected(
         unit="LCA",
         criterion="I.1",
@@ -340,8 +348,8 @@ def test_a_corrected_ranking_is_a_new_version_and_the_approved_one_stays_readabl
         reason="Sai số liệu",
         reference="BB 01",
     )
-    log.says(CHAIR, corrected)
-    log.says("/services/units", ranked(2))
+    log.publish_event(CHAIR, corrected)
+    log.publish_event("/services/units", ranked(2))
     with read_snapshot(follow(engine, log)) as read:
         old, new = find_ranking(read, CYCLE, 1), find_ranking(read, CYCLE)
         assert old is not None
@@ -365,10 +373,14 @@ def test_who_has_not_signed_is_open_and_who_declined_says_why(engine: Engine) ->
     log = Entries()
     founding(log)
     targets = (p.Target(target="x", name_vi="X", measure="%", value=Decimal(1), sense="at-most"),)
-    drafted = log.says(CHAIR, p.PledgeDrafted(version=1, theme="T", text="N", targets=targets))
+    drafted = log.publish_event(
+        CHAIR, p.PledgeDrafted(version=1, theme="T", text="N", targets=targets)
+    )
     opened = p.PledgeOpened(version=1, draft=drafted, chair="LCH", members=UNITS)
-    log.says("/services/pledges", opened)
-    log.says(unit("SLA"), p.PledgeDeclined(unit="SLA", version=1, reason="Chưa thống nhất"))
+    log.publish_event("/services/pledges", opened)
+    log.publish_event(
+        unit("SLA"), p.PledgeDeclined(unit="SLA", version=1, reason="Chưa thống nhất")
+    )
     with read_snapshot(follow(engine, log)) as read:
         found = find_pledge(read, CYCLE)
         assert found is not None
@@ -394,7 +406,7 @@ def test_a_ballot_shows_what_came_back_and_the_threshold(read: ReadSnapshot) -> 
 def test_nobody_sees_how_others_voted_while_a_ballot_is_open(engine: Engine) -> None:
     log = Entries()
     founding(log)
-    log.says(
+    log.publish_event(
         CHAIR,
         b.BallotOpened(
             ballot="phieu",
@@ -406,7 +418,7 @@ def test_nobody_sees_how_others_voted_while_a_ballot_is_open(engine: Engine) -> 
         ),
         at="2020-11-21 08:00",
     )
-    log.says(unit("LCA"), b.VoteCast(ballot="phieu", marks={"LCA": "yes"}))
+    log.publish_event(unit("LCA"), b.VoteCast(ballot="phieu", marks={"LCA": "yes"}))
     with read_snapshot(follow(engine, log)) as read:
         found = ballot_details(read, CYCLE, "phieu")
         assert found is not None
@@ -451,11 +463,13 @@ def test_a_refused_and_elected_anew_deputy_keeps_the_whole_history(engine: Engin
     log = Entries()
     founding(log)
     elected = {"for_year": 2021, "ballot": "phieu-4", "votes": 7}
-    log.says("/services/ballots", b.DeputyElected(unit="HGI", **elected), at="2020-11-21 08:00")
+    log.publish_event(
+        "/services/ballots", b.DeputyElected(unit="HGI", **elected), at="2020-11-21 08:00"
+    )
     refused = {"reason": "Không đủ điều kiện", "decided_on": date(2021, 3, 26)}
     refusal = b.RecognitionRefused(office="deputy", unit="HGI", **refused)
-    log.says(MINISTRY, refusal, NEXT, at="2021-03-26 08:00")
-    log.says("/services/ballots", b.DeputyElected(unit="SLA", **elected), NEXT)
+    log.publish_event(MINISTRY, refusal, NEXT, at="2021-03-26 08:00")
+    log.publish_event("/services/ballots", b.DeputyElected(unit="SLA", **elected), NEXT)
     with read_snapshot(follow(engine, log)) as read:
         found = read_officers(read, NEXT)
         assert [(s.unit, s.status) for s in found.history] == [
@@ -477,11 +491,13 @@ def test_targets_and_results_count_millions(engine: Engine) -> None:
         value=Decimal(5_000_000),
         sense="at-least",
     )
-    log.says(CHAIR, p.PledgeDraftedV2(version=1, theme="2020", text="Giao ước", targets=(target,)))
+    log.publish_event(
+        CHAIR, p.PledgeDraftedV2(version=1, theme="2020", text="Giao ước", targets=(target,))
+    )
     reported = p.TargetResultReportedV2(
         unit="LCA", target="luot-khach", value=Decimal(5_234_567), as_of=date(2020, 10, 31)
     )
-    log.says(unit("LCA"), reported, at="2020-11-02 08:00")
+    log.publish_event(unit("LCA"), reported, at="2020-11-02 08:00")
     with read_snapshot(follow(engine, log)) as read:
         found = find_pledge(read, CYCLE)
         assert found is not None
@@ -496,16 +512,24 @@ def test_a_proposal_is_no_award_until_it_is_decided(engine: Engine) -> None:
     founding(log)
     for order, code in enumerate(("LCA", "LCH", "LSN", "SLA"), start=1):
         proposal = {"order": order, "ballot": "p", "votes": 7, "against_ranking": False}
-        log.says("/services/ballots", b.ProposalRecorded(title=FLAG, unit=code, **proposal))
+        log.publish_event(
+            "/services/ballots", b.ProposalRecorded(title=FLAG, unit=code, **proposal)
+        )
     decided = {"decision": "QĐ 400", "decided_on": date(2021, 2, 5)}
-    log.says(MINISTRY, b.AwardDecided(unit="LCA", award=FLAG, reward=11_920_000, **decided))
-    log.says(MINISTRY, b.AwardDecided(unit="LCH", award=FLAG, reward=11_920_000, **decided))
-    log.says(MINISTRY, b.AwardRefused(unit="LSN", title=FLAG, reason="Vượt chỉ tiêu"))
-    log.says(MINISTRY, b.AwardDecided(unit="LSN", award=PRAISE, reward=2_980_000, **decided))
+    log.publish_event(
+        MINISTRY, b.AwardDecided(unit="LCA", award=FLAG, reward=11_920_000, **decided)
+    )
+    log.publish_event(
+        MINISTRY, b.AwardDecided(unit="LCH", award=FLAG, reward=11_920_000, **decided)
+    )
+    log.publish_event(MINISTRY, b.AwardRefused(unit="LSN", title=FLAG, reason="Vượt chỉ tiêu"))
+    log.publish_event(
+        MINISTRY, b.AwardDecided(unit="LSN", award=PRAISE, reward=2_980_000, **decided)
+    )
     later = {"decision": "QĐ 9", "decided_on": date(2022, 5, 5), "reason": "Phát hiện sai phạm"}
-    log.says(MINISTRY, b.AwardRevoked(unit="LCA", award=FLAG, **later))
+    log.publish_event(MINISTRY, b.AwardRevoked(unit="LCA", award=FLAG, **later))
     downgraded = b.AwardDowngraded(unit="LCH", award=FLAG, to=PRAISE, reward=2_980_000, **later)
-    log.says(MINISTRY, downgraded)
+    log.publish_event(MINISTRY, downgraded)
     with read_snapshot(follow(engine, log)) as read:
         found = read_awards(read, CYCLE)
         assert {(one.unit, one.award): one.state for one in found.rows} == {
@@ -539,7 +563,9 @@ def test_a_dossier_shows_its_limits_in_working_days_on_both_sides(read: ReadSnap
 def test_a_weekend_day_that_is_worked_instead_counts_for_a_dossiers_limits(engine: Engine) -> None:
     log = year_2020()
     holidays, saturday = (date(2021, 1, 1),), date(2021, 1, 9)
-    log.says(MINISTRY, u.CalendarPublishedV2(year=2021, holidays=holidays, worked=(saturday,)))
+    log.publish_event(
+        MINISTRY, u.CalendarPublishedV2(year=2021, holidays=holidays, worked=(saturday,))
+    )
 
     def appraised_until(read: ReadSnapshot) -> str:
         dossier = next(one for one in list_dossiers(read, CYCLE) if one.unit == "LSN")
@@ -551,7 +577,7 @@ def test_a_weekend_day_that_is_worked_instead_counts_for_a_dossiers_limits(engin
         assert "ngày làm bù: 09/01/2021" in told.vi
         assert "worked instead: 2021-01-09" in told.en
 
-    log.says(MINISTRY, u.CalendarPublished(year=2021, holidays=holidays))
+    log.publish_event(MINISTRY, u.CalendarPublished(year=2021, holidays=holidays))
     with read_snapshot(follow(engine, log)) as read:
         assert appraised_until(read) == "2021-01-21"
 
@@ -563,7 +589,7 @@ def test_nobody_is_late_by_a_limit_in_a_year_without_published_holidays(engine: 
     sent = b.DossierReceived(
         unit="HGI", postmark=date(2021, 12, 29), received_on=date(2021, 12, 29)
     )
-    log.says(MINISTRY, sent, at="2021-12-29 09:00")
+    log.publish_event(MINISTRY, sent, at="2021-12-29 09:00")
 
     def returned_until(read: ReadSnapshot) -> tuple[str, bool, int | None]:
         (dossier,) = list_dossiers(read, CYCLE, local("2022-03-01 08:00"))
@@ -573,7 +599,7 @@ def test_nobody_is_late_by_a_limit_in_a_year_without_published_holidays(engine: 
     with read_snapshot(follow(engine, log)) as read:
         until, late, calendar = returned_until(read)
         assert (late, calendar) == (False, 2022)
-    log.says(MINISTRY, u.CalendarPublished(year=2022, holidays=(date(2022, 1, 3),)))
+    log.publish_event(MINISTRY, u.CalendarPublished(year=2022, holidays=(date(2022, 1, 3),)))
     with read_snapshot(follow(engine, log)) as read:
         later, late, calendar = returned_until(read)
         assert later > until
@@ -586,7 +612,7 @@ def test_a_dossier_in_the_post_in_time_is_on_time_however_late_it_arrives(engine
     spring(log)
     for code, sent in (("HGI", date(2020, 12, 4)), ("CBG", date(2020, 12, 5))):
         received = b.DossierReceived(unit=code, postmark=sent, received_on=date(2020, 12, 11))
-        log.says(MINISTRY, received, at="2020-12-11 09:00")
+        log.publish_event(MINISTRY, received, at="2020-12-11 09:00")
     with read_snapshot(follow(engine, log)) as read:
         assert {one.unit: one.on_time for one in list_dossiers(read, CYCLE)} == {
             "HGI": True,
@@ -634,8 +660,8 @@ def test_a_rotated_and_a_revoked_key_keep_their_end(engine: Engine) -> None:
     log = Entries()
     founding(log)
     new = {"new_kid": "LCA/2021-1", "alg": "EdDSA", "spki": "B" * 44, "proof": "B" * 86}
-    log.says(unit("LCA"), u.KeyRotated(kid="LCA/2020-1", **new))
-    log.says(MINISTRY, u.KeyRevoked(kid="LCA/2021-1", reason="Lộ khóa bí mật"))
+    log.publish_event(unit("LCA"), u.KeyRotated(kid="LCA/2020-1", **new))
+    log.publish_event(MINISTRY, u.KeyRevoked(kid="LCA/2021-1", reason="Lộ khóa bí mật"))
     with read_snapshot(follow(engine, log)) as read:
         keys = {one.kid: one for one in all_keys(read)}
         assert (keys["LCA/2020-1"].status, keys["LCA/2020-1"].replaced_by) == (

@@ -35,9 +35,9 @@ def log_of(story, *more):
     """Return the entries of *story* followed by *more*: source, data and optionally the reason of a correction."""
     log = Entries(judge=3)
     for event in story.events:
-        log.says(event.source, event.data, event.subject)
+        log.publish_event(event.source, event.data, event.subject)
     for source, data, *reason in more:
-        log.says(source, data, at=AT, correction=reason[0] if reason else None)
+        log.publish_event(source, data, at=AT, correction=reason[0] if reason else None)
     return log
 
 

@@ -27,12 +27,12 @@ SCATTERED = "Van nước bên tả ngạn; 文化; qq; OR NOT; 1e5"
 def project(engine: Engine) -> None:
     log = Entries()
     founding(log)
-    log.says(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly", summary=PHRASE))
+    log.publish_event(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly", summary=PHRASE))
     report = u.ReportSubmitted(unit="SLA", kind="yearly", summary=SCATTERED)
-    log.says(unit("SLA"), report, subject="BVHTTDL/KHAC/2021")
+    log.publish_event(unit("SLA"), report, subject="BVHTTDL/KHAC/2021")
     log.refuse(unit("SLA"), report.model_copy(update={"summary": "homestay"}), "ROLE_WRONG", {})
     names = {"name_vi": "Sở Tây Bắc", "short_vi": "Tây Bắc", "basis": "QĐ 2"}
-    log.says(MINISTRY, u.UnitRenamed(unit="SLA", valid_from=date(2021, 1, 1), **names))
+    log.publish_event(MINISTRY, u.UnitRenamed(unit="SLA", valid_from=date(2021, 1, 1), **names))
     projector = Projector(engine)
     projector.start()
     projector.apply(log.raw[:-3])

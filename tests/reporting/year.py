@@ -127,7 +127,7 @@ def rulebook() -> u.RulebookAdopted:
 def founding(log: Entries) -> None:
     """Add the registry events: authority, units, cluster, memberships and rules."""
     log.at = "2020-01-02 08:00"
-    log.says(
+    log.publish_event(
         MINISTRY,
         u.LogOpened(
             origin="sandbox/test/p0",
@@ -140,9 +140,9 @@ def founding(log: Entries) -> None:
         ),
     )
     name = "Bộ Văn hóa, Thể thao và Du lịch"
-    log.says(MINISTRY, u.AuthorityEstablished(authority="BVHTTDL", name_vi=name))
+    log.publish_event(MINISTRY, u.AuthorityEstablished(authority="BVHTTDL", name_vi=name))
     for code in UNITS:
-        log.says(
+        log.publish_event(
             MINISTRY,
             u.UnitRegistered(
                 unit=code,
@@ -156,19 +156,19 @@ def founding(log: Entries) -> None:
             ),
         )
         key = {"kid": f"{code}/2020-1", "alg": "EdDSA", "spki": SPKI, "proof": "A" * 86}
-        log.says(MINISTRY, u.KeyRegistered(owner=unit(code), **key))
+        log.publish_event(MINISTRY, u.KeyRegistered(owner=unit(code), **key))
     cluster = "Cụm thi đua các tỉnh miền núi, biên giới phía Bắc"
     started = {"valid_from": date(2008, 4, 1), "basis": "QĐ 1"}
-    log.says(MINISTRY, u.ClusterFormed(cluster="BGPB", name_vi=cluster, **started))
+    log.publish_event(MINISTRY, u.ClusterFormed(cluster="BGPB", name_vi=cluster, **started))
     for code in UNITS:
-        log.says(MINISTRY, u.MembershipStarted(cluster="BGPB", unit=code, **started))
-    log.says(MINISTRY, u.CalendarPublished(year=2021, holidays=(date(2021, 1, 1),)))
-    log.says(
+        log.publish_event(MINISTRY, u.MembershipStarted(cluster="BGPB", unit=code, **started))
+    log.publish_event(MINISTRY, u.CalendarPublished(year=2021, holidays=(date(2021, 1, 1),)))
+    log.publish_event(
         MINISTRY,
         u.BaseSalarySet(amount=1_490_000, valid_from=date(2019, 7, 1), basis="NĐ 38/2019/NĐ-CP"),
     )
-    log.says(MINISTRY, regulation())
-    log.says(
+    log.publish_event(MINISTRY, regulation())
+    log.publish_event(
         MINISTRY,
         p.MovementApproved(
             year=2020,
@@ -182,15 +182,15 @@ def founding(log: Entries) -> None:
 
 def spring(log: Entries) -> None:
     """Add the spring events: cycle opening, carried-over officers, registrations, rulebook and pledge."""
-    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     elected = {"elected_on": date(2019, 11, 20), "basis": "Biên bản 2019"}
-    log.says(MINISTRY, b.OfficerCarriedOver(office="chair", unit="LCH", **elected))
-    log.says(MINISTRY, b.OfficerCarriedOver(office="deputy", unit="LCA", **elected))
+    log.publish_event(MINISTRY, b.OfficerCarriedOver(office="chair", unit="LCH", **elected))
+    log.publish_event(MINISTRY, b.OfficerCarriedOver(office="deputy", unit="LCA", **elected))
     for code in UNITS:
         at = "2020-03-24 23:50" if code == "DBN" else "2020-03-12 08:00"
         aims = (u.Aim(title=FLAG),)
-        log.says(unit(code), u.ParticipationRegistered(unit=code, aims=aims), at=at)
-    log.says(CHAIR, rulebook(), at="2020-03-25 08:00")
+        log.publish_event(unit(code), u.ParticipationRegistered(unit=code, aims=aims), at=at)
+    log.publish_event(CHAIR, rulebook(), at="2020-03-25 08:00")
     targets = (
         p.Target(
             target="du-khach",
@@ -201,14 +201,14 @@ def spring(log: Entries) -> None:
         ),
     )
     draft = p.PledgeDrafted(version=1, theme="Giao ước 2020", text="Nội dung", targets=targets)
-    drafted = log.says(CHAIR, draft)
+    drafted = log.publish_event(CHAIR, draft)
     opened = p.PledgeOpened(version=1, draft=drafted, chair="LCH", members=UNITS)
-    log.says("/services/pledges", opened)
+    log.publish_event("/services/pledges", opened)
     for code in UNITS:
-        log.says(unit(code), p.PledgeSigned(unit=code, version=1, signer_role="Giám đốc"))
-    log.says("/services/pledges", p.PledgeConcluded(version=1, signed=UNITS))
-    log.says(CHAIR, p.PledgeSent(version=1), at="2020-03-27 08:00")
-    log.says(
+        log.publish_event(unit(code), p.PledgeSigned(unit=code, version=1, signer_role="Giám đốc"))
+    log.publish_event("/services/pledges", p.PledgeConcluded(version=1, signed=UNITS))
+    log.publish_event(CHAIR, p.PledgeSent(version=1), at="2020-03-27 08:00")
+    log.publish_event(
         CHAIR,
         p.TargetRevised(
             target="du-khach", value=Decimal(300), reason="Giãn cách xã hội", noticed=UNITS
@@ -227,7 +227,7 @@ def autumn(log: Entries) -> None:
     for code, at in sorted(late.items(), key=lambda item: item[1]):
         log.at = at
         _add_report(log, code)
-    log.says(
+    log.publish_event(
         unit("LCA"),
         p.TargetResultReported(
             unit="LCA", target="du-khach", value=Decimal(320), as_of=date(2020, 10, 31)
@@ -235,19 +235,23 @@ def autumn(log: Entries) -> None:
     )
     log.at = "2020-11-06 09:00"
     team = u.Team(team="team-1", lead="LCH", members=("LCH", "DBN"), checks=("HGI", "CBG"))
-    log.says(
+    log.publish_event(
         CHAIR,
         u.CrossCheckPlanned(teams=(team,), starts=date(2020, 11, 6), ends=date(2020, 11, 9)),
     )
     for code in UNITS:
         finding = u.Finding(criterion="I.1", points=Decimal(56), reason="Thiếu minh chứng")
-        log.says(CHAIR, u.CrossCheckRecorded(unit=code, team="team-1", findings=(finding,)))
+        log.publish_event(
+            CHAIR, u.CrossCheckRecorded(unit=code, team="team-1", findings=(finding,))
+        )
     for code, _, _, bonus, minus, _ in RANKED:
         for kind, points in (("bonus", bonus), ("minus", minus)):
             if Decimal(points):
                 fields = {"adjustment": kind, "kind": kind, "points": Decimal(points)}
-                log.says(CHAIR, u.PointsAdjusted(unit=code, reason=f"Lý do {kind}", **fields))
-    log.says(
+                log.publish_event(
+                    CHAIR, u.PointsAdjusted(unit=code, reason=f"Lý do {kind}", **fields)
+                )
+    log.publish_event(
         unit("CBG"),
         u.ScoreProtested(
             unit="CBG",
@@ -258,21 +262,21 @@ def autumn(log: Entries) -> None:
         ),
         at="2020-11-12 09:00",
     )
-    log.says(
+    log.publish_event(
         CHAIR,
         u.ProtestResolved(unit="CBG", protest="p-1", outcome="rejected", reason="Không đủ căn cứ"),
     )
-    log.says(CHAIR, u.ScoringClosed(), at="2020-11-13 09:00")
-    log.says("/services/units", ranking(1))
+    log.publish_event(CHAIR, u.ScoringClosed(), at="2020-11-13 09:00")
+    log.publish_event("/services/units", ranking(1))
 
 
 def _add_report(log: Entries, code: str) -> None:
-    log.says(unit(code), u.ReportSubmitted(unit=code, kind="yearly", summary="Hoàn thành"))
+    log.publish_event(unit(code), u.ReportSubmitted(unit=code, kind="yearly", summary="Hoàn thành"))
     marks = (
         u.Mark(criterion="I.1", points=Decimal(58), note="Đủ"),
         u.Mark(criterion="II.1", points=Decimal("39.5")),
     )
-    log.says(unit(code), u.ScoreSheetSubmitted(unit=code, rulebook=1, marks=marks))
+    log.publish_event(unit(code), u.ScoreSheetSubmitted(unit=code, rulebook=1, marks=marks))
 
 
 def ranking(version: int) -> u.RankingConsolidated:
@@ -308,14 +312,18 @@ def conference(log: Entries) -> None:
         )
         for code in UNITS
     )
-    log.says("/services/ballots", b.EligibilityDetermined(version=1, ranking=1, rows=eligible))
+    log.publish_event(
+        "/services/ballots", b.EligibilityDetermined(version=1, ranking=1, rows=eligible)
+    )
     starts = datetime(2020, 11, 21, 1, tzinfo=UTC)
-    log.says(CHAIR, b.ConferenceConvened(conference="hoi-nghi", starts=starts, place="Lai Châu"))
-    log.says(CHAIR, b.ConferenceOpened(conference="hoi-nghi"))
-    log.says(CHAIR, b.AttendanceRecorded(conference="hoi-nghi", present=UNITS))
+    log.publish_event(
+        CHAIR, b.ConferenceConvened(conference="hoi-nghi", starts=starts, place="Lai Châu")
+    )
+    log.publish_event(CHAIR, b.ConferenceOpened(conference="hoi-nghi"))
+    log.publish_event(CHAIR, b.AttendanceRecorded(conference="hoi-nghi", present=UNITS))
     member = b.BoardMember(member="truong-ban", unit="CBG", head=True)
-    log.says(CHAIR, b.CountingBoardElected(conference="hoi-nghi", members=(member,)))
-    log.says(CHAIR, b.ScoresAccepted(conference="hoi-nghi", ranking=1))
+    log.publish_event(CHAIR, b.CountingBoardElected(conference="hoi-nghi", members=(member,)))
+    log.publish_event(CHAIR, b.ScoresAccepted(conference="hoi-nghi", ranking=1))
     flags = {"LCA": 7, "LCH": 7, "LSN": 6, "SLA": 1}
     _add_ballot(log, "phieu-1", FLAG, "paper", flags, ("LCA", "LCH", "LSN"), 5, 3)
     _add_proposals(log, FLAG, "phieu-1", (("LCA", 7), ("LCH", 7), ("LSN", 6)))
@@ -324,21 +332,23 @@ def conference(log: Entries) -> None:
     _add_proposals(log, PRAISE, "phieu-2", tuple(praised.items()))
     _add_ballot(log, "phieu-3", "chair", "roll-call", {"LCA": 7}, ("LCA",), 4, 1)
     elected = {"for_year": 2021, "votes": 7}
-    log.says("/services/ballots", b.ChairElected(unit="LCA", ballot="phieu-3", **elected))
+    log.publish_event("/services/ballots", b.ChairElected(unit="LCA", ballot="phieu-3", **elected))
     _add_ballot(log, "phieu-4", "deputy", "roll-call", {"HGI": 7}, ("HGI",), 4, 1)
-    log.says("/services/ballots", b.DeputyElected(unit="HGI", ballot="phieu-4", **elected))
-    log.says(CHAIR, b.RankingApproved(conference="hoi-nghi", ranking=1))
-    log.says(CHAIR, b.MinutesIssued(conference="hoi-nghi", document=SHA))
-    log.says(CHAIR, b.ConferenceClosed(conference="hoi-nghi"))
-    log.says(MINISTRY, u.CycleOpened(), NEXT)
+    log.publish_event("/services/ballots", b.DeputyElected(unit="HGI", ballot="phieu-4", **elected))
+    log.publish_event(CHAIR, b.RankingApproved(conference="hoi-nghi", ranking=1))
+    log.publish_event(CHAIR, b.MinutesIssued(conference="hoi-nghi", document=SHA))
+    log.publish_event(CHAIR, b.ConferenceClosed(conference="hoi-nghi"))
+    log.publish_event(MINISTRY, u.CycleOpened(), NEXT)
     targets = (p.Target(target="x", name_vi="X", measure="%", value=Decimal(90), sense="at-least"),)
     draft = p.PledgeDrafted(version=1, theme="Giao ước 2021", text="Nội dung", targets=targets)
-    drafted = log.says(unit("LCA"), draft, NEXT)
+    drafted = log.publish_event(unit("LCA"), draft, NEXT)
     opened = p.PledgeOpened(version=1, draft=drafted, chair="LCA", members=UNITS)
-    log.says("/services/pledges", opened, NEXT)
+    log.publish_event("/services/pledges", opened, NEXT)
     for code in UNITS:
-        log.says(unit(code), p.PledgeSigned(unit=code, version=1, signer_role="Giám đốc"), NEXT)
-    log.says("/services/pledges", p.PledgeConcluded(version=1, signed=UNITS), NEXT)
+        log.publish_event(
+            unit(code), p.PledgeSigned(unit=code, version=1, signer_role="Giám đốc"), NEXT
+        )
+    log.publish_event("/services/pledges", p.PledgeConcluded(version=1, signed=UNITS), NEXT)
 
 
 def _add_ballot(
@@ -354,26 +364,28 @@ def _add_ballot(
     for_year = 2021 if about in {"chair", "deputy"} else None
     opened = {"ballot": name, "about": about, "mode": mode, "nominees": tuple(votes)}
     closes = datetime(2020, 11, 21, 5, tzinfo=UTC) if mode == "roll-call" else None
-    log.says(
+    log.publish_event(
         CHAIR, b.BallotOpened(conference="hoi-nghi", for_year=for_year, closes=closes, **opened)
     )
     if mode == "roll-call":
         for code in UNITS:
             marks = dict.fromkeys(votes, "yes")
-            log.says(unit(code), b.VoteCast(ballot=name, marks=marks))
+            log.publish_event(unit(code), b.VoteCast(ballot=name, marks=marks))
     else:
-        log.says(CHAIR, b.SlipsIssued(ballot=name, prepared=8, issued_to=UNITS, unused=1))
-        log.says(CHAIR, b.BoxSealed(ballot=name))
-        log.says(CHAIR, b.BoxOpened(ballot=name))
+        log.publish_event(CHAIR, b.SlipsIssued(ballot=name, prepared=8, issued_to=UNITS, unused=1))
+        log.publish_event(CHAIR, b.BoxSealed(ballot=name))
+        log.publish_event(CHAIR, b.BoxOpened(ballot=name))
         marks = {code: b.Answers(yes=n, no=7 - n) for code, n in votes.items()}
         counted = {"issued": 7, "returned": 7, "valid": 7, "marks": marks}
-        log.says(CHAIR, b.CountRecorded(ballot=name, count=1, counters=("truong-ban",), **counted))
-        log.says(CHAIR, b.CountSigned(ballot=name, count=1, member="truong-ban"))
-    log.says("/services/ballots", b.BallotClosed(ballot=name, reason="counted"))
+        log.publish_event(
+            CHAIR, b.CountRecorded(ballot=name, count=1, counters=("truong-ban",), **counted)
+        )
+        log.publish_event(CHAIR, b.CountSigned(ballot=name, count=1, member="truong-ban"))
+    log.publish_event("/services/ballots", b.BallotClosed(ballot=name, reason="counted"))
     marks = {code: b.Answers(yes=n, no=7 - n) for code, n in votes.items()}
     tally = {"issued": 7, "returned": 7, "valid": 7, "written": 0, "marks": marks}
-    log.says("/services/ballots", b.TallyPublished(ballot=name, mode=mode, **tally))
-    log.says(
+    log.publish_event("/services/ballots", b.TallyPublished(ballot=name, mode=mode, **tally))
+    log.publish_event(
         "/services/ballots",
         b.OutcomeDecided(
             ballot=name,
@@ -400,7 +412,7 @@ def _add_proposals(
     log: Entries, title: str, ballot: str, order: tuple[tuple[str, int], ...]
 ) -> None:
     for place, (code, votes) in enumerate(order, start=1):
-        log.says(
+        log.publish_event(
             "/services/ballots",
             b.ProposalRecorded(
                 title=title,
@@ -415,38 +427,40 @@ def _add_proposals(
 
 def winter(log: Entries) -> None:
     """Add the winter events: dossiers, council votes, awards and the recognition of officers."""
-    log.says(CHAIR, b.ClusterReportSubmitted(ranking=1, document=SHA), at="2020-11-26 09:00")
+    log.publish_event(
+        CHAIR, b.ClusterReportSubmitted(ranking=1, document=SHA), at="2020-11-26 09:00"
+    )
     paper = b.Document(kind="to-trinh", name="Tờ trình", sha256=SHA)
     for code in UNITS:
         sent = b.DossierSubmitted(unit=code, titles=(FLAG,), documents=(paper,))
-        log.says(unit(code), sent, at="2020-12-04 09:00")
+        log.publish_event(unit(code), sent, at="2020-12-04 09:00")
     log.at = "2020-12-08 09:00"
     for code in UNITS:
         received = {"postmark": date(2020, 12, 4), "received_on": date(2020, 12, 7)}
-        log.says(MINISTRY, b.DossierReceived(unit=code, **received))
+        log.publish_event(MINISTRY, b.DossierReceived(unit=code, **received))
     returned = b.DossierReturned(unit="LSN", missing=("Biên bản",), reason="Thiếu biên bản")
-    log.says(MINISTRY, returned, at="2020-12-10 09:00")
+    log.publish_event(MINISTRY, returned, at="2020-12-10 09:00")
     completed = b.DossierCompleted(unit="LSN", documents=(paper,))
-    log.says(unit("LSN"), completed, at="2020-12-16 09:00")
+    log.publish_event(unit("LSN"), completed, at="2020-12-16 09:00")
     log.at = "2021-01-21 09:00"
     for code in UNITS:
-        log.says(MINISTRY, b.DossierAppraised(unit=code, result="qualified"))
+        log.publish_event(MINISTRY, b.DossierAppraised(unit=code, result="qualified"))
     meeting = {"held_on": date(2021, 1, 28), "present": 20}
     for title in (FLAG, PRAISE):
         voted = b.CouncilVoted(title=title, votes=dict.fromkeys(UNITS, 13), **meeting)
-        log.says(MINISTRY, voted, at="2021-01-28 09:00")
+        log.publish_event(MINISTRY, voted, at="2021-01-28 09:00")
     log.at = "2021-02-05 09:00"
     for code in UNITS:
         flagged = code in {"LCA", "LCH", "LSN"}
         award, reward = (FLAG, 11_920_000) if flagged else (PRAISE, 2_980_000)
         decided = {"decision": "QĐ 400", "decided_on": date(2021, 2, 5), "reward": reward}
-        log.says(MINISTRY, b.AwardDecided(unit=code, award=award, **decided))
+        log.publish_event(MINISTRY, b.AwardDecided(unit=code, award=award, **decided))
     notice = b.ResultNotified(units=UNITS, notified_on=date(2021, 2, 26))
-    log.says(MINISTRY, notice, at="2021-02-26 09:00")
+    log.publish_event(MINISTRY, notice, at="2021-02-26 09:00")
     for office, code in (("chair", "LCA"), ("deputy", "HGI")):
         decided = {"decision": "QĐ 1000", "decided_on": date(2021, 3, 26)}
         recognised = b.OfficerRecognised(office=office, unit=code, **decided)
-        log.says(MINISTRY, recognised, NEXT, at="2021-03-26 09:00")
+        log.publish_event(MINISTRY, recognised, NEXT, at="2021-03-26 09:00")
 
 
 def year_2020() -> Entries:

@@ -140,7 +140,7 @@ def _vote_by_roll_call(cluster: Cluster, opening: b.BallotOpened, sure: tuple[st
         cluster.disturb()
         chosen = sure or [one for one in opening.nominees if cluster.chance.random() < 0.8]
         cast = b.VoteCast(ballot=opening.ballot, marks=dict.fromkeys(chosen, "yes"))
-        cluster.say(f"/units/{unit}", cast)
+        cluster.publish(f"/units/{unit}", cast)
     assert opening.closes is not None
     cluster.now = max(cluster.now, opening.closes)
     cluster.together.settle(cluster.now)

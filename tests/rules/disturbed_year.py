@@ -6,7 +6,7 @@ from collections import Counter
 from datetime import date, datetime, timedelta
 from typing import TYPE_CHECKING, Any, Final, Literal
 
-from tests.rules.short_year import founded
+from tests.rules.short_year import initial_cluster
 from tests.units import year_2020 as year
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
@@ -54,7 +54,7 @@ class Cluster:
     def __init__(self, chance: Random, often: float) -> None:
         sent = Deadline(date=date(2020, 3, 30), kind="before")
         self.chance, self.often = chance, often
-        self.together = founded(UNITS, OFFICERS, Deadlines(pledge_sent=sent))
+        self.together = initial_cluster(UNITS, OFFICERS, Deadlines(pledge_sent=sent))
         self.now: datetime = local("2020-03-20 08:00")
         self.away: set[str] = set()
         self.happened: Counter[str] = Counter()
@@ -93,15 +93,15 @@ class Cluster:
         if self.chance.random() < 0.5:
             self.away.clear()
 
-    def say(self, source: str, data: EventData) -> Refused | None:
+    def publish(self, source: str, data: EventData) -> Refused | None:
         """Publish *data* and return its refusal, or ``None`` if it is recorded."""
         self.now += timedelta(seconds=10)
-        judgement = self.together.says(self.now, source, data)
+        judgement = self.together.publish_event(self.now, source, data)
         return None if isinstance(judgement, Recorded) else judgement
 
     def authority(self, data: EventData) -> None:
         """Publish *data* as the authority and assert that it is recorded."""
-        refused = self.say(year.MINISTRY, data)
+        refused = self.publish(year.MINISTRY, data)
         assert refused is None, (data, refused)
 
     def each(self, data: type[EventData], **given: Any) -> None:
@@ -109,7 +109,7 @@ class Cluster:
         for unit in self.members:
             self.disturb()
             if unit in self.here:
-                refused = self.say(f"/units/{unit}", data(unit=unit, **given))
+                refused = self.publish(f"/units/{unit}", data(unit=unit, **given))
                 assert refused is None, (unit, data, refused)
 
     def led(self, made: Callable[[], EventData]) -> None:
@@ -132,7 +132,7 @@ class Cluster:
             for unit in self.units:
                 if unit in self.away:
                     continue
-                refused = self.say(f"/units/{unit}", data)
+                refused = self.publish(f"/units/{unit}", data)
                 if refused is None:
                     return None
                 if refused.code not in _OTHERS_MAY:
@@ -146,14 +146,14 @@ class Cluster:
         """Have the deputy or acting chair take over the open conference."""
         taken = b.ConferenceTakenOver(conference=CONFERENCE, chair_absent=AWAY)
         if CONFERENCE in self.voting.conferences:
-            any(self.say(f"/units/{unit}", taken) is None for unit in self.here)
+            any(self.publish(f"/units/{unit}", taken) is None for unit in self.here)
 
     def _name_officers(self) -> None:
         """Have the authority fill any vacant offices."""
         for office in ("chair", "deputy"):
             for unit in self.here:
                 named = {"office": office, "unit": unit, "elected_on": self.day, "basis": "QĐ 12"}
-                if self.say(year.MINISTRY, b.OfficerCarriedOver.model_validate(named)) is None:
+                if self.publish(year.MINISTRY, b.OfficerCarriedOver.model_validate(named)) is None:
                     self.happened["office filled by the authority"] += 1
                     break
         self._take_over()
@@ -183,14 +183,14 @@ class Cluster:
         """Publish a suspension, departure or merger of *unit*; it is refused if it is a repeat or the unit was created today."""
         if what == "suspend":
             stopped = u.UnitSuspended(unit=unit, reason="Đang được thanh tra", basis="QĐ 7")
-            return self.say(year.MINISTRY, stopped)
+            return self.publish(year.MINISTRY, stopped)
         if what == "leave":
             ended = {
                 "cluster": year.CLUSTER,
                 "unit": unit,
                 "last_day": self.day - timedelta(days=1),
             }
-            return self.say(year.MINISTRY, u.MembershipEnded(**ended, basis="QĐ 8"))
+            return self.publish(year.MINISTRY, u.MembershipEnded(**ended, basis="QĐ 8"))
         if what == "merge":
             into, units = other, (unit,)
         else:
@@ -198,7 +198,7 @@ class Cluster:
             self.authority(year.unit(into, into, self.day))
             self.units.append(into)
         merged = u.UnitMerged(units=units, into=into, on=self.day, basis="NQ sắp xếp")
-        refused = self.say(year.MINISTRY, merged)
+        refused = self.publish(year.MINISTRY, merged)
         if refused is None and into not in self.members:
             since = {"cluster": year.CLUSTER, "unit": into, "valid_from": self.day}
             self.authority(u.MembershipStarted(**since, basis="QĐ 9"))

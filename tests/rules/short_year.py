@@ -58,14 +58,16 @@ class Facts:
 
 
 @dataclass(frozen=True)
-class Telling:
+class IrrelevantInputs:
     """The inputs that must not affect the outcome: the units' codes and the order in which they act and are listed."""
 
     codes: tuple[str, ...]
     order: tuple[int, ...]
 
 
-def founded(units: Sequence[str], officers: tuple[str, str], deadlines: Deadlines) -> Together:
+def initial_cluster(
+    units: Sequence[str], officers: tuple[str, str], deadlines: Deadlines
+) -> Together:
     """Return a cluster of *units* with the year 2020 open, a chair and a deputy, under the newest judge version."""
     together = Together()
     at, since = "2020-01-03 08:00", date(2009, 2, 13)
@@ -81,7 +83,7 @@ def founded(units: Sequence[str], officers: tuple[str, str], deadlines: Deadline
     ministry = u.AuthorityEstablished(authority=year.AUTHORITY, name_vi="Bộ")
     newest = [u.JudgeActivatedV2(service=one, version=NEWEST, at_once=True) for one in SERVICES]
     for data in (opened, ministry, *newest):
-        together.stands(at, year.MINISTRY, data)
+        together.add_unvalidated(at, year.MINISTRY, data)
     cluster = {"cluster": year.CLUSTER, "valid_from": since, "basis": "QĐ 486"}
     together.accepts(at, year.MINISTRY, u.ClusterFormed(name_vi="Cụm", **cluster))
     for unit in units:
@@ -95,12 +97,12 @@ def founded(units: Sequence[str], officers: tuple[str, str], deadlines: Deadline
     return together
 
 
-def played(facts: Facts, telling: Telling) -> Together:
+def played(facts: Facts, telling: IrrelevantInputs) -> Together:
     """Play the year from the registry to the conference's decision on any open tie."""
     return _Year(facts, telling).together
 
 
-def outcome(together: Together, telling: Telling) -> dict[str, Any]:
+def outcome(together: Together, telling: IrrelevantInputs) -> dict[str, Any]:
     """Return the year's results with units as numbers, and unordered except where the rules define an order."""
     number = {code: at for at, code in enumerate(telling.codes)}
 
@@ -128,16 +130,16 @@ def outcome(together: Together, telling: Telling) -> dict[str, Any]:
 
 
 class _Year:
-    def __init__(self, facts: Facts, telling: Telling) -> None:
+    def __init__(self, facts: Facts, telling: IrrelevantInputs) -> None:
         self.facts, self.code = facts, telling.codes
         self.order = telling.order
         units = tuple(self.code[number] for number in self.order)
         officers = self.code[CHAIR], self.code[DEPUTY]
-        self.together = founded(units, officers, Deadlines())
+        self.together = initial_cluster(units, officers, Deadlines())
         self._scores()
         self._conference()
 
-    def says(self, at: str, speaker: int | None, data: Any) -> None:
+    def publish_event(self, at: str, speaker: int | None, data: Any) -> None:
         source = year.MINISTRY if speaker is None else f"/units/{self.code[speaker]}"
         self.together.accepts(at, source, data)
 
@@ -147,9 +149,9 @@ class _Year:
 
     def _scores(self) -> None:
         facts = self.facts
-        self.says("2020-03-20 09:00", CHAIR, _rulebook(facts))
+        self.publish_event("2020-03-20 09:00", CHAIR, _rulebook(facts))
         for number in self.order:
-            self.says("2020-03-21 09:00", number, year.participation(self.code[number]))
+            self.publish_event("2020-03-21 09:00", number, year.participation(self.code[number]))
         moment = local("2020-10-01 08:00")
         for number in sorted(self.order, key=lambda one: facts.reported[one]):
             moment = max(moment, _day(facts.reported[number])) + timedelta(minutes=1)
@@ -161,7 +163,7 @@ class _Year:
                 for line, points in zip(("A", "B"), facts.points[number], strict=True)
             )
             sheet = u.ScoreSheetSubmitted(unit=self.code[number], rulebook=1, marks=marks)
-            self.says("2020-11-01 09:00", number, sheet)
+            self.publish_event("2020-11-01 09:00", number, sheet)
         # Each unit checks the next one.
         checked_by = {(number + 1) % len(CODES): number for number in NUMBERS}
         teams = tuple(
@@ -174,21 +176,23 @@ class _Year:
             for of, by in checked_by.items()
         )
         days = {"starts": date(2020, 11, 3), "ends": date(2020, 11, 4)}
-        self.says("2020-11-02 09:00", CHAIR, u.CrossCheckPlanned(teams=teams, **days))
+        self.publish_event("2020-11-02 09:00", CHAIR, u.CrossCheckPlanned(teams=teams, **days))
         for number in self.order:
             by = checked_by[number]
             check = u.CrossCheckRecorded(unit=self.code[number], team=f"to-{by}", findings=())
-            self.says("2020-11-03 09:00", by, check)
-        self.says("2020-11-05 09:00", CHAIR, u.ScoringClosed())
+            self.publish_event("2020-11-03 09:00", by, check)
+        self.publish_event("2020-11-05 09:00", CHAIR, u.ScoringClosed())
 
     def _conference(self) -> None:
         starts = local("2020-11-21 08:00")
         convened = b.ConferenceConvened(conference=CONFERENCE, starts=starts, place="Lai Châu")
-        self.says("2020-11-16 08:00", CHAIR, convened)
-        self.says("2020-11-21 08:00", CHAIR, b.ConferenceOpened(conference=CONFERENCE))
+        self.publish_event("2020-11-16 08:00", CHAIR, convened)
+        self.publish_event("2020-11-21 08:00", CHAIR, b.ConferenceOpened(conference=CONFERENCE))
         there = b.AttendanceRecorded(conference=CONFERENCE, present=self.codes(NUMBERS))
-        self.says("2020-11-21 08:05", CHAIR, there)
-        self.says("2020-11-21 08:10", CHAIR, b.ScoresAccepted(conference=CONFERENCE, ranking=1))
+        self.publish_event("2020-11-21 08:05", CHAIR, there)
+        self.publish_event(
+            "2020-11-21 08:10", CHAIR, b.ScoresAccepted(conference=CONFERENCE, ranking=1)
+        )
         self._ballot("vong-1", "2020-11-21 09:00", self.facts.nominees, 0, None)
         ordered = self.together.told(b.RevoteOrdered)
         if ordered:
@@ -203,7 +207,7 @@ class _Year:
                     chosen=tuple(equal[: tie.places]),
                     reason="Giơ tay",
                 )
-                self.says("2020-11-21 11:00", CHAIR, decided)
+                self.publish_event("2020-11-21 11:00", CHAIR, decided)
 
     def _ballot(
         self, name: str, at: str, nominees: Sequence[int], number: int, previous: str | None
@@ -221,14 +225,16 @@ class _Year:
                 "previous": previous,
             }
         )
-        self.says(at, CHAIR, opening)
+        self.publish_event(at, CHAIR, opening)
         places = self.together.told(b.RollFrozen)[-1].places
         for voter in self.order:
             wanted = [one for one in sorted(self.facts.votes[number][voter]) if one in nominees]
             if self.facts.form == "choose":
                 wanted = wanted[:places]
             marks = {self.code[one]: "yes" for one in wanted}
-            self.says(at, voter, b.VoteCast.model_validate({"ballot": name, "marks": marks}))
+            self.publish_event(
+                at, voter, b.VoteCast.model_validate({"ballot": name, "marks": marks})
+            )
         self.together.settle(closes)
 
 

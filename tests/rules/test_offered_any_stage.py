@@ -28,9 +28,9 @@ class Asked(Cluster):
         self.looks, self.held = random.Random(often), 0
         super().__init__(chance, often)
 
-    def say(self, source: str, data: EventData) -> Refused | None:
+    def publish(self, source: str, data: EventData) -> Refused | None:
         found = self.offered(source, data) if self.looks.random() < LOOKED_AT else None
-        refused = super().say(source, data)
+        refused = super().publish(source, data)
         if found is not None and refused is None:
             subject = year.CYCLE if data.SCOPE is Scope.CYCLE else year.AUTHORITY
             ways = [upcast(data)]

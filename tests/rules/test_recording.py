@@ -9,7 +9,7 @@ from functools import cache
 import pytest
 
 from tests.pledges.scenarios import declined, draft, signed, target
-from tests.rules.short_year import founded
+from tests.rules.short_year import initial_cluster
 from tests.system.together import Together
 from tests.units import year_2020 as year
 from thidua.contracts import CONTRACTS, event_of
@@ -41,7 +41,7 @@ RULEBOOK = year.rulebook(
 
 def send(log, source, data, *, at=NOW, subject=None, **attributes):
     """Submit an event, and return ``recorded`` or the code of its refusal."""
-    judgement = log.says(at, source, data, subject, **attributes)
+    judgement = log.publish_event(at, source, data, subject, **attributes)
     return "recorded" if isinstance(judgement, Recorded) else judgement.code
 
 
@@ -57,7 +57,7 @@ def withdrawal(kind, **item):
 @cache
 def _granted() -> Together:
     deadlines = Deadlines(registration=Deadline(date=date(2020, 3, 25), kind="before"))
-    log = founded(UNITS, ("AAA", "BBB"), deadlines)
+    log = initial_cluster(UNITS, ("AAA", "BBB"), deadlines)
     log.accepts("2020-01-04 08:00", MINISTRY, r.RecordingGranted(recorder="AAA", units=UNITS[:3]))
     return log
 

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import Phase, given, seed, settings
 from hypothesis import strategies as st
 
-from tests.rules.short_year import CODES, NUMBERS, Facts, Telling, outcome, played
+from tests.rules.short_year import CODES, NUMBERS, Facts, IrrelevantInputs, outcome, played
 from thidua.contracts.rulebook import TieRule
 
 if TYPE_CHECKING:
@@ -24,7 +24,7 @@ STEPS: Final = (
     TieRule(by="report-date"),
     TieRule(by="conference"),
 )
-TOLD: Final = Telling(CODES, tuple(NUMBERS))
+TOLD: Final = IrrelevantInputs(CODES, tuple(NUMBERS))
 
 few = st.integers(0, 1)
 yes = st.just(frozenset(NUMBERS)) | st.frozensets(st.sampled_from(NUMBERS), min_size=2)
@@ -45,7 +45,9 @@ years = st.builds(
     chosen=st.permutations(NUMBERS).map(tuple),
 )
 tellings = st.builds(
-    Telling, codes=st.permutations(CODES).map(tuple), order=st.permutations(NUMBERS).map(tuple)
+    IrrelevantInputs,
+    codes=st.permutations(CODES).map(tuple),
+    order=st.permutations(NUMBERS).map(tuple),
 )
 
 
@@ -62,7 +64,7 @@ def tried() -> Iterator[Counter[str]]:
 @settings(deadline=None, max_examples=CASES, database=None, phases=[Phase.generate])
 @given(facts=years, telling=tellings)
 def test_a_year_comes_to_the_same_with_other_codes_and_in_another_order(
-    tried: Counter[str], facts: Facts, telling: Telling
+    tried: Counter[str], facts: Facts, telling: IrrelevantInputs
 ) -> None:
     found = outcome(played(facts, TOLD), TOLD)
 

@@ -74,14 +74,14 @@ def merged(story: Story[Any], *units: str, into: str, at: str = "2020-07-01 08:0
 def worked_weekends(version: int) -> str:
     days = {"holidays": (date(2021, 1, 1),), "worked": (date(2021, 1, 9),)}
     calendar = u.CalendarPublishedV2(year=2021, **days)
-    return says(scores.founded(), version, "2020-12-01 08:00", MINISTRY, calendar)
+    return says(scores.initial_scenario(), version, "2020-12-01 08:00", MINISTRY, calendar)
 
 
 def papers_of_dossiers(version: int) -> str:
     listed = u.DossierRequirementsSet(
         year=2020, basis="QĐ 2", papers=(u.RequiredPaper(kind="to-trinh", name_vi="Tờ trình"),)
     )
-    return says(scores.founded(), version, "2020-12-01 08:00", MINISTRY, listed)
+    return says(scores.initial_scenario(), version, "2020-12-01 08:00", MINISTRY, listed)
 
 
 def letterhead(version: int) -> str:
@@ -158,7 +158,7 @@ def shared_place(version: int) -> str:
     conf.accept(story, MORNING, conf.call("co-bo", *names), CHAIR)
     conf.all_cast(story, MORNING, "co-bo", dict.fromkeys(decided.UNITS, names))
     story.due(at=conf.CALL_ENDS)
-    return f"order {[one.order for one in conf.told(story, b.ProposalRecorded)]}"
+    return f"order {[one.order for one in conf.recorded_data(story, b.ProposalRecorded)]}"
 
 
 def called_away(version: int) -> str:
@@ -167,7 +167,7 @@ def called_away(version: int) -> str:
 
 
 def both_officers_merged(version: int) -> str:
-    story = merged(decided.founded(), "LCH", "LCA", into="DBN")
+    story = merged(decided.initial_story(), "LCH", "LCA", into="DBN")
     starts = local("2020-11-21 08:00")
     convened = b.ConferenceConvened(conference="tong-ket", starts=starts, place="Điện Biên")
     return says(story, version, "2020-11-16 08:00", "/units/DBN", convened)
@@ -304,7 +304,7 @@ def classes_of_units(version: int) -> str:
 
 
 def commendation(version: int) -> str:
-    return says(commended.founded(), version, commended.DAY, "/units/LCA", commended.RESCUE)
+    return says(commended.initial_story(), version, commended.DAY, "/units/LCA", commended.RESCUE)
 
 
 def erased_signer(version: int) -> str:

@@ -79,7 +79,7 @@ def _sign_pledge(cluster: Cluster, opened: p.PledgeOpened) -> None:
         signed = {one.unit for one in cluster.together.told(p.PledgeSigned)}
         if unit in cluster.here and unit not in signed:
             signature = p.PledgeSigned(unit=unit, version=1, signer_role="Giám đốc")
-            assert cluster.say(f"/units/{unit}", signature) is None
+            assert cluster.publish(f"/units/{unit}", signature) is None
 
 
 def scoring(cluster: Cluster) -> None:
@@ -92,7 +92,7 @@ def scoring(cluster: Cluster) -> None:
     for unit in cluster.here:
         if unit in taking_part:
             sheet = u.ScoreSheetSubmitted(unit=unit, rulebook=1, marks=marks)
-            assert cluster.say(f"/units/{unit}", sheet) is None
+            assert cluster.publish(f"/units/{unit}", sheet) is None
     _cross_check(cluster)
     _protest(cluster)
     cluster.until("2020-11-05")
@@ -117,7 +117,7 @@ def _cross_check(cluster: Cluster) -> None:
                 )
                 check = u.CrossCheckRecorded(unit=unit, team=team.team, findings=())
                 if team.lead in cluster.here:
-                    assert cluster.say(f"/units/{team.lead}", check) is None
+                    assert cluster.publish(f"/units/{team.lead}", check) is None
     raise AssertionError("the cross-check never ends")
 
 
@@ -150,7 +150,7 @@ def _protest(cluster: Cluster) -> None:
     protest = u.ScoreProtested(
         unit=unit, protest="p-1", criterion="A", claimed=Decimal(10), reason="Thiếu minh chứng"
     )
-    assert cluster.say(f"/units/{unit}", protest) is None
+    assert cluster.publish(f"/units/{unit}", protest) is None
     cluster.disturb()
     if unit in cluster.members:
         answer = u.ProtestResolved(unit=unit, protest="p-1", outcome="rejected", reason="Đã đủ")

@@ -18,7 +18,7 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.processes import ALL
 from tests.conftest import THREE
 from tests.faults.running import OK, readiness
-from tests.faults.tape import founded_at, system
+from tests.faults.tape import initialise_log, system
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.log import Names
 from thidua.service.http_server import LAST_SECONDS, NOT_IN_TIME, STOP_SECONDS
@@ -57,7 +57,7 @@ Server(uvicorn.Config(FastAPI(lifespan=lifespan), port=0, log_config=None)).run(
 @pytest.fixture(scope="module")
 def house(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
     scenario, folder = read_scenario(THREE), tmp_path_factory.mktemp("leaving")
-    asyncio.run(founded_at(scenario, folder / "seed"))
+    asyncio.run(initialise_log(scenario, folder / "seed"))
     with system(scenario, folder / "seed", folder / "house") as house:
         yield house
 

@@ -64,7 +64,7 @@ class People:
         key = str(self.folder / f"{kid.replace('/', '-')}.pem")
         return self.run(*words, "--json", code=code, kid=kid, source=owner, key_file=key)
 
-    def says(self, kid: str, name: str, data: dict[str, Any], code: int = 0) -> Any:
+    def publish_event(self, kid: str, name: str, data: dict[str, Any], code: int = 0) -> Any:
         """An event of the registry, signed with somebody's key."""
         event = {"type": f"thidua.units.{name}.v1", "subject": "BVHTTDL", "data": data}
         path = self.folder / f"{name}.json"
@@ -93,7 +93,7 @@ def test_every_key_of_a_year_comes_from_one_that_was_there_before(people: People
     again = people.run("log", "authority-keys", first, second, "--compared", "--home", ".")
     assert [one["position"] for one in again["registered"]] == [None, None]
 
-    people.says("BVHTTDL/a", "unit-registered", UNIT)
+    people.publish_event("BVHTTDL/a", "unit-registered", UNIT)
     register = ("key", "register", "--authority", "BVHTTDL", "--compared")
     head, clerk = (people.makes(f"LCA/{who}", "/units/LCA") for who in ("giam-doc", "van-thu"))
     wrong = people.run("log", "authority-keys", head, "--compared", "--home", ".", code=1)
@@ -102,5 +102,5 @@ def test_every_key_of_a_year_comes_from_one_that_was_there_before(people: People
     people.speaks("LCA/giam-doc", *register, clerk)
 
     lost = {"kid": "LCA/giam-doc", "reason": "Mất máy"}
-    people.says("LCA/van-thu", "key-revoked", lost)
-    people.says("LCA/giam-doc", "key-revoked", {**lost, "kid": "LCA/van-thu"}, code=3)
+    people.publish_event("LCA/van-thu", "key-revoked", lost)
+    people.publish_event("LCA/giam-doc", "key-revoked", {**lost, "kid": "LCA/van-thu"}, code=3)

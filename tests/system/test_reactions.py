@@ -69,7 +69,7 @@ def test_closing_the_scores_makes_the_ranking_and_the_ranking_the_eligibility() 
 def test_before_the_scores_are_closed_nobody_is_nominated() -> None:
     together = opened("2020-11-12 00:00")
     named = b.NominationSubmitted(about="co-bo", nominee="LCA")
-    judgement = together.says("2020-11-12 08:00", year.CHAIR, named)
+    judgement = together.publish_event("2020-11-12 08:00", year.CHAIR, named)
     assert_refused(judgement, Code.NOT_ELIGIBLE, nominee="LCA", rule="ranking")
 
 
@@ -91,7 +91,7 @@ def test_v10_a_corrected_score_makes_ranking_and_eligibility_2_and_the_conferenc
     together.accepts("2020-11-21 09:30", year.CHAIR, u.ScoringClosed())
     assert [one.version for one in together.told(u.RankingConsolidated)] == [1, 2]
     assert [one.ranking for one in together.told(b.EligibilityDetermined)] == [1, 2]
-    outdated = together.says("2020-11-21 09:40", year.CHAIR, call("co-bo", "LCA"))
+    outdated = together.publish_event("2020-11-21 09:40", year.CHAIR, call("co-bo", "LCA"))
     assert_refused(outdated, Code.RANKING_OUTDATED, given=1, expected=2)
     again = b.ScoresAccepted(conference=CONFERENCE, ranking=2)
     together.accepts("2020-11-21 09:45", year.CHAIR, again)
@@ -147,7 +147,7 @@ def strict(rulebook: u.RulebookAdopted) -> Callable[[EventData], EventData]:
 def test_v9_six_units_are_considered_and_seven_vote_until_the_suspension_is_lifted() -> None:
     together = meeting(suspended(ranked(strict(year.rulebook()))))
     assert eligible(together.told(b.EligibilityDetermined)[-1]) == set(year.UNITS) - {"CBG"}
-    barred = together.says("2020-11-21 09:00", year.CHAIR, call("bang-khen-bo", "CBG"))
+    barred = together.publish_event("2020-11-21 09:00", year.CHAIR, call("bang-khen-bo", "CBG"))
     assert_refused(barred, Code.NOT_ELIGIBLE, nominee="CBG", rule="not-suspended")
     together.accepts("2020-11-21 09:00", year.CHAIR, call("chair", "LCA"))
     assert roll(together, "chair") == set(year.UNITS)
@@ -172,7 +172,7 @@ def test_v9_the_rulebook_that_units_adopted_says_whether_a_suspended_unit_is_on_
 def test_ballots_waits_for_the_rulebook_that_units_adopts() -> None:
     together = opened()
     written = call("deputy", "HGI", conference=None, closes="2020-02-20 17:00")
-    early = together.says("2020-02-10 08:00", year.CHAIR, written)
+    early = together.publish_event("2020-02-10 08:00", year.CHAIR, written)
     assert_refused(early, Code.STATE_FORBIDS, needed="rulebook-adopted")
 
 
@@ -303,7 +303,7 @@ def test_v14_a_merged_unit_speaks_in_none_of_the_services_and_is_told_why() -> N
     report = u.ReportSubmitted(unit="HGI", kind="half-year")
     vote = b.VoteCast(ballot="xin-y-kien", marks={"SLA": "yes"})
     for data, subject in ((report, year.CYCLE), (vote, year.CYCLE), (signed("HGI"), NEXT)):
-        judgement = together.says("2021-01-06 08:00", "/units/HGI", data, subject)
+        judgement = together.publish_event("2021-01-06 08:00", "/units/HGI", data, subject)
         assert_refused(judgement, Code.UNIT_MERGED, given="HGI", into="TQU", date="2021-01-01")
 
 
@@ -423,14 +423,14 @@ def test_a_closed_year_is_closed_to_all_three_services_but_for_the_authoritys_de
         ),
         p.PledgeSent(version=1),
     ):
-        judgement = together.says("2021-04-02 08:00", year.CHAIR, data)
+        judgement = together.publish_event("2021-04-02 08:00", year.CHAIR, data)
         assert_refused(judgement, Code.CYCLE_CLOSED, date="2021-04-01")
 
 
 def test_a_year_that_was_not_opened_is_unknown_to_all_three_services() -> None:
     together = ranked()
     for service, data in ACTS.items():
-        judgement = together.says("2020-11-15 08:00", year.CHAIR, data, NEXT)
+        judgement = together.publish_event("2020-11-15 08:00", year.CHAIR, data, NEXT)
         assert_refused(judgement, Code.CYCLE_UNKNOWN)
         assert service in SERVICES
     together.accepts("2020-11-20 08:00", year.MINISTRY, u.CycleOpened(), NEXT)

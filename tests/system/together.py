@@ -48,12 +48,12 @@ class Together:
         other.events = [*self.events]
         return other
 
-    def stands(self, at: str | datetime, source: str, data: EventData) -> None:
+    def add_unvalidated(self, at: str | datetime, source: str, data: EventData) -> None:
         """Add *data* to the log without judging it, as for genesis entries."""
         self._story(data).given(at, source, data)
         self._share()
 
-    def says(
+    def publish_event(
         self,
         at: str | datetime,
         source: str,
@@ -71,7 +71,7 @@ class Together:
         self, at: str | datetime, source: str, data: EventData, subject: str | None = None
     ) -> None:
         """Submit *data* and assert that it is recorded."""
-        judgement = self.says(at, source, data, subject)
+        judgement = self.publish_event(at, source, data, subject)
         assert isinstance(judgement, Recorded), (data, judgement)
 
     def settle(self, at: str | datetime) -> None:
@@ -140,7 +140,7 @@ def opened(
             continue
         data = change(event.data)
         if isinstance(data, u.LogOpened | u.JudgeActivatedV2 | u.AuthorityEstablished):
-            together.stands(event.rx, event.source, data)
+            together.add_unvalidated(event.rx, event.source, data)
         else:
             together.accepts(event.rx, event.source, data, event.subject)
         if isinstance(data, u.RulebookAdopted):

@@ -52,7 +52,7 @@ def log_opened(*, sandbox: bool = True) -> u.LogOpened:
     )
 
 
-def founded(*, sandbox: bool = True, version: int = NEWEST) -> Story[Cycle]:
+def initial_scenario(*, sandbox: bool = True, version: int = NEWEST) -> Story[Cycle]:
     """Return a scenario with a new log that has only the ministry and uses judge *version*."""
     story = Story(JUDGE, authority=year.AUTHORITY, cycle=year.CYCLE)
     story.given("2020-01-02 08:00", year.MINISTRY, log_opened(sandbox=sandbox))
@@ -72,7 +72,7 @@ def activated(version: int) -> u.JudgeActivatedV2:
 @told_once
 def with_units() -> Story[Cycle]:
     """Return a scenario with the seven departments in their cluster and the 2020 regulation."""
-    story = founded()
+    story = initial_scenario()
     at = "2020-01-03 08:00"
     cluster = u.ClusterFormed(
         cluster=year.CLUSTER,

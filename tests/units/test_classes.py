@@ -30,7 +30,7 @@ CLASSED: Final = c.UnitClassed(
 
 def ranked(adopted: c.ClassesAdopted = CLASSES) -> Story[Cycle]:
     """The year 2020 with its ranking; the classes were adopted in spring."""
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     for event in scenarios.whole_year()[len(story.events) :]:
         if event.rx > local(EARLY) and story.state.classes is None:
             accept(story, EARLY, year.CHAIR, adopted)

@@ -320,14 +320,14 @@ def clock(text: str) -> u.ClockAdvanced:
 
 
 def test_the_clock_is_advanced_in_a_sandbox_only() -> None:
-    real = scenarios.founded(sandbox=False)
+    real = scenarios.initial_scenario(sandbox=False)
     judgement = real.when(AT, year.MINISTRY, clock("2021-01-01T00:00:00+00:00"))
     assert_refused(judgement, Code.STATE_FORBIDS, needed="sandbox")
 
 
 @pytest.mark.parametrize("back", ["2020-12-31T23:59:59+00:00", "2022-01-01T00:00:00"])
 def test_the_clock_never_goes_backwards_and_names_its_zone(back: str) -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     accept(story, AT, year.MINISTRY, clock("2021-01-01T00:00:00+00:00"))
 
     assert_refused(story.when(AT, year.MINISTRY, clock(back)), Code.DATE_INVALID)
@@ -335,7 +335,7 @@ def test_the_clock_never_goes_backwards_and_names_its_zone(back: str) -> None:
 
 
 def test_the_clock_does_not_go_behind_what_has_arrived() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
 
     judgement = story.when(AT, year.MINISTRY, clock("2020-01-05T00:59:59+00:00"))
 
@@ -343,7 +343,7 @@ def test_the_clock_does_not_go_behind_what_has_arrived() -> None:
 
 
 def test_a_log_is_opened_once() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
 
     judgement = story.when(AT, year.MINISTRY, scenarios.log_opened())
 
@@ -351,7 +351,7 @@ def test_a_log_is_opened_once() -> None:
 
 
 def test_judge_versions_are_activated_one_by_one() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     story.given(AT, year.MINISTRY, u.JudgeActivated(service="units", version=1))
 
     def activate(service: str, version: int) -> Judgement:
@@ -364,7 +364,7 @@ def test_judge_versions_are_activated_one_by_one() -> None:
 
 
 def test_a_restored_log_is_announced_by_the_founding_authority() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     accept(story, AT, year.MINISTRY, u.AuthorityEstablished(authority="BTP", name_vi="Bộ Tư pháp"))
     restored = u.LogRestored(position=4711, reason="Mất ổ đĩa máy chủ")
 
@@ -374,7 +374,7 @@ def test_a_restored_log_is_announced_by_the_founding_authority() -> None:
 
 
 def test_the_clock_does_not_go_behind_what_has_arrived_after_it_was_advanced() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     accept(story, AT, year.MINISTRY, clock("2020-02-01T00:00:00+00:00"))
 
     judgement = story.when("2020-03-01 08:00", year.MINISTRY, clock("2020-02-15T00:00:00+00:00"))

@@ -252,7 +252,7 @@ def test_a_clusters_code_is_used_once() -> None:
 
 
 def test_a_calendar_holds_days_of_its_year_and_may_be_published_anew() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     calendar = u.CalendarPublished(year=2021, holidays=(date(2021, 1, 1),))
     longer = u.CalendarPublished(year=2021, holidays=(date(2021, 1, 1), date(2021, 2, 10)))
     strange = u.CalendarPublished(year=2021, holidays=(date(2020, 1, 1),))
@@ -267,7 +267,7 @@ def test_a_calendar_holds_days_of_its_year_and_may_be_published_anew() -> None:
 
 
 def test_a_calendar_may_name_weekend_days_that_are_worked_instead_of_others() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     off, instead = date(2026, 1, 2), date(2026, 1, 10)
 
     def calendar(*worked: date) -> u.CalendarPublishedV2:
@@ -298,7 +298,7 @@ def test_a_unit_sets_its_own_letterhead_and_the_authority_any() -> None:
 
 
 def test_a_calendar_of_the_former_version_takes_back_the_worked_days_of_its_year() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     holidays = (date(2026, 1, 2),)
     newer = u.CalendarPublishedV2(year=2026, holidays=holidays, worked=(date(2026, 1, 10),))
     former = u.CalendarPublished(year=2026, holidays=holidays)
@@ -310,7 +310,7 @@ def test_a_calendar_of_the_former_version_takes_back_the_worked_days_of_its_year
 
 
 def test_a_base_salary_set_again_for_the_same_day_is_corrected() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
     since = date(2019, 7, 1)
     wrong = u.BaseSalarySet(amount=1_940_000, valid_from=since, basis="NĐ 38/2019/NĐ-CP")
     right = u.BaseSalarySet(amount=1_490_000, valid_from=since, basis="NĐ 38/2019/NĐ-CP")
@@ -383,7 +383,7 @@ def test_after_the_ranking_only_what_it_does_not_rest_on_is_amended() -> None:
 
 
 def test_a_list_of_papers_names_each_once_and_for_titles_of_its_year() -> None:
-    story = scenarios.founded()
+    story = scenarios.initial_scenario()
 
     def papers(*found: tuple[str, str]) -> u.DossierRequirementsSet:
         listed = tuple(

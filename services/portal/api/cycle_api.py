@@ -76,12 +76,12 @@ YEAR: Final = "/{authority}/{cluster}/{year}"
 CycleQuery: TypeAlias = "Callable[[str, Callable[[ReadSnapshot], Any]], Answer[Any]]"
 
 
-def build_cycle_router(moments: ReadModelProvider, *, sandbox: bool) -> APIRouter:
+def build_cycle_router(read_models: ReadModelProvider, *, sandbox: bool) -> APIRouter:
     """Return the routes under ``/v1/cycles``."""
     routes = APIRouter(prefix="/cycles")
 
     def query_cycle(cycle: str, question: Callable[[ReadSnapshot], Any]) -> Answer[Any]:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             data, records = question(read), read_paper_records(read, cycle)
             cited = set(_cited_positions(to_jsonable_python(data))) if records else set()
@@ -95,7 +95,7 @@ def build_cycle_router(moments: ReadModelProvider, *, sandbox: bool) -> APIRoute
     @routes.get("", summary="Các năm thi đua / cycles")
     def cycles() -> Answer[list[Cycle]]:
         """List all cycles, newest first."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return Answer(position=read.position, sandbox=sandbox, data=all_cycles(read))
 
     _add_overview_routes(routes, query_cycle)

@@ -20,7 +20,7 @@ _YEAR: Final = "{authority}/{cluster}/{year}"
 
 
 def build_document_router(
-    moments: ReadModelProvider, boxes: BallotArchiveCache, *, sandbox: bool
+    read_models: ReadModelProvider, boxes: BallotArchiveCache, *, sandbox: bool
 ) -> APIRouter:
     """Return the route of the draft counting minutes, under ``/cycles``."""
     routes = APIRouter(prefix="/cycles")
@@ -31,7 +31,7 @@ def build_document_router(
     )
     def minutes(cycle: given.Cycle, ballot: given.Slug) -> Answer[CountingMinutes]:
         """Return the draft minutes: times, counters, quorum, figures, results and, for a secret ballot, its ballot box."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             data = require_found(build_counting_minutes(read, boxes, cycle, ballot), ballot)
             return Answer(position=read.position, sandbox=sandbox, data=data)

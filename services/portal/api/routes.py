@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 
 def add_api(
     app: FastAPI,
-    moments: ReadModelProvider,
+    read_models: ReadModelProvider,
     archive: SealedLog,
     boxes: BallotArchiveCache,
     *,
@@ -52,13 +52,13 @@ def add_api(
 ) -> None:
     """Add the routes under ``/v1``; those that query the read models accept an ``as_of`` parameter."""
     routes = APIRouter()
-    _add_registry_routes(routes, moments, sandbox=sandbox)
-    _add_log_routes(routes, moments, sandbox=sandbox)
-    _add_outcome_routes(routes, moments)
-    _add_receipt_route(routes, moments, archive, sandbox=sandbox)
+    _add_registry_routes(routes, read_models, sandbox=sandbox)
+    _add_log_routes(routes, read_models, sandbox=sandbox)
+    _add_outcome_routes(routes, read_models)
+    _add_receipt_route(routes, read_models, archive, sandbox=sandbox)
     years = (
-        build_cycle_router(moments, sandbox=sandbox),
-        build_document_router(moments, boxes, sandbox=sandbox),
+        build_cycle_router(read_models, sandbox=sandbox),
+        build_document_router(read_models, boxes, sandbox=sandbox),
     )
     for router in (*years, routes):
         app.include_router(
@@ -73,18 +73,20 @@ def _wrap_in_envelope(read: ReadSnapshot, data: Any, *, sandbox: bool) -> Answer
     return Answer(position=read.position, sandbox=sandbox, data=data)
 
 
-def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: bool) -> None:
+def _add_registry_routes(
+    routes: APIRouter, read_models: ReadModelProvider, *, sandbox: bool
+) -> None:
     @routes.get("/units", summary="Các đơn vị / units")
     def units() -> Answer[list[Unit]]:
         """List every unit ever registered, with its names, changes and memberships."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             by_code = sorted(all_units(read), key=attrgetter("unit"))
             return _wrap_in_envelope(read, by_code, sandbox=sandbox)
 
     @routes.get("/units/{code}", summary="Một đơn vị và lịch sử / one unit with its history")
     def unit(code: given.Code) -> Answer[Unit]:
         """Return a unit's name history, mergers, memberships and delegates."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return _wrap_in_envelope(
                 read, require_found(find_unit(read, code), code), sandbox=sandbox
             )
@@ -92,7 +94,7 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     @routes.get("/clusters", summary="Các cụm thi đua / clusters")
     def clusters() -> Answer[list[dict[str, Any]]]:
         """List all clusters with their names and memberships."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             by_code = sorted(all_clusters(read), key=itemgetter("authority", "cluster"))
             return _wrap_in_envelope(read, by_code, sandbox=sandbox)
 
@@ -102,7 +104,7 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     )
     def officers(authority: given.Code, cluster: given.Code) -> Answer[list[Officers]]:
         """List the chair and deputy of every year, newest first, and how each was appointed."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             known = {(one["authority"], one["cluster"]) for one in all_clusters(read)}
             if (authority, cluster) not in known:
                 raise NotFoundError(f"{authority}/{cluster}")
@@ -113,11 +115,11 @@ def _add_registry_routes(routes: APIRouter, moments: ReadModelProvider, *, sandb
     @routes.get("/keys", summary="Các khóa ký / keys")
     def keys() -> Answer[list[RegisteredKey]]:
         """List every signing key ever registered, with its status and the latest event that it signed for each service."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return _wrap_in_envelope(read, all_keys(read), sandbox=sandbox)
 
 
-def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: bool) -> None:
+def _add_log_routes(routes: APIRouter, read_models: ReadModelProvider, *, sandbox: bool) -> None:
     def build_list_response(
         read: ReadSnapshot, path: str, part: given.ListQuery, data: list[Any]
     ) -> Listed[Any]:
@@ -136,7 +138,7 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
     @routes.get("/timeline", summary="Dòng sự kiện / the timeline")
     def timeline(part: given.ListParameters) -> Listed[TimelineEntry]:
         """List descriptions of log entries, newest first, optionally filtered by subject, unit or type."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             data = timeline_entries(
                 read,
                 subject=part.subject,
@@ -150,7 +152,7 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
     @routes.get("/timeline/{position}", summary="Một mục của nhật ký / one entry")
     def entry(position: given.Position) -> Answer[TimelineEntry]:
         """Return the description of the log entry at a position."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             data = require_found(find_timeline_entry(read, position=position), position)
             return _wrap_in_envelope(read, data, sandbox=sandbox)
 
@@ -159,26 +161,26 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
         subject: Annotated[str, Query(pattern=given.SUBJECT, examples=["BVHTTDL/BGPB/2020"])],
     ) -> Answer[list[Replacement]]:
         """List the corrections and withdrawals in a cycle or registry, with the log entries that they replace."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return _wrap_in_envelope(read, list_corrections(read, subject), sandbox=sandbox)
 
     @routes.get("/entries", summary="Số mục theo kết quả / entries by outcome")
     def entries() -> Answer[Counted]:
         """Return the numbers of recorded and refused entries."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return _wrap_in_envelope(read, count_entries_by_outcome(read), sandbox=sandbox)
 
     @routes.get("/refused", summary="Sự kiện bị từ chối / refused events")
     def refused(part: given.ListParameters) -> Listed[RefusedEvent]:
         """List refused events without their content, newest first, optionally filtered by subject."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             data = refused_events(read, subject=part.subject, most=part.most, before=part.before)
             return build_list_response(read, "/v1/refused", part, data)
 
     @routes.get("/refused/{position}", summary="Một sự kiện bị từ chối / one refused event")
     def refused_one(position: given.Position) -> Answer[RefusedEvent]:
         """Return the reason that an event was refused and what its publisher can do."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return _wrap_in_envelope(
                 read, require_found(find_refused_event(read, position), position), sandbox=sandbox
             )
@@ -186,17 +188,17 @@ def _add_log_routes(routes: APIRouter, moments: ReadModelProvider, *, sandbox: b
     @routes.get("/parked", summary="Mục để riêng / parked entries")
     def parked() -> Answer[list[ParkedEntry]]:
         """List the entries that could not be applied to the read models, with the reasons."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return _wrap_in_envelope(read, parked_entries(read), sandbox=sandbox)
 
 
-def _add_outcome_routes(routes: APIRouter, moments: ReadModelProvider) -> None:
+def _add_outcome_routes(routes: APIRouter, read_models: ReadModelProvider) -> None:
     @routes.get("/outcome", summary="Kết quả của một năm thi đua / a year's outcome")
     def outcome_of(
         cycle: Annotated[str, Query(pattern=given.CYCLE, examples=["BVHTTDL/BGPB/2020"])],
     ) -> dict[str, Any]:
         """Return a cycle's ranking, ballots, awards and rewards, and the next year's officers and pledge."""
-        with moments.open_engine() as engine:
+        with read_models.open_engine() as engine:
             with read_snapshot(engine) as read:
                 require_found(find_cycle(read, cycle), cycle)
             return read_cycle_outcome(engine, cycle)
@@ -204,21 +206,21 @@ def _add_outcome_routes(routes: APIRouter, moments: ReadModelProvider) -> None:
     @routes.get("/fingerprints", summary="Mã băm số liệu / fingerprints of the read models")
     def fingerprints_now(*, bound_to_log: bool = True) -> dict[str, Any]:
         """Return a SHA-256 hash per read model; ``bound_to_log=false`` excludes positions and event hashes."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             if not is_built_by_this_release(read):
                 raise NoReadModelsError
-            return moments.figures.get_or_compute(read, bound_to_log=bound_to_log)._asdict()
+            return read_models.figures.get_or_compute(read, bound_to_log=bound_to_log)._asdict()
 
 
 def _add_receipt_route(
-    routes: APIRouter, moments: ReadModelProvider, archive: SealedLog, *, sandbox: bool
+    routes: APIRouter, read_models: ReadModelProvider, archive: SealedLog, *, sandbox: bool
 ) -> None:
     @routes.get("/receipt", summary="Kiểm tra biên nhận / check a receipt")
     def receipt(
         hash: Annotated[str, Query(min_length=1, max_length=MAX_RECEIPT_LENGTH)],  # noqa: A002 - the query parameter's name
     ) -> Answer[dict[str, Any]]:
         """Check an event hash, receipt or signed event against the log: ``recorded``, ``refused`` or ``differs``."""
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             checked = check_receipt(read, archive, hash)
             entry = require_found(checked.entry, hash[:80])
             result = {"state": checked.state, "position": entry.position, "hash": entry.hash}

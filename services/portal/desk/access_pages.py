@@ -109,7 +109,7 @@ class _AccessPages(DeskPages):
 
     def sign_in_page(self, *, in_place: bool, has_form: bool) -> Response:
         """Render the sign-in page; *in_place* means that it replaces a page, and *has_form* a submitted form."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             context = {"in_place": in_place, "has_form": has_form, "time": None}
             return self.render_page(
                 "sign_in.html", SIGN_IN, read, self.live.latest_snapshot(), **context
@@ -117,7 +117,7 @@ class _AccessPages(DeskPages):
 
     def read_tokens(self, code: str) -> Response:
         """Render an authority's valid read tokens and the form that issues another."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             ledger, today = request.ledger, local_day(request.now)
             if not request.source.startswith("/authorities/"):

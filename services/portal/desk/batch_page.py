@@ -58,7 +58,7 @@ class _BatchPages(DeskPages):
 
     def show_form(self, code: given.Code, group: GroupName) -> Response:
         """Render the shared fields and the list of tasks to select from."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             context = self.build_request_context(code, read)
             selected = _find_batch(context, group)
             picked = tasks_that_would_be_accepted(context.ledger, selected, context.now)
@@ -72,7 +72,7 @@ class _BatchPages(DeskPages):
         return await asyncio.to_thread(self._handle_submission, code, group, typed)
 
     def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             context = self.build_request_context(code, read)
             group, picked = _find_batch(context, name), typed.get(SELECTION_FIELD, ())
             at = submission_time(context, typed)

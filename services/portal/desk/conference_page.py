@@ -35,11 +35,13 @@ PATH: Final = "/{code}/hoi-nghi/{authority}/{cluster}/{year}"
 _JOIN: Final = "/hoi-nghi"
 
 
-def conference_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def conference_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
     """Return the routes of the conference page."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
-        page = _ConferencePage(moments, renderer, live, language)
+        page = _ConferencePage(read_models, renderer, live, language)
         routes.add_api_route(
             f"{prefix}{ROOT}{_JOIN}/{{authority}}/{{cluster}}/{{year}}", page.show_join_page
         )
@@ -55,7 +57,7 @@ class _ConferencePage(DeskPages):
         ledger = self.live.latest_snapshot()
         require_found(ledger.shared_cycle_state(cycle).opened or None, cycle)
         members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             path = f"{ROOT}{_JOIN}/{cycle}"
             return self.render_page(
                 "conference_join.html", path, read, ledger, cycle=cycle, members=members
@@ -73,7 +75,7 @@ class _ConferencePage(DeskPages):
 
         Every client polls this page every few seconds.
         """
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             tag = f'"{self.live.latest_snapshot().position}-{read.position}"'
             headers = {"etag": tag, "cache-control": "no-cache"}
             # A compressing proxy turns the ETag into a weak one.
@@ -83,27 +85,32 @@ class _ConferencePage(DeskPages):
                 return Response(
                     status_code=304, headers={**headers, "content-security-policy": POLICY}
                 )
-            visit = self.build_request_context(code, read)
+            desk_request = self.build_request_context(code, read)
             of_year = require_found(find_cycle(read, cycle), cycle)
-            registry, today = visit.ledger.registry(of_year.authority), local_day(visit.now)
+            registry, today = (
+                desk_request.ledger.registry(of_year.authority),
+                local_day(desk_request.now),
+            )
             members = tuple(
                 unit
-                for unit in visit.ledger.members(cycle, today)
+                for unit in desk_request.ledger.members(cycle, today)
                 if registry.units[unit].exists(today)
             )
             view = conference_view(read, cycle, members)
-            tasks_by_step = group_by_step(visit.tasks(visit.now, cycle), cycle, view)
+            tasks_by_step = group_by_step(desk_request.tasks(desk_request.now, cycle), cycle, view)
             first = next_required_task(tasks_by_step, view)
 
             def with_title(task: Task) -> tuple[Task, str]:
-                return task, task_title(task, visit.display_names(task))
+                return task, task_title(task, desk_request.display_names(task))
 
-            join = f"{request_address(request).site}{visit.formatter.root}{ROOT}{_JOIN}/{cycle}"
+            join = (
+                f"{request_address(request).site}{desk_request.formatter.root}{ROOT}{_JOIN}/{cycle}"
+            )
             response = self.render_page(
                 "conference.html",
                 f"{ROOT}/{code}/hoi-nghi/{cycle}",
                 read,
-                visit.ledger,
+                desk_request.ledger,
                 cycle=cycle,
                 code=code,
                 of_year=of_year,
@@ -114,25 +121,28 @@ class _ConferencePage(DeskPages):
                     of_year.authority,
                     view.led.chair,
                     view.led.deputy,
-                    *visit.ledger.shared_cycle_state(cycle).recording.recorders,
+                    *desk_request.ledger.shared_cycle_state(cycle).recording.recorders,
                 },
                 qr=qr_code(
-                    join, visit.formatter.t("Mã QR của địa chỉ này", "QR code of this address")
+                    join,
+                    desk_request.formatter.t("Mã QR của địa chỉ này", "QR code of this address"),
                 ),
                 agree=ballot_counts_match,
-                keyless=members_without_keys(visit.ledger, of_year.authority, members),
-                took_over=counting_board_successors(registry, view, local_day(visit.now)),
-                brief=shorten_names({unit: visit.formatter.name(unit) for unit in members}),
+                keyless=members_without_keys(desk_request.ledger, of_year.authority, members),
+                took_over=counting_board_successors(registry, view, local_day(desk_request.now)),
+                brief=shorten_names({unit: desk_request.formatter.name(unit) for unit in members}),
                 steps={
                     step: [with_title(step_task) for step_task in step_tasks]
                     for step, step_tasks in tasks_by_step.items()
                 },
                 first=None if first is None else with_title(first),
-                now=visit.now,
+                now=desk_request.now,
                 clock=next(
                     (
                         step_task
-                        for step_task in visit.tasks(visit.now, cycle.partition("/")[0])
+                        for step_task in desk_request.tasks(
+                            desk_request.now, cycle.partition("/")[0]
+                        )
                         if step_task.event_name == "clock-advanced"
                     ),
                     None,

@@ -72,7 +72,7 @@ class _QueuePages(DeskPages):
         return await asyncio.to_thread(self._respond, code, typed)
 
     def _respond(self, code: str, typed: FormInput | None) -> Response:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             require_found(code if code in request.ledger.authorities() else None, code)
             waiting = waiting_dossiers(request)

@@ -25,12 +25,14 @@ if TYPE_CHECKING:
 PATH: Final = "/{code}/ho-so/{authority}/{cluster}/{year}"
 
 
-def dossier_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def dossier_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
     """Return the routes of the officer's dossier page."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         routes.add_api_route(
-            f"{prefix}{ROOT}{PATH}", _DossierPages(moments, renderer, live, language).show
+            f"{prefix}{ROOT}{PATH}", _DossierPages(read_models, renderer, live, language).show
         )
     return routes
 
@@ -40,26 +42,32 @@ class _DossierPages(DeskPages):
 
     def show(self, code: given.Code, cycle: given.Cycle) -> Response:
         """Render each unit's dossier with its available actions, followed by the council, decision and notice steps."""
-        with self.moments.open_snapshot() as read:
-            visit = self.build_request_context(code, read)
+        with self.read_models.open_snapshot() as read:
+            desk_request = self.build_request_context(code, read)
             of_year = require_found(find_cycle(read, cycle), cycle)
             authority, _, year = cycle.split("/")
-            open_tasks = (*visit.tasks(visit.now, cycle), *visit.tasks(visit.now, authority))
+            open_tasks = (
+                *desk_request.tasks(desk_request.now, cycle),
+                *desk_request.tasks(desk_request.now, authority),
+            )
             steps = {
-                step: [(item, task_title(item, visit.display_names(item))) for item in step_tasks]
+                step: [
+                    (item, task_title(item, desk_request.display_names(item)))
+                    for item in step_tasks
+                ]
                 for step, step_tasks in group_by_section(open_tasks, cycle).items()
             }
-            required = visit.ledger.registry(authority).papers.get(int(year))
+            required = desk_request.ledger.registry(authority).papers.get(int(year))
             return self.render_page(
                 "officer.html",
                 f"{ROOT}/{code}/ho-so/{cycle}",
                 read,
-                visit.ledger,
+                desk_request.ledger,
                 cycle=cycle,
                 code=code,
-                now=visit.now,
+                now=desk_request.now,
                 of_year=of_year,
-                files=proposed_units(read, cycle, visit.now, required),
+                files=proposed_units(read, cycle, desk_request.now, required),
                 required=required,
                 most_bytes=MAX_DOSSIER_BYTES,
                 signatures=read_signature_findings(read, cycle),

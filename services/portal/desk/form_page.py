@@ -111,51 +111,53 @@ class _FormPages(DeskPages):
 
         *unit* and *cluster* preselect what the form is about, for a link in the row of a unit or cluster.
         """
-        with self.moments.open_snapshot() as read:
-            visit = self.build_request_context(code, read)
-            selected = self._find_task(visit, task)
-            if selected is None and (current := find_renamed_task(visit, task)):
-                return RedirectResponse(f"{visit.formatter.root}{ROOT}/{code}/{current.name}")
+        with self.read_models.open_snapshot() as read:
+            desk_request = self.build_request_context(code, read)
+            selected = self._find_task(desk_request, task)
+            if selected is None and (current := find_renamed_task(desk_request, task)):
+                return RedirectResponse(
+                    f"{desk_request.formatter.root}{ROOT}/{code}/{current.name}"
+                )
             if selected is None:
-                return self._render_closed_task(visit, task, {})
+                return self._render_closed_task(desk_request, task, {})
             if selected.original is not None:
-                return self._render_remedy_form(visit, selected)
+                return self._render_remedy_form(desk_request, selected)
             # A task without fields goes straight to the review page.
             if not input_field_specs(selected):
-                return self._validate_and_render(visit, selected, {}, visit.now)
+                return self._validate_and_render(desk_request, selected, {}, desk_request.now)
             template = mau if mau in rule_templates_for_task(selected) else None
-            start = initial_rules(visit.ledger, selected, visit.now, template)
+            start = initial_rules(desk_request.ledger, selected, desk_request.now, template)
             if start is not None:
-                return self._render_form(visit, selected, start.typed)
+                return self._render_form(desk_request, selected, start.typed)
             if selected.event_name == ELECTION_DRAFTED:
-                open_tasks = visit.tasks(visit.now, selected.scope)
+                open_tasks = desk_request.tasks(desk_request.now, selected.scope)
                 return self._render_form(
-                    visit,
+                    desk_request,
                     selected,
                     initial_draft_input(
-                        read, selected, open_tasks, visit.display_names(selected).units
+                        read, selected, open_tasks, desk_request.display_names(selected).units
                     ),
                 )
             typed = {
-                **initial_input(visit.ledger, selected),
-                **default_closing_time(selected, visit.now),
+                **initial_input(desk_request.ledger, selected),
+                **default_closing_time(selected, desk_request.now),
                 **previous_voters(read, selected),
                 **preselected_input(selected, unit, cluster),
             }
-            return self._render_form(visit, selected, typed)
+            return self._render_form(desk_request, selected, typed)
 
-    def _render_remedy_form(self, visit: DeskRequest, task: Task) -> Response:
+    def _render_remedy_form(self, desk_request: DeskRequest, task: Task) -> Response:
         """Render the form for correcting or withdrawing an event, with a notice if that would currently be refused."""
-        refused = find_blocking_refusal(visit, task)
+        refused = find_blocking_refusal(desk_request, task)
         problem = (
             None
             if refused is None
-            else visit.formatter.explain_refusal(
+            else desk_request.formatter.explain_refusal(
                 {"code": refused.code, "facts": refused.facts}, task.offer.subject
             )
         )
         response = self._render_form(
-            visit, task, initial_input(visit.ledger, task), problem=problem
+            desk_request, task, initial_input(desk_request.ledger, task), problem=problem
         )
         response.status_code = 200
         return response
@@ -166,68 +168,73 @@ class _FormPages(DeskPages):
         return await asyncio.to_thread(self._handle_submission, code, task, typed)
 
     def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
-        with self.moments.open_snapshot() as read:
-            visit = self.build_request_context(code, read)
-            task = self._find_task(visit, name) or find_renamed_task(visit, name)
+        with self.read_models.open_snapshot() as read:
+            desk_request = self.build_request_context(code, read)
+            task = self._find_task(desk_request, name) or find_renamed_task(desk_request, name)
             if task is None:
-                return self._render_closed_task(visit, name, typed)
+                return self._render_closed_task(desk_request, name, typed)
             typed_for = typed.get(DRAFT_FIELD, (name,))[0]
             if DRAFT_FIELD in typed or typed_for != task.name:
                 leftovers = typed.get(LEFTOVERS_FIELD)
-                typed = adapt_draft_to_form(visit, task, typed, typed_for)
+                typed = adapt_draft_to_form(desk_request, task, typed, typed_for)
                 # Nobody signs a migrated draft without having seen it in the form.
                 if typed_for != task.name or typed.get(LEFTOVERS_FIELD) != leftovers:
                     typed = {**typed, EDIT_FIELD: ("",)}
             typed = without_blank_findings(task, typed)
             # On a ballot with checkboxes, an unticked nominee counts as not chosen.
             is_slip = (
-                task.event_name in VOTES and visit.display_names(task).max_choices(task) is not None
+                task.event_name in VOTES
+                and desk_request.display_names(task).max_choices(task) is not None
             )
-            typed = with_unticked_rows(visit.ledger, task, typed, "none" if is_slip else "")
+            typed = with_unticked_rows(desk_request.ledger, task, typed, "none" if is_slip else "")
             typed = with_reused_keys(read, task, typed)
-            at = submission_time(visit, typed)
+            at = submission_time(desk_request, typed)
             if isinstance(at, FieldError):
-                return self._render_form(visit, task, typed, (at,))
+                return self._render_form(desk_request, task, typed, (at,))
             if EDIT_FIELD in typed:
                 moved_from = typed_for if typed_for != task.name else ""
-                return self._render_form(visit, task, typed, moved_from=moved_from)
-            return self._validate_and_render(visit, task, typed, at)
+                return self._render_form(desk_request, task, typed, moved_from=moved_from)
+            return self._validate_and_render(desk_request, task, typed, at)
 
     def _validate_and_render(
-        self, visit: DeskRequest, task: Task, typed: FormInput, at: datetime
+        self, desk_request: DeskRequest, task: Task, typed: FormInput, at: datetime
     ) -> Response:
-        filled = validate_form(visit.ledger, task, typed, at)
+        filled = validate_form(desk_request.ledger, task, typed, at)
         if filled.faults:
-            return self._render_form(visit, task, typed, filled.faults)
+            return self._render_form(desk_request, task, typed, filled.faults)
         if filled.refusal is not None:
-            return self._render_refusal(visit, task, typed, filled)
-        review = render_review(self, visit, task, typed, filled, at)
-        return review or self._render_form(visit, task, typed)
+            return self._render_refusal(desk_request, task, typed, filled)
+        review = render_review(self, desk_request, task, typed, filled, at)
+        return review or self._render_form(desk_request, task, typed)
 
     def _render_refusal(
-        self, visit: DeskRequest, task: Task, typed: FormInput, filled: FormResult
+        self, desk_request: DeskRequest, task: Task, typed: FormInput, filled: FormResult
     ) -> Response:
         refused, event = filled.refusal, filled.event
         if refused is None or event is None:
-            return self._render_form(visit, task, typed)
-        problem = visit.formatter.explain_refusal({"code": refused.code, "facts": refused.facts})
+            return self._render_form(desk_request, task, typed)
+        problem = desk_request.formatter.explain_refusal(
+            {"code": refused.code, "facts": refused.facts}
+        )
         if voter := refused.facts.get("voter"):
             # A show of hands contains many votes, so tell the secretary which one is invalid.
             problem = {
                 **problem,
-                "detail": f"{visit.formatter.name(str(voter))}: {problem['detail']}",
+                "detail": f"{desk_request.formatter.name(str(voter))}: {problem['detail']}",
             }
         field_name = source_field_for_refusal(refused, event.stated) or field_of_refusal(
             refused, {**event.data, STATED.name: event.stated} if event.stated else event.data
         )
         if field_name is None:
-            return self._render_form(visit, task, typed, problem=problem)
+            return self._render_form(desk_request, task, typed, problem=problem)
         detail = problem["detail"]
-        return self._render_form(visit, task, typed, (FieldError(field_name, detail, detail),))
+        return self._render_form(
+            desk_request, task, typed, (FieldError(field_name, detail, detail),)
+        )
 
     def _render_form(
         self,
-        visit: DeskRequest,
+        desk_request: DeskRequest,
         task: Task,
         typed: FormInput,
         faults: tuple[FieldError, ...] = (),
@@ -235,11 +242,11 @@ class _FormPages(DeskPages):
         *,
         moved_from: str = "",
     ) -> Response:
-        typed = with_all_criteria(visit.ledger, task, typed)
-        names = visit.display_names(task)
-        english = visit.formatter.english
+        typed = with_all_criteria(desk_request.ledger, task, typed)
+        names = desk_request.display_names(task)
+        english = desk_request.formatter.english
         errors = {fault.field: fault.en if english else fault.vi for fault in faults}
-        start = initial_rules(visit.ledger, task, visit.now)
+        start = initial_rules(desk_request.ledger, task, desk_request.now)
         notes = {name: word[english] for name, word in start.notes.items()} if start else {}
         more = typed.get(EDIT_FIELD, ("",))[0]
         writer = FormBuilder(
@@ -257,67 +264,75 @@ class _FormPages(DeskPages):
         )
         fields = writer.build_fields(input_field_specs(task))
         field_labels = dict(iter_field_labels(fields))
-        clock = typed.get(SANDBOX_TIME, (format_input("moment", format_instant(visit.now)),))[0]
+        clock = typed.get(
+            SANDBOX_TIME, (format_input("moment", format_instant(desk_request.now)),)
+        )[0]
         response = self.render_page(
             "form.html",
-            f"{ROOT}/{visit.code}/{task.name}",
-            visit.read,
-            visit.ledger,
-            code=visit.code,
+            f"{ROOT}/{desk_request.code}/{task.name}",
+            desk_request.read,
+            desk_request.ledger,
+            code=desk_request.code,
             task=task,
             title=task_title(task, names),
-            now=visit.now,
+            now=desk_request.now,
             fields=fields,
             more=more,
             is_again=EDIT_FIELD in typed,
             faults=errors,
             wrong=[(name, field_labels.get(name, ""), text) for name, text in errors.items()],
             problem=problem,
-            **correction_help_context(visit, task),
+            **correction_help_context(desk_request, task),
             clock=(SANDBOX_TIME, clock),
             before=(PREVIOUS_INPUT_FIELD, typed[PREVIOUS_INPUT_FIELD][0])
             if PREVIOUS_INPUT_FIELD in typed
             else None,
             context=names.form_background_context(task),
-            answered=submissions_that_task_answers(self.live, visit, task),
-            checked=build_cross_check_view(self.live, visit, task, typed),
-            former_forms=[f"{visit.code}/{name}" for name in former_task_names(task)],
+            answered=submissions_that_task_answers(self.live, desk_request, task),
+            checked=build_cross_check_view(self.live, desk_request, task, typed),
+            former_forms=[f"{desk_request.code}/{name}" for name in former_task_names(task)],
             moved_from=moved_from,
             leftovers=typed.get(LEFTOVERS_FIELD, ()),
-            replaces=None if task.original else position_of_replaced_submission(visit.read, task),
-            drafting=draft_context(visit.read, task, typed),
+            replaces=None
+            if task.original
+            else position_of_replaced_submission(desk_request.read, task),
+            drafting=draft_context(desk_request.read, task, typed),
             workbook=not task.original
-            and workbook_rules_for_unit(visit.read, task, task.onbehalfof or visit.code)
+            and workbook_rules_for_unit(
+                desk_request.read, task, task.onbehalfof or desk_request.code
+            )
             is not None,
             kept=start.unchanged_copied_fields(typed, errors) if start else (),
             kept_year=start.year if start else None,
             templates={code: word[english] for code, word in rule_templates_for_task(task).items()},
-            **back_links(visit, task),
+            **back_links(desk_request, task),
             **cluster_terminology_context(task),
         )
         response.status_code = 422 if faults or problem else 200
         return response
 
-    def _render_closed_task(self, visit: DeskRequest, name: str, typed: FormInput) -> Response:
+    def _render_closed_task(
+        self, desk_request: DeskRequest, name: str, typed: FormInput
+    ) -> Response:
         """Render a 404 page for a closed or unknown task, which offers to move submitted text to a similar task."""
-        described = describe_input(name.partition(".")[0], typed, visit.formatter, {})
+        described = describe_input(name.partition(".")[0], typed, desk_request.formatter, {})
         response = self.render_page(
             "closed_task.html",
-            f"{ROOT}/{visit.code}/{name}",
-            visit.read,
-            visit.ledger,
-            code=visit.code,
-            closed_form="" if typed else f"{visit.code}/{name}",
+            f"{ROOT}/{desk_request.code}/{name}",
+            desk_request.read,
+            desk_request.ledger,
+            code=desk_request.code,
+            closed_form="" if typed else f"{desk_request.code}/{name}",
             lines=[*described, *typed.get(LEFTOVERS_FIELD, ())],
             typed={DRAFT_FIELD: (name,), **typed},
             similar=[
-                (task, task_title(task, visit.display_names(task)))
-                for task in similar_tasks(visit, name)
+                (task, task_title(task, desk_request.display_names(task)))
+                for task in similar_tasks(desk_request, name)
             ],
         )
         response.status_code = 404
         return response
 
-    def _find_task(self, visit: DeskRequest, name: str) -> Task | None:
-        remedy_task = find_correction_task(visit, self.live, name)
-        return remedy_task or find_response_task(visit, name) or visit.find_task(name)
+    def _find_task(self, desk_request: DeskRequest, name: str) -> Task | None:
+        remedy_task = find_correction_task(desk_request, self.live, name)
+        return remedy_task or find_response_task(desk_request, name) or desk_request.find_task(name)

@@ -32,12 +32,12 @@ class _GuidePages(DeskPages):
 
     def show_signature_guide(self) -> Response:
         """Render the page that explains how an electronic signature relates to the signed paper document."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             path = f"{ROOT}/chu-ky"
             return self.render_page("signature.html", path, read, self.live.latest_snapshot())
 
     def show_midyear_guide(self) -> Response:
         """Render the guide for a cluster that starts mid-year, with its pledge already signed on paper."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             path = f"{ROOT}/giua-nam"
             return self.render_page("midyear.html", path, read, self.live.latest_snapshot())

@@ -65,7 +65,7 @@ class _HomePages(DeskPages):
     def show_unit_selection(self, search: SearchText = "", page: PageNumber = 1) -> Response:
         """Render the page on which users select their unit or authority."""
         ledger = self.live.latest_snapshot()
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             day = local_day(ledger.now(self.clock.now()))
             registries = map(ledger.registry, ledger.authorities())
             clusters = cluster_members(registries, day, search)
@@ -87,7 +87,7 @@ class _HomePages(DeskPages):
         page: PageNumber = 1,
     ) -> Response:
         """Render a home screen; the query parameters filter an authority's clusters."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             if request.source.startswith("/authorities/"):
                 return self._authority_home(request, year, state, page)
@@ -95,7 +95,7 @@ class _HomePages(DeskPages):
 
     def show_cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
         """Render one cycle: the authority's tasks in it, or a unit's home screen limited to it."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             view, path = CycleView(request, cycle), f"{ROOT}/{code}/dieu-hanh/{cycle}"
             registry = request.ledger.registry(view.cycle_row.authority)

@@ -116,7 +116,7 @@ class _ImportPages(DeskPages):
         return await asyncio.to_thread(self._respond, code, subject, submitted)
 
     def _respond(self, code: str, subject: str, submitted: FormInput | WorkbookError) -> Response:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             context = ImportContext(self.build_request_context(code, read), subject, self.live)
             obstacle = self._reason_import_is_blocked(context)
             if isinstance(submitted, WorkbookError):

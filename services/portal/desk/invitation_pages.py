@@ -60,7 +60,7 @@ class _InvitationPages(DeskPages):
 
     def show_join_page(self) -> Response:
         """Render the invitee's page, which is the same for every link."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             ledger = self.live.latest_snapshot()
             return self.render_page(
                 "join.html", JOIN_PATH, read, ledger, time=_sandbox_time(ledger)
@@ -69,7 +69,7 @@ class _InvitationPages(DeskPages):
     def get_invitation_json(self, reference: str) -> Response:
         """Return the public data that the invitee's page needs to accept an invitation."""
         ledger = self.live.latest_snapshot()
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             found = find_invitations(read, ledger.now(self.clock.now()), reference=reference)
             # References are public, so a later invitation that repeats one must not take over its link.
             if not found or found[-1].kid not in ledger.registry(found[-1].authority).invitations:
@@ -104,7 +104,7 @@ class _InvitationPages(DeskPages):
         page: PageNumber = 1,
     ) -> Response:
         """Render the inviter's page: whom it can invite, and what became of earlier invitations."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             ledger = request.ledger
             is_authority = request.source.startswith("/authorities/")
@@ -135,7 +135,7 @@ class _InvitationPages(DeskPages):
 
     def list_staff_invitations(self, code: str) -> Response:
         """Return the invitations for the staff of a unit or authority, for ``thidua log invite``."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             found = find_invitations(read, request.now, owner=request.source)
         return JSONResponse([asdict(invitation) for invitation in found], headers=_NO_STORE)

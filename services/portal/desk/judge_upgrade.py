@@ -64,7 +64,7 @@ class _UpgradePages(DeskPages):
         return await asyncio.to_thread(self._render, code, review=EDIT_FIELD not in typed)
 
     def _render(self, code: str, *, review: bool) -> Response:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             ledger, problem = request.ledger, None
             if review and (activations := _pending_version_activations(ledger)):

@@ -37,7 +37,7 @@ class KeyOwner(NamedTuple):
 
 
 def key_pages(
-    root: str, policy: str, moments: ReadModelProvider, renderer: Renderer, live: LiveLedger
+    root: str, policy: str, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
     """
     Return the routes of the key pages under *root*; include them before the catch-all routes there.
@@ -46,7 +46,7 @@ def key_pages(
     """
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _KeyPages(root, policy, moments, renderer, live, language)
+        pages = _KeyPages(root, policy, read_models, renderer, live, language)
         for path, template in TEMPLATES.items():
             routes.add_api_route(
                 f"{prefix}{root}{PATH}{path}", pages.create_page_handler(path, template)
@@ -61,7 +61,7 @@ class _KeyPages:
 
     root: str
     policy: str
-    moments: ReadModelProvider
+    read_models: ReadModelProvider
     renderer: Renderer
     live: LiveLedger
     language: str
@@ -72,7 +72,7 @@ class _KeyPages:
 
         def show() -> Response:
             ledger = self.live.latest_snapshot()
-            with self.moments.open_snapshot() as read:
+            with self.read_models.open_snapshot() as read:
                 formatter = Formatter(self.language, read)
                 response = self.renderer.render_page(
                     template,
@@ -94,7 +94,7 @@ class _KeyPages:
     def registered_keys(self) -> Response:
         """Return the public keys of all units and authorities, and the possible owners, as JSON for the pages' scripts."""
         ledger = self.live.latest_snapshot()
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             formatter = Formatter(self.language, read)
             owners = self._possible_key_owners(ledger, formatter)
             keys = [

@@ -74,7 +74,7 @@ class _RecordedWorkbookPages(RecordingPages):
 
     def show_form(self, code: given.Code, cycle: given.Cycle) -> Response:
         """Render the upload form."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             return self._render_form(self.load_recorder(code, cycle, read), {})
 
     async def submit(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
@@ -86,7 +86,7 @@ class _RecordedWorkbookPages(RecordingPages):
     def _handle_uploads(
         self, code: str, cycle: str, typed: FormInput, workbooks: Sequence[Workbook] | None
     ) -> Response:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             recorder = self.load_recorder(code, cycle, read)
             if EDIT_FIELD in typed or recorder.frame.rulebook is None:
                 return self._render_form(recorder, typed)

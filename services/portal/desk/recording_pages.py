@@ -141,7 +141,7 @@ class _RecordingHandlers(RecordingPages):
         self, code: given.Code, cycle: given.Cycle, chosen: ChosenUnit = None
     ) -> Response:
         """Render what *code* can record in a cycle, what was recorded for it, and the grants and disputes."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             recorder = self.load_recorder(code, cycle, read)
             request, frame = recorder.request, recorder.frame
             own_tasks = request.tasks(request.now, cycle)
@@ -179,7 +179,7 @@ class _RecordingHandlers(RecordingPages):
 
     def confirm_all(self, code: given.Code, cycle: given.Cycle) -> Response:
         """Render the review that confirms every record in force to which the unit has not responded."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             recorder = self.load_recorder(code, cycle, read)
             plan, entries = (
                 BatchPlan(recorder.request),
@@ -194,7 +194,7 @@ class _RecordingHandlers(RecordingPages):
 
     def show_step_form(self, code: given.Code, cycle: given.Cycle, step: StepName) -> Response:
         """Render the form that records one step for many units."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             form = self._load_step(code, cycle, step, read)
             return self._render_step(form, step, form.initial_input())
 
@@ -211,7 +211,7 @@ class _RecordingHandlers(RecordingPages):
         return kind(recorder)
 
     def _handle_step(self, code: str, cycle: str, name: str, typed: FormInput) -> Response:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             step = self._load_step(code, cycle, name, read)
             recorder = step.recorder
             if EDIT_FIELD in typed:

@@ -63,7 +63,7 @@ class _RegistryPages(DeskPages):
         self, code: given.Code, section: Section, search: SearchText = "", page: PageNumber = 1
     ) -> Response:
         """Render one page of a section's table, with each action in the row that it changes."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             require_found(request.source == f"/authorities/{code}" or None, code)
             registry, today = request.ledger.registry(code), local_day(request.now)

@@ -61,7 +61,7 @@ def correction_task_label(task: Task) -> Bilingual:
     )
 
 
-def find_correction_task(visit: DeskRequest, live: LiveLedger, name: str) -> Task | None:
+def find_correction_task(desk_request: DeskRequest, live: LiveLedger, name: str) -> Task | None:
     """Return the correcting or withdrawing task with this name, or ``None`` if its event is no longer in force."""
     action, _, number = name.partition(".")
     is_remedy = action in {_CORRECT, _WITHDRAW} and number.isdecimal()
@@ -69,24 +69,25 @@ def find_correction_task(visit: DeskRequest, live: LiveLedger, name: str) -> Tas
     if event is None:
         return None
     latest = {
-        row["item"]: row["position"] for row in latest_event_per_item(visit.read, event.subject)
+        row["item"]: row["position"]
+        for row in latest_event_per_item(desk_request.read, event.subject)
     }
     # The read models may lag behind the archive, in which case the event is newer than all that they know.
-    if int(number) <= visit.read.position and latest.get(recorded_item_key(event.data)) != int(
-        number
-    ):
+    if int(number) <= desk_request.read.position and latest.get(
+        recorded_item_key(event.data)
+    ) != int(number):
         return None
     return next(
         (
             task
-            for task in _correction_and_withdrawal_tasks(visit, int(number), event)
+            for task in _correction_and_withdrawal_tasks(desk_request, int(number), event)
             if task.name == name
         ),
         None,
     )
 
 
-def find_blocking_refusal(visit: DeskRequest, task: Task) -> Refused | None:
+def find_blocking_refusal(desk_request: DeskRequest, task: Task) -> Refused | None:
     """
     Return the refusal that a correction or withdrawal would receive now, or ``None`` if it is possible.
 
@@ -98,7 +99,7 @@ def find_blocking_refusal(visit: DeskRequest, task: Task) -> Refused | None:
         source = {"document": task.original.document, "stated": task.original.stated}
         attributes |= {"onbehalfof": task.onbehalfof, **source}
     refused = try_event(
-        visit.ledger, task.source, offer.subject, offer.data, visit.now, **attributes
+        desk_request.ledger, task.source, offer.subject, offer.data, desk_request.now, **attributes
     ).refused
     # Some judges refuse a correction that changes nothing, which the user is about to put right.
     is_unchanged = task.is_correction and refused is not None and refused.code is Code.ALREADY_DONE
@@ -133,11 +134,15 @@ class CorrectionOption:
         )
 
 
-def correction_options(visit: DeskRequest, position: int, event: Event) -> list[CorrectionOption]:
+def correction_options(
+    desk_request: DeskRequest, position: int, event: Event
+) -> list[CorrectionOption]:
     """Return the options to correct and to withdraw a recorded event, limited to those that the user's roles allow."""
     found = (
-        CorrectionOption(task, correction_task_label(task), find_blocking_refusal(visit, task))
-        for task in _correction_and_withdrawal_tasks(visit, position, event)
+        CorrectionOption(
+            task, correction_task_label(task), find_blocking_refusal(desk_request, task)
+        )
+        for task in _correction_and_withdrawal_tasks(desk_request, position, event)
     )
     return [
         choice
@@ -146,15 +151,21 @@ def correction_options(visit: DeskRequest, position: int, event: Event) -> list[
     ]
 
 
-def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
+def superseding_tasks(desk_request: DeskRequest, event: Event) -> list[Task]:
     """Return the user's ordinary tasks that would replace *event* and so fix a mistake in it."""
     remedy = REMEDIES.get(type(event.data))
     if not isinstance(remedy, Remedy):
         return []
     words, key = {kind.word() for kind in remedy.superseded_by}, identifying_fields(event.data)
-    candidates = visit.tasks(visit.now, event.subject)
-    if event.onbehalfof and event.source == visit.source:
-        represented = (visit.ledger, visit.source, event.subject, event.onbehalfof, visit.now)
+    candidates = desk_request.tasks(desk_request.now, event.subject)
+    if event.onbehalfof and event.source == desk_request.source:
+        represented = (
+            desk_request.ledger,
+            desk_request.source,
+            event.subject,
+            event.onbehalfof,
+            desk_request.now,
+        )
         candidates = tasks_on_behalf_of_unit(*represented) or candidates
     return [
         task
@@ -170,22 +181,22 @@ def superseding_tasks(visit: DeskRequest, event: Event) -> list[Task]:
 
 
 def _correction_and_withdrawal_tasks(
-    visit: DeskRequest, position: int, event: Event
+    desk_request: DeskRequest, position: int, event: Event
 ) -> Iterator[Task]:
     data, kind = event.data, type(event.data)
     remedy = REMEDIES.get(kind)
     if (
         not isinstance(remedy, Remedy)
         or data.word() in NON_TASK_EVENTS
-        or not supports_corrections(visit.ledger, kind)
+        or not supports_corrections(desk_request.ledger, kind)
     ):
         return
     original = OriginalEvent(
         position, data, event.document, str(event.stated) if event.stated else None
     )
     # The recorder of a record changes it in the same capacity.
-    is_own_record = event.document is not None and event.source == visit.source
-    represented = (event.onbehalfof or visit.code) if is_own_record else None
+    is_own_record = event.document is not None and event.source == desk_request.source
+    represented = (event.onbehalfof or desk_request.code) if is_own_record else None
     if remedy.correctable:
         asked = frozenset(
             shape.name
@@ -194,7 +205,7 @@ def _correction_and_withdrawal_tasks(
         )
         yield Task(
             f"{_CORRECT}.{position:08}",
-            visit.source,
+            desk_request.source,
             Offer(data, event.subject, asked),
             None,
             original,
@@ -205,11 +216,14 @@ def _correction_and_withdrawal_tasks(
             event=data.word(), item=identifying_fields(data), reason=TEXT
         )
         offer = Offer(withdrawal, event.subject, frozenset({"reason"}))
-        if visit.source.startswith("/authorities/") and Role.AUTHORITY in remedy.withdrawn_by:
+        if (
+            desk_request.source.startswith("/authorities/")
+            and Role.AUTHORITY in remedy.withdrawn_by
+        ):
             represented = None
         yield Task(
             f"{_WITHDRAW}.{position:08}",
-            visit.source,
+            desk_request.source,
             offer,
             None,
             original,

@@ -44,13 +44,15 @@ _PAGE_SIZE: Final = 20
 _Position = Annotated[int | None, Query(ge=1, le=2**53)]
 
 
-def correction_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def correction_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
     """Return the routes of the page that lists submitted events for correction or withdrawal."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
         routes.add_api_route(
             f"{prefix}{ROOT}/{{code}}/sua-sai",
-            _CorrectionsPage(moments, renderer, live, language).show,
+            _CorrectionsPage(read_models, renderer, live, language).show,
         )
     return routes
 
@@ -92,12 +94,14 @@ class _CorrectionsPage(DeskPages):
         before which the list starts. *khac* lists other publishers' events instead, and *muc* shows a single
         entry.
         """
-        with self.moments.open_snapshot() as read:
-            visit = self.build_request_context(code, read)
-            fold = next(iter(visit.ledger.folds.values()))
-            subjects = sorted(subjects_of(fold, visit.source, date.min), key=_newest_year_first_key)
+        with self.read_models.open_snapshot() as read:
+            desk_request = self.build_request_context(code, read)
+            fold = next(iter(desk_request.ledger.folds.values()))
+            subjects = sorted(
+                subjects_of(fold, desk_request.source, date.min), key=_newest_year_first_key
+            )
             single = require_found(find_timeline_entry(read, position=muc), muc) if muc else None
-            latest_own = timeline_entries(read, source=visit.source, most=1)
+            latest_own = timeline_entries(read, source=desk_request.source, most=1)
             usual = next(
                 (entry.subject for entry in latest_own if entry.subject in subjects), subjects[0]
             )
@@ -115,16 +119,20 @@ class _CorrectionsPage(DeskPages):
                 others = [
                     at
                     for at, row in latest.items()
-                    if row["source"] != visit.source and (truoc is None or at < truoc)
+                    if row["source"] != desk_request.source and (truoc is None or at < truoc)
                 ]
                 entries = list(
                     timeline_entries_at_positions(read, others[: _PAGE_SIZE + 1]).values()
                 )
             else:
                 entries = timeline_entries(
-                    read, subject=subject, source=visit.source, most=_PAGE_SIZE + 1, before=truoc
+                    read,
+                    subject=subject,
+                    source=desk_request.source,
+                    most=_PAGE_SIZE + 1,
+                    before=truoc,
                 )
-            is_authority = visit.source.startswith("/authorities/")
+            is_authority = desk_request.source.startswith("/authorities/")
             finals = [
                 at for at, row in latest.items() if row["item"].partition(" ")[0] in FINAL_RESULTS
             ]
@@ -135,31 +143,31 @@ class _CorrectionsPage(DeskPages):
                 "remedies.html",
                 f"{ROOT}/{code}/sua-sai",
                 read,
-                visit.ledger,
+                desk_request.ledger,
                 code=code,
                 subject=subject,
                 subjects=subjects,
                 is_single=single is not None,
                 of_others=khac,
                 is_authority=is_authority,
-                submissions=self._list_submissions(visit, listed, latest),
+                submissions=self._list_submissions(desk_request, listed, latest),
                 finals=self._list_submissions(
-                    visit, timeline_entries_at_positions(read, finals).values(), latest
+                    desk_request, timeline_entries_at_positions(read, finals).values(), latest
                 ),
                 earlier=entries[_PAGE_SIZE - 1].position if len(entries) > _PAGE_SIZE else None,
             )
 
     def _list_submissions(
-        self, visit: DeskRequest, entries: Iterable[TimelineEntry], latest: Collection[int]
+        self, desk_request: DeskRequest, entries: Iterable[TimelineEntry], latest: Collection[int]
     ) -> list[_Submission]:
         return [
-            self._build_submission(visit, entry, latest)
+            self._build_submission(desk_request, entry, latest)
             for entry in entries
             if entry.outcome == "recorded"
         ]
 
     def _build_submission(
-        self, visit: DeskRequest, entry: TimelineEntry, latest: Collection[int]
+        self, desk_request: DeskRequest, entry: TimelineEntry, latest: Collection[int]
     ) -> _Submission:
         event = None if entry.replaced else self.live.recorded_event(entry.position)
         remedy = None if event is None else REMEDIES.get(type(event.data))
@@ -174,15 +182,15 @@ class _CorrectionsPage(DeskPages):
         return _Submission(
             entry,
             remedy,
-            choices=tuple(correction_options(visit, entry.position, event))
+            choices=tuple(correction_options(desk_request, entry.position, event))
             if entry.position in latest
             else (),
             superseding=tuple(
-                (task, task_title(task, visit.display_names(task)))
-                for task in superseding_tasks(visit, event)
+                (task, task_title(task, desk_request.display_names(task)))
+                for task in superseding_tasks(desk_request, event)
             ),
             needs_activation=is_replaceable
-            and not supports_corrections(visit.ledger, type(event.data)),
+            and not supports_corrections(desk_request.ledger, type(event.data)),
             roles=tuple(dict.fromkeys(roles)),
         )
 

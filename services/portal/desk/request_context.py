@@ -99,9 +99,14 @@ class DeskPages:
     """The base class of the desk's page handlers for one language."""
 
     def __init__(
-        self, moments: ReadModelProvider, renderer: Renderer, live: LiveLedger, language: str
+        self, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger, language: str
     ) -> None:
-        self.moments, self.renderer, self.live, self.language = moments, renderer, live, language
+        self.read_models, self.renderer, self.live, self.language = (
+            read_models,
+            renderer,
+            live,
+            language,
+        )
         self.clock = WallClock()
 
     def build_request_context(self, code: str, read: ReadSnapshot) -> DeskRequest:
@@ -144,10 +149,10 @@ async def read_form(request: Request) -> FormInput:
     return typed
 
 
-def submission_time(visit: DeskRequest, typed: FormInput) -> datetime | FieldError:
+def submission_time(desk_request: DeskRequest, typed: FormInput) -> datetime | FieldError:
     """Return the time of submission: now, or the time entered in a sandbox."""
-    if not visit.ledger.is_sandbox or not typed.get(SANDBOX_TIME):
-        return visit.now
+    if not desk_request.ledger.is_sandbox or not typed.get(SANDBOX_TIME):
+        return desk_request.now
     try:
         return parse_local_datetime(typed[SANDBOX_TIME][0])
     except CellFaultError:

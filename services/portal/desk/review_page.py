@@ -59,7 +59,7 @@ _NEXT_TASKS_SHOWN: Final = 3
 
 def render_review(
     pages: DeskPages,
-    visit: DeskRequest,
+    desk_request: DeskRequest,
     task: Task,
     typed: FormInput,
     filled: FormResult,
@@ -69,7 +69,7 @@ def render_review(
     event, tried = filled.event, filled.tried
     if event is None or tried is None:
         return None
-    names = visit.display_names(task)
+    names = desk_request.display_names(task)
     shapes = _review_field_specs(task)
     if task.represented:
         shapes = (
@@ -81,7 +81,7 @@ def render_review(
     signed |= source_field_values(event.document, event.stated)
     signed |= {REPRESENTED.name: event.onbehalfof} if event.onbehalfof else {}
     writer = FormBuilder(
-        visit.formatter.english,
+        desk_request.formatter.english,
         names.options,
         names.label,
         names.heading,
@@ -96,39 +96,39 @@ def render_review(
         **dict(selected_options(fields)),
     }
     if task.original is not None:
-        display_names |= _display_names_of_original_event(visit, task, task.original)
+        display_names |= _display_names_of_original_event(desk_request, task, task.original)
     if task.event_name == "unit-registered":
         # A registration introduces these codes, so they are not replaced with names.
         for field in ("unit", "province"):
             display_names.pop(event.data.get(field, ""), None)
     context = names.form_background_context(task)
     if task.represented:
-        scope = (visit.source, task.offer.subject, task.represented, at)
-        earlier_tasks = tasks_on_behalf_of_unit(visit.ledger, *scope)
+        scope = (desk_request.source, task.offer.subject, task.represented, at)
+        earlier_tasks = tasks_on_behalf_of_unit(desk_request.ledger, *scope)
         later_tasks = tasks_on_behalf_of_unit(tried.ledger, *scope)
     else:
-        earlier_tasks = visit.tasks(at, task.scope)
-        later_tasks = available_tasks(tried.ledger, visit.source, at, task.scope)
+        earlier_tasks = desk_request.tasks(at, task.scope)
+        later_tasks = available_tasks(tried.ledger, desk_request.source, at, task.scope)
     acted_at = start_of_local_day(date.fromisoformat(event.stated)) if event.stated else at
     required = [item for item in later_tasks if item.offer.owed]
     new_tasks = newly_available_tasks(earlier_tasks, required)
     envelope = event.envelope()
-    if visit.ledger.is_sandbox:
+    if desk_request.ledger.is_sandbox:
         envelope["time"] = format_instant(at)
     return pages.render_page(
         "review.html",
-        f"{ROOT}/{visit.code}/{task.name}",
-        visit.read,
-        visit.ledger,
-        code=visit.code,
+        f"{ROOT}/{desk_request.code}/{task.name}",
+        desk_request.read,
+        desk_request.ledger,
+        code=desk_request.code,
         task=task,
         title=task_title(task, names),
         event=json.dumps(envelope, ensure_ascii=False),
         time=envelope.get("time"),
         fields=fields,
-        costs=late_penalties(visit.ledger, task, later_tasks),
+        costs=late_penalties(desk_request.ledger, task, later_tasks),
         typed=typed,
-        answered=submissions_that_task_answers(pages.live, visit, task),
+        answered=submissions_that_task_answers(pages.live, desk_request, task),
         fold_answered=bool(input_field_specs(task)),
         called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
         persons=find_personal_data(fields),
@@ -137,22 +137,22 @@ def render_review(
             typed,
             fields,
             display_names,
-            initial_input(visit.ledger, task) if task.is_correction else None,
+            initial_input(desk_request.ledger, task) if task.is_correction else None,
         ),
         next=[
-            (item, task_title(item, visit.display_names(item)))
+            (item, task_title(item, desk_request.display_names(item)))
             for item in (new_tasks or required)[:_NEXT_TASKS_SHOWN]
         ],
         doubts=list(
             signing_warnings(
-                event, typed, dict(iter_field_labels(fields)), context, visit.formatter, at
+                event, typed, dict(iter_field_labels(fields)), context, desk_request.formatter, at
             )
         ),
         total=score_sheet_total(event.data),
         ranking=last_ranking(tried.follows) or context.get("ranking"),
-        **back_links(visit, task),
+        **back_links(desk_request, task),
         late=task.is_late(acted_at),
-        **correction_help_context(visit, task),
+        **correction_help_context(desk_request, task),
         **cluster_terminology_context(task),
     )
 
@@ -184,10 +184,10 @@ def _review_field_specs(task: Task) -> tuple[FieldSpec, ...]:
 
 
 def _display_names_of_original_event(
-    visit: DeskRequest, task: Task, original: OriginalEvent
+    desk_request: DeskRequest, task: Task, original: OriginalEvent
 ) -> dict[str, str]:
     """Return display names for the event type and codes that a correction or withdrawal copies from the *original* event."""
-    data, formatter = original.data, visit.formatter
+    data, formatter = original.data, desk_request.formatter
     values = data.model_dump(mode="json", exclude_none=True)
     same = formatter.t("như bản gốc", "as in the original")
     internal = {
@@ -196,4 +196,8 @@ def _display_names_of_original_event(
         if shape.is_internal and shape.name in values
     }
     action = formatter.t(event_name(data.TYPE, "vi"), event_name(data.TYPE, "en"))
-    return {**internal, **visit.display_names(task).names_in_event(values), data.word(): action}
+    return {
+        **internal,
+        **desk_request.display_names(task).names_in_event(values),
+        data.word(): action,
+    }

@@ -52,7 +52,7 @@ class _SetupPages(DeskPages):
 
     def show_checklist(self, request: Request, code: str) -> Response:
         """Render the steps for one cluster and year; by default, the first cluster's latest year."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             desk, query = self._authority_request_context(code, read), request.query_params
             registry = desk.ledger.registry(code)
             clusters = sorted_by_name(registry.clusters)
@@ -94,7 +94,7 @@ class _SetupPages(DeskPages):
 
     def show_year_form(self, request: Request, code: str) -> Response:
         """Render the choice of cluster, year and template, or the year's form once they are chosen."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             desk = self._authority_request_context(code, read)
             setup = _setup_for_chosen_cycle(desk, request.query_params)
             if setup is None:
@@ -107,7 +107,7 @@ class _SetupPages(DeskPages):
         return await asyncio.to_thread(self._render_review, code, typed)
 
     def _render_review(self, code: str, typed: FormInput) -> Response:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             desk = self._authority_request_context(code, read)
             choice = {name: texts[0] for name, texts in typed.items()}
             setup = _setup_for_chosen_cycle(desk, choice)

@@ -63,7 +63,7 @@ class _SubmissionPages(DeskPages):
 
     def show_submission(self, position: given.Position) -> Response:
         """Render a submission with its files and printable receipt."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             formatter = Formatter(self.language, read)
             found = submissions_at_positions(self.live, read, formatter, [position])
             if not found:
@@ -86,7 +86,7 @@ class _SubmissionPages(DeskPages):
 
     def show_file_download(self, sha256: FileHash, name: FileName = "") -> Response:
         """Render the page that downloads a file under *name* once a key is unlocked, and explains who has access."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             return self.render_page(
                 "stored_file.html",
                 f"{ROOT}/mo-tep/{sha256}",
@@ -105,7 +105,7 @@ class _SubmissionPages(DeskPages):
 
     def show_reports(self, cycle: given.Cycle) -> Response:
         """Render the list of a cycle's reports, with the button that downloads them all."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             reports = current_reports(self.live, read, Formatter(self.language, read), cycle)
             named = reports
@@ -126,7 +126,7 @@ class _SubmissionPages(DeskPages):
 
     def report_archive(self, cycle: given.Cycle) -> Response:
         """Return the texts of a cycle's reports as a ZIP archive."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             formatter = Formatter(self.language, read, cycle)
             content = zip_report_documents(

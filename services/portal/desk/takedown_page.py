@@ -74,7 +74,7 @@ class _TakedownPages(DeskPages):
 
     def show_form(self, code: given.Code, position: given.Position) -> Response:
         """Render the empty form."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             return self._render(request, _require_entry_of_own_authority(request, position), {}, {})
 
@@ -86,7 +86,7 @@ class _TakedownPages(DeskPages):
         return await asyncio.to_thread(self._render_review, code, position, typed)
 
     def _render_review(self, code: str, position: int, typed: FormInput) -> Response:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             entry, t = _require_entry_of_own_authority(request, position), request.formatter.t
             if EDIT_FIELD in typed or not _is_available(request):

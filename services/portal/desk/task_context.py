@@ -21,7 +21,7 @@ from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.words.mending import mending
 
 
-def correction_help_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
+def correction_help_context(desk_request: DeskRequest, task: Task) -> dict[str, Any]:
     """
     Return the template variables that explain how the task's event can later be corrected or withdrawn.
 
@@ -29,11 +29,11 @@ def correction_help_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
     """
     data = task.original.data if task.original else upcast(task.offer.data)
     remedy = REMEDIES.get(type(data))
-    note = mending(task.event_name, english=visit.formatter.english)
+    note = mending(task.event_name, english=desk_request.formatter.english)
     if task.original is not None:
         note = ""
-    elif remedy is not None and supports_corrections(visit.ledger, type(data)):
-        t = visit.formatter.t
+    elif remedy is not None and supports_corrections(desk_request.ledger, type(data)):
+        t = desk_request.formatter.t
         note = (
             f"{t('Thời hạn sửa', 'Mistakes can be put right')}: {t(*remedy.until)}"
             if isinstance(remedy, Remedy)
@@ -47,17 +47,20 @@ def correction_help_context(visit: DeskRequest, task: Task) -> dict[str, Any]:
     return {
         "mending": note,
         "remedy": remedy,
-        "has_remedies": remedy is not None and supports_corrections(visit.ledger, type(data)),
+        "has_remedies": remedy is not None
+        and supports_corrections(desk_request.ledger, type(data)),
         "original": task.original
-        and find_timeline_entry(visit.read, position=task.original.position),
-        "unfinished": unfinished_work(visit, task),
+        and find_timeline_entry(desk_request.read, position=task.original.position),
+        "unfinished": unfinished_work(desk_request, task),
     }
 
 
-def back_links(visit: DeskRequest, task: Task) -> dict[str, str | None]:
+def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | None]:
     """Return the cycle whose conference page or dossier page the task's form links back to."""
     subject = task.offer.subject
-    meeting = cycle_with_open_conference(visit.read, subject) if is_conference_task(task) else None
+    meeting = (
+        cycle_with_open_conference(desk_request.read, subject) if is_conference_task(task) else None
+    )
     return {
         # The conference page shows a secret ballot's progress even if no conference is convened.
         "meeting": meeting or (subject if task.event_name == ELECTION_DRAFTED else None),

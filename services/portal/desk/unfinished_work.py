@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from services.portal.desk.tasks import Task
 
 
-def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | None:
+def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str]] | None:
     """
     Return the titles of the steps that the authority, the cluster and each unit have not finished in a year to be closed.
 
@@ -26,11 +26,11 @@ def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | No
     """
     if not isinstance(task.offer.data, CycleClosed):
         return None
-    cycle, names = task.offer.subject, visit.display_names(task)
+    cycle, names = task.offer.subject, desk_request.display_names(task)
     authority, cluster, _ = cycle.split("/")
-    progress, word = read_progress_board(visit.read, cycle), visit.formatter.label
-    proposed = {row["unit"] for row in visit.read.rows(proposals, cycle=cycle)}
-    reached = {item.milestone for item in list_milestones(visit.read, cycle)}
+    progress, word = read_progress_board(desk_request.read, cycle), desk_request.formatter.label
+    proposed = {row["unit"] for row in desk_request.read.rows(proposals, cycle=cycle)}
+    reached = {item.milestone for item in list_milestones(desk_request.read, cycle)}
     work = {
         authority: [
             word("milestone", name) for name in ("award", "notified") if name not in reached
@@ -41,7 +41,10 @@ def unfinished_work(visit: DeskRequest, task: Task) -> dict[str, list[str]] | No
     )
     for code in (authority, *(row.unit for row in progress.rows)):
         available = available_tasks(
-            visit.ledger, publisher_source_uri(visit.ledger, code) or "", visit.now, cycle
+            desk_request.ledger,
+            publisher_source_uri(desk_request.ledger, code) or "",
+            desk_request.now,
+            cycle,
         )
         of_year = [item for item in available if item.offer.subject == cycle]
         titles = [

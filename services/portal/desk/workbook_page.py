@@ -41,12 +41,14 @@ _MAX_ERRORS_SHOWN: Final = 200
 TaskName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9a-f]{8}(\.[A-Z0-9-]{2,16})?$")]
 
 
-def workbook_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+def workbook_pages(
+    read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> APIRouter:
     """Return the routes of the Excel pages."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     reader = WorkbookReader()
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _WorkbookPages(moments, renderer, live, language)
+        pages = _WorkbookPages(read_models, renderer, live, language)
         pages.reader = reader
         routes.add_api_route(f"{prefix}{ROOT}{PAGE}", pages.upload_form)
         routes.add_api_route(f"{prefix}{ROOT}{PAGE}", pages.submit, methods=["POST"])
@@ -57,7 +59,7 @@ def workbook_pages(moments: ReadModelProvider, renderer: Renderer, live: LiveLed
 class _TaskContext(NamedTuple):
     """The context of an Excel page: its task, the form's rules and all open tasks, with this task first."""
 
-    visit: DeskRequest
+    desk_request: DeskRequest
     task: Task
     rules: Rules
     open_tasks: tuple[Task, ...]
@@ -70,14 +72,14 @@ class _WorkbookPages(DeskPages):
 
     def upload_form(self, code: given.Code, task: TaskName) -> Response:
         """Render the page for downloading the template and uploading a workbook."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             return self._render_upload_page(self._task_context(read, code, task))
 
     def download_template(self, code: given.Code, task: TaskName) -> Response:
         """Return the unit's blank workbook as a download."""
         from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
 
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             rules = self._task_context(read, code, task).rules
         name = f"{rules.kind}-{code}-{rules.subject.rpartition('/')[2]}.xlsx"
         headers = {"content-disposition": f'attachment; filename="{name}"'}
@@ -96,16 +98,16 @@ class _WorkbookPages(DeskPages):
         return await asyncio.to_thread(self._render_report, code, task, form, status)
 
     def _load_workbook_rules(self, code: str, name: str) -> tuple[Rules, str | None]:
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             context = self._task_context(read, code, name)
-        own = code if context.visit.source.startswith("/units/") else None
+        own = code if context.desk_request.source.startswith("/units/") else None
         return context.rules, context.task.onbehalfof or own
 
     def _render_report(
         self, code: str, name: str, form: FormValidationResult, status: int
     ) -> Response:
         marked = annotated_workbook_url(form)
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             response = self._render_upload_page(
                 self._task_context(read, code, name), form.report, form.file_names, marked
             )
@@ -119,18 +121,18 @@ class _WorkbookPages(DeskPages):
         files: tuple[str, ...] = (),
         marked: str | None = None,
     ) -> Response:
-        visit, task = context.visit, context.task
+        desk_request, task = context.desk_request, context.task
 
         def format_task_title(item: Task) -> str:
-            return task_title(item, visit.display_names(item))
+            return task_title(item, desk_request.display_names(item))
 
         matches = match_to_tasks(report, context.open_tasks) if report else []
         return self.render_page(
             "workbook.html",
-            f"{ROOT}/{visit.code}/{task.name}/excel",
-            visit.read,
-            visit.ledger,
-            code=visit.code,
+            f"{ROOT}/{desk_request.code}/{task.name}/excel",
+            desk_request.read,
+            desk_request.ledger,
+            code=desk_request.code,
             task=task,
             title=format_task_title(task),
             report=report,
@@ -146,15 +148,15 @@ class _WorkbookPages(DeskPages):
 
     def _task_context(self, read: ReadSnapshot, code: str, name: str) -> _TaskContext:
         """Return the context for the named task; a closed task or one without an Excel form results in a 404."""
-        visit = self.build_request_context(code, read)
-        task = require_found(visit.find_task(name), name)
-        open_tasks = visit.tasks(visit.now, task.scope)
+        desk_request = self.build_request_context(code, read)
+        task = require_found(desk_request.find_task(name), name)
+        open_tasks = desk_request.tasks(desk_request.now, task.scope)
         if task.represented:
-            scope = (visit.source, task.offer.subject, task.represented, visit.now)
-            open_tasks = tasks_on_behalf_of_unit(visit.ledger, *scope)
+            scope = (desk_request.source, task.offer.subject, task.represented, desk_request.now)
+            open_tasks = tasks_on_behalf_of_unit(desk_request.ledger, *scope)
         rules = require_found(workbook_rules_for_unit(read, task, task.onbehalfof or code), name)
         return _TaskContext(
-            visit,
+            desk_request,
             task,
             rules,
             (task, *(candidate for candidate in open_tasks if candidate.name != name)),

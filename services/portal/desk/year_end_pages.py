@@ -71,7 +71,7 @@ class _YearEndPages(DeskPages):
         typed = await read_form(request) if request.method == "POST" else {}
 
         def respond_in_snapshot() -> Response:
-            with self.moments.open_snapshot() as read:
+            with self.read_models.open_snapshot() as read:
                 desk_request = self.build_request_context(code, read)
                 require_found(desk_request.ledger.shared_cycle_state(cycle).opened or None, cycle)
                 return respond(PaperRecordForm(desk_request, cycle, typed), typed)

@@ -41,14 +41,14 @@ LONG_LOG: Final = 20_000
 
 
 def audit_pages(
-    moments: ReadModelProvider, archive: SealedLog, renderer: Renderer, language: str
+    read_models: ReadModelProvider, archive: SealedLog, renderer: Renderer, language: str
 ) -> APIRouter:
     """Return the routes of the audit pages in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien/{position}")
     def entry_page(position: given.Position) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             record = require_found(find_timeline_entry(read, position=position), position)
             proven = read_archived_entry_with_proof(archive, position)
             signed = json.loads(proven.payload) if proven and proven.payload else None
@@ -85,7 +85,7 @@ def audit_pages(
 
     @routes.get("/dinh-chinh/{subject:path}")
     def corrections_page(subject: Annotated[str, Path(pattern=given.SUBJECT)]) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             require_found(
                 next(iter(timeline_entries(read, subject=subject, most=1)), None), subject
             )
@@ -105,7 +105,7 @@ def audit_pages(
     def audit_page() -> HTMLResponse:
         checks, checkpoint = read_checks(archive.folder), archive.checkpoint()
         label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             is_long = read.position > LONG_LOG and not read.is_earlier
             are_shown = is_built_by_this_release(read) and not is_long
             return renderer.render_page(
@@ -114,7 +114,7 @@ def audit_pages(
                 "/kiem-tra",
                 read,
                 source="/v1/checks",
-                figures=moments.figures.get_or_compute(read)
+                figures=read_models.figures.get_or_compute(read)
                 if are_shown
                 else FingerprintSnapshot(read.position, {}),
                 is_long=is_long,
@@ -132,7 +132,7 @@ def audit_pages(
     def receipt_page(
         hash: Annotated[str, Query(max_length=MAX_RECEIPT_LENGTH)] = "",  # noqa: A002 - the query parameter's name
     ) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             checked = check_receipt(read, archive, hash) if hash.strip() else None
             return renderer.render_page(
                 "receipt.html", language, "/bien-nhan", read, given=hash, checked=checked

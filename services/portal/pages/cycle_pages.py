@@ -74,7 +74,7 @@ _RESULT_PAGES: Final = {"board.html", "ranking.html", "ballots.html", "ballot.ht
 """The pages that list the outdated results above their content."""
 
 
-def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def cycle_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     """Return the routes of the cycle pages in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
@@ -85,7 +85,7 @@ def cycle_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
         source: str,
         load_context: Callable[[ReadSnapshot], dict[str, Any]],
     ) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             of_year = require_found(find_cycle(read, cycle), cycle)
             return renderer.render_page(
                 template,

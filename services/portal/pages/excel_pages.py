@@ -39,13 +39,13 @@ _CYCLES_PER_PAGE: Final = 6
 NO_DOWNLOADS: Final[dict[str, str | None]] = {"marked": None, "events": None}
 
 
-def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def excel_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     """Return the routes of the upload page and its template downloads for one language."""
     routes = APIRouter()
     reader = WorkbookReader()
 
     def render_page(status: int = 200, number: int = 1, **given: Any) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             opened = [item.cycle for item in all_cycles(read) if item.opened]
             cycles = paginate(opened, number, _CYCLES_PER_PAGE)
             offered = {
@@ -67,7 +67,7 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
         return response
 
     def load_form_rules(kind: Kind, cycle: str | None) -> Rules | None:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return form_rules(read, kind, cycle) if cycle else None
 
     @routes.get(PATH)
@@ -91,7 +91,7 @@ def excel_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -
         from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         item = require_found(form_of(kind), kind)
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             cycle = f"{authority}/{cluster}/{year}"
             rules = form_rules(read, item.kind, cycle)
         name = f"{item.kind}-{cluster}-{year}.xlsx"

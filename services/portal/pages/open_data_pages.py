@@ -27,13 +27,13 @@ _TABLES: Final = {table.name: table for model in ALL for table in model.tables}
 Name = Annotated[str, Path(pattern="^[a-z_]{1,60}$")]
 
 
-def open_data_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def open_data_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     """Return the routes of the table list and the data dictionary for one language."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get(PATH)
     def table_list_page() -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             row_counts = {name: read.count(table) for name, table in _TABLES.items()}
             context: dict[str, Any] = {
                 "models": ALL,
@@ -46,7 +46,7 @@ def open_data_pages(moments: ReadModelProvider, renderer: Renderer, language: st
     @routes.get(PATH + "/{name}")
     def table_columns_page(name: Name) -> HTMLResponse:
         table = require_found(_TABLES.get(name), name)
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             context = {"table": table, "rows": read.count(table), "most": MAX_ROWS}
             path = f"{PATH}/{name}"
             return renderer.render_page(
@@ -56,7 +56,7 @@ def open_data_pages(moments: ReadModelProvider, renderer: Renderer, language: st
     return routes
 
 
-def open_data_files(moments: ReadModelProvider) -> APIRouter:
+def open_data_files(read_models: ReadModelProvider) -> APIRouter:
     """Return the language-independent download routes of the tables and the data dictionary."""
     routes = APIRouter()
 
@@ -71,7 +71,7 @@ def open_data_files(moments: ReadModelProvider) -> APIRouter:
         from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         wanted = require_found(_TABLES.get(name), name)
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)
             rows, moment = read.rows(wanted), last_arrival_time(read)
             if wanted is search_entries and read.mask and rows:

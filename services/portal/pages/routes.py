@@ -59,7 +59,7 @@ UNITS_PER_PAGE: Final = 100
 
 def add_pages(
     app: FastAPI,
-    moments: ReadModelProvider,
+    read_models: ReadModelProvider,
     archive: SealedLog,
     boxes: BallotArchiveCache,
     renderer: Renderer,
@@ -77,32 +77,32 @@ def add_pages(
         )
 
     # File routes go first; otherwise a page's path parameter would capture the ".docx" or ".csv" suffix.
-    include_page_router(document_files(moments, archive, boxes, sandbox=renderer.sandbox))
-    include_page_router(open_data_files(moments))
+    include_page_router(document_files(read_models, archive, boxes, sandbox=renderer.sandbox))
+    include_page_router(open_data_files(read_models))
     for language, prefix in (("vi", ""), ("en", "/en")):
-        include_page_router(home_page(moments, renderer, language), prefix)
-        include_page_router(decided_results_page(moments, renderer, language), prefix)
-        include_page_router(_registry_pages(moments, renderer, language), prefix)
-        include_page_router(_log_pages(moments, renderer, language), prefix)
-        include_page_router(audit_pages(moments, archive, renderer, language), prefix)
-        include_page_router(cycle_pages(moments, renderer, language), prefix)
-        include_page_router(document_pages(moments, archive, boxes, renderer, language), prefix)
-        include_page_router(excel_pages(moments, renderer, language), prefix)
-        include_page_router(search_pages(moments, renderer, language), prefix)
-        include_page_router(open_data_pages(moments, renderer, language), prefix)
+        include_page_router(home_page(read_models, renderer, language), prefix)
+        include_page_router(decided_results_page(read_models, renderer, language), prefix)
+        include_page_router(_registry_pages(read_models, renderer, language), prefix)
+        include_page_router(_log_pages(read_models, renderer, language), prefix)
+        include_page_router(audit_pages(read_models, archive, renderer, language), prefix)
+        include_page_router(cycle_pages(read_models, renderer, language), prefix)
+        include_page_router(document_pages(read_models, archive, boxes, renderer, language), prefix)
+        include_page_router(excel_pages(read_models, renderer, language), prefix)
+        include_page_router(search_pages(read_models, renderer, language), prefix)
+        include_page_router(open_data_pages(read_models, renderer, language), prefix)
 
 
-def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def _registry_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/tro-giup")
     def help_page() -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             return renderer.render_page("help.html", language, "/tro-giup", read)
 
     @routes.get("/don-vi")
     def unit_list_page(page: PageNumber = 1) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             shown = paginate(unit_codes(read), page, UNITS_PER_PAGE)
             get_name_lookup(read).load(shown.items)
             return renderer.render_page(
@@ -118,7 +118,7 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
 
     @routes.get("/don-vi/{code}")
     def unit_page(code: given.Code) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             record = require_found(find_unit(read, code), code)
             return renderer.render_page(
                 "unit.html",
@@ -133,7 +133,7 @@ def _registry_pages(moments: ReadModelProvider, renderer: Renderer, language: st
 
     @routes.get("/cum/{authority}/{cluster}")
     def cluster_page(authority: given.Code, cluster: given.Code) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             key = {"authority": authority, "cluster": cluster}
             record = require_found(read.first(clusters, **key), f"{authority}/{cluster}")
             cycles = all_cycles(read, **key)
@@ -186,14 +186,14 @@ def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:
     )
 
 
-def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def _log_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien")
     def timeline_page(part: given.ListParameters) -> HTMLResponse:
         filters = {"subject": part.subject, "unit": part.unit, "type": part.type}
         wanted = {name: value for name, value in filters.items() if value is not None}
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             entries = timeline_entries(read, most=part.most, before=part.before, **wanted)
             more = {**wanted, "before": entries[-1].position} if len(entries) == part.most else None
             terms = CLUSTER if language == "en" else read_shared_terminology(read)
@@ -219,7 +219,7 @@ def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) ->
 
     @routes.get("/tu-choi")
     def refused_events_page(part: given.ListParameters) -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             entries = refused_events(read, subject=part.subject, most=part.most, before=part.before)
             more = entries[-1].position if len(entries) == part.most else None
             return renderer.render_page(
@@ -234,7 +234,7 @@ def _log_pages(moments: ReadModelProvider, renderer: Renderer, language: str) ->
 
     @routes.get("/de-rieng")
     def parked_entries_page() -> HTMLResponse:
-        with moments.open_snapshot() as read:
+        with read_models.open_snapshot() as read:
             entries = parked_entries(read)
             return renderer.render_page(
                 "parked.html", language, "/de-rieng", read, source="/v1/parked", entries=entries

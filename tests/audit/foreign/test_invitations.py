@@ -38,10 +38,10 @@ def append(log, publisher, wire_type, data, days=0):
 def test_a_one_time_key_registers_one_key_in_time(case, tmp_path):
     log = ClockAhead(tmp_path)
     (one_time, invitation), (personal, request) = new_key(INVITATION), new_key("BNV/van-thu")
-    log.say(u.InvitationIssued.TYPE, {**invitation, "owner": OWNER}, START)
+    log.publish(u.InvitationIssued.TYPE, {**invitation, "owner": OWNER}, START)
     archive = log.sealed()
     if case == "revoked":
-        log.say(u.InvitationRevoked.TYPE, {"invitation": INVITATION}, START)
+        log.publish(u.InvitationRevoked.TYPE, {"invitation": INVITATION}, START)
     if case == "other event":
         append(log, one_time, SALARY, SALARY_DATA)
     days = 7 if case == "expired" else 6

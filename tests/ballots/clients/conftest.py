@@ -5,7 +5,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from tests.ballots.clients.town import Town, founded, gone_on
+from tests.ballots.clients.town import VotingEnvironment, gone_on, new_environment
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -29,7 +29,7 @@ class Reached:
 def at_opening(tmp_path_factory: pytest.TempPathFactory) -> Reached:
     """Return the stage at which all trustees have confirmed, all units have registered and voting is open."""
     folder = tmp_path_factory.mktemp("opening")
-    with founded(folder) as town:
+    with new_environment(folder) as town:
         town.make_keys()
         town.confirm()
         town.register()
@@ -50,14 +50,14 @@ def at_closing(at_opening: Reached, tmp_path_factory: pytest.TempPathFactory) ->
 
 
 @pytest.fixture
-def opened(at_opening: Reached, tmp_path: Path) -> Iterator[Town]:
+def opened(at_opening: Reached, tmp_path: Path) -> Iterator[VotingEnvironment]:
     """Yield a test environment in which voting is open."""
     with gone_on(tmp_path, at_opening.folder, at_opening.stage, at_opening.closes) as town:
         yield town
 
 
 @pytest.fixture
-def closed(at_closing: Reached, tmp_path: Path) -> Iterator[Town]:
+def closed(at_closing: Reached, tmp_path: Path) -> Iterator[VotingEnvironment]:
     """Yield a test environment in which voting is closed and nothing has been decrypted."""
     with gone_on(tmp_path, at_closing.folder, at_closing.stage, at_closing.closes) as town:
         yield town

@@ -52,7 +52,7 @@ class Stage:
     said: dict[str, Reply]
 
 
-class House(PureDoor):
+class InProcessServer(PureDoor):
     """An in-process door backed by the real judges, with an archive of the resulting log."""
 
     def __init__(self, founding: Founding, folder: Path, stage: Stage | None = None) -> None:
@@ -100,12 +100,12 @@ class House(PureDoor):
         return self.said[event_hash]
 
 
-def begun(folder: Path) -> tuple[House, ScenarioPlayer]:
+def begun(folder: Path) -> tuple[InProcessServer, ScenarioPlayer]:
     """Play the three-member scenario up to its first ballot; return the server and the player that holds all keys."""
     scenario = read_scenario(THREE)
     ends = next(at for at, line in enumerate(scenario.lines) if line.type == UNTIL)
     begun = replace(scenario, lines=scenario.lines[:ends], numbers=scenario.numbers[:ends])
-    house = House(plan_sandbox_log(begun, folder), folder)
+    house = InProcessServer(plan_sandbox_log(begun, folder), folder)
     door: Any = house
     player = ScenarioPlayer(begun, door, house.founding.root, house.founding.root_kid)
     player.play()
@@ -115,7 +115,7 @@ def begun(folder: Path) -> tuple[House, ScenarioPlayer]:
 
 
 @contextmanager
-def served(house: House) -> Iterator[str]:
+def served(house: InProcessServer) -> Iterator[str]:
     """Serve the door at ``/`` and the archive at ``/archive/``, and yield the base URL."""
 
     class Answering(BaseHTTPRequestHandler):

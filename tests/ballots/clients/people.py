@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
-class Told:
+class CommandResult:
     """The exit code and output of a command."""
 
     code: int
@@ -38,7 +38,7 @@ class Person:
 
     folder: Path
 
-    def run(self, *words: str, keyboard: str = "") -> Told:
+    def run(self, *words: str, keyboard: str = "") -> CommandResult:
         """Run a ``thidua`` command with *keyboard* as its standard input."""
         out, err = StringIO(), StringIO()
         with pytest.MonkeyPatch.context() as patch, chdir(self.folder):
@@ -49,13 +49,13 @@ class Person:
             patch.setenv("COLUMNS", "200")
             with redirect_stdout(out), redirect_stderr(err), pytest.raises(SystemExit) as ended:
                 app.main()
-        return Told(int(ended.value.code or 0), out.getvalue(), err.getvalue())
+        return CommandResult(int(ended.value.code or 0), out.getvalue(), err.getvalue())
 
-    def secretly(self, *words: str, keyboard: str = "") -> Told:
+    def secretly(self, *words: str, keyboard: str = "") -> CommandResult:
         """Run a command with the user's passphrase file."""
         return self.run(*words, "--passphrase-file", "passphrase", keyboard=keyboard)
 
-    def send(self, event: dict[str, Any]) -> Told:
+    def send(self, event: dict[str, Any]) -> CommandResult:
         """Write an event to a file and submit it with ``thidua event send``."""
         (self.folder / "event.json").write_text(json.dumps(event))
         return self.run("event", "send", "event.json")

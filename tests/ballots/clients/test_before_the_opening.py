@@ -10,7 +10,14 @@ import pytest
 from typer.testing import CliRunner
 
 from tests.ballots.clients.house import CYCLE
-from tests.ballots.clients.town import BALLOT, DRAFT, Town, done, founded, said
+from tests.ballots.clients.town import (
+    BALLOT,
+    DRAFT,
+    VotingEnvironment,
+    done,
+    new_environment,
+    recorded_data,
+)
 from tests.shared.custody.desks import CHEAP
 from thidua.cli import app, custody, trustee
 from thidua.contracts import secret_ballots as s
@@ -25,14 +32,14 @@ WORDS = "bốn từ không ai đoán"
 
 
 @pytest.fixture
-def drafted(tmp_path: Path) -> Iterator[Town]:
+def drafted(tmp_path: Path) -> Iterator[VotingEnvironment]:
     """A town in which a secret ballot was drafted, and nothing more."""
-    with founded(tmp_path) as town:
-        town.say("SOA", "election-drafted", DRAFT)
+    with new_environment(tmp_path) as town:
+        town.publish_event("SOA", "election-drafted", DRAFT)
         yield town
 
 
-def typed(town: Town, who: str, keyboard: str, *words: str) -> tuple[int, str]:
+def typed(town: VotingEnvironment, who: str, keyboard: str, *words: str) -> tuple[int, str]:
     """A command whose questions are answered at the keyboard: its exit code and all that was on the screen."""
     with pytest.MonkeyPatch.context() as here, chdir(town.people[who].folder):
         here.setattr(custody, "COST", CHEAP)
@@ -40,7 +47,7 @@ def typed(town: Town, who: str, keyboard: str, *words: str) -> tuple[int, str]:
     return told.exit_code, told.output
 
 
-def test_a_new_passphrase_is_asked_for_twice_and_never_shown(drafted: Town) -> None:
+def test_a_new_passphrase_is_asked_for_twice_and_never_shown(drafted: VotingEnvironment) -> None:
     words = ("ballot", "credential", CYCLE, BALLOT)
     code, screen = typed(drafted, "SOA", f"{WORDS}\n{WORDS}\n", *words)
     assert code == 0, screen
@@ -48,10 +55,10 @@ def test_a_new_passphrase_is_asked_for_twice_and_never_shown(drafted: Town) -> N
     assert WORDS not in screen
     code, screen = typed(drafted, "SOA", f"{WORDS}\n", *words)
     assert code == 0, screen
-    assert len(said(drafted, s.CredentialRegistered)) == 1
+    assert len(recorded_data(drafted, s.CredentialRegistered)) == 1
 
 
-def test_a_short_passphrase_is_refused_before_anything_is_made(drafted: Town) -> None:
+def test_a_short_passphrase_is_refused_before_anything_is_made(drafted: VotingEnvironment) -> None:
     person = drafted.people["SOA"]
     (person.folder / "passphrase").write_text("ngắn\n")
     for words in (("ballot", "credential"), ("trustee", "init")):
@@ -67,7 +74,7 @@ def test_a_short_passphrase_is_refused_before_anything_is_made(drafted: Town) ->
 
 
 def test_a_credential_that_was_lost_before_the_opening_is_replaced_by_a_new_one(
-    drafted: Town,
+    drafted: VotingEnvironment,
 ) -> None:
     person = drafted.people["SOB"]
     words = ("ballot", "credential", CYCLE, BALLOT)
@@ -77,11 +84,11 @@ def test_a_credential_that_was_lost_before_the_opening_is_replaced_by_a_new_one(
     assert (person.folder / "paper.txt").stat().st_mode & 0o777 == 0o600
     shutil.rmtree(person.folder / "custody")
     done(person.secretly(*words))
-    first, second = said(drafted, s.CredentialRegistered)
+    first, second = recorded_data(drafted, s.CredentialRegistered)
     assert first.credential != second.credential
 
 
-def test_nobody_votes_confirms_or_decrypts_before_it_is_time(drafted: Town) -> None:
+def test_nobody_votes_confirms_or_decrypts_before_it_is_time(drafted: VotingEnvironment) -> None:
     for words in (("ballot", "cast"), ("trustee", "drill"), ("trustee", "decrypt")):
         told = drafted.people["SOA"].secretly(*words, CYCLE, BALLOT)
         assert (told.code, "chưa đến lúc" in told.err) == (7, True), words
@@ -92,7 +99,7 @@ def test_nobody_votes_confirms_or_decrypts_before_it_is_time(drafted: Town) -> N
 
 
 def test_a_trustee_with_patience_goes_on_by_itself_when_the_others_have_spoken(
-    drafted: Town,
+    drafted: VotingEnvironment,
 ) -> None:
     for person, office in drafted.trustees()[:4]:
         done(person.secretly("trustee", "init", CYCLE, BALLOT, *office))
@@ -102,11 +109,11 @@ def test_a_trustee_with_patience_goes_on_by_itself_when_the_others_have_spoken(
             "trustee", "init", CYCLE, BALLOT, "--patience", "3", "--json"
         )
     assert (told.code, told.document["waits_for"]) == (7, [1, 2, 3, 4])
-    assert [one.owner for one in said(drafted, s.TrusteePublished)] == [5]
+    assert [one.owner for one in recorded_data(drafted, s.TrusteePublished)] == [5]
 
 
 def test_keys_of_an_earlier_ballot_are_confirmed_and_drilled_for_a_later_one(
-    closed: Town,
+    closed: VotingEnvironment,
 ) -> None:
     later = {
         **DRAFT,
@@ -117,7 +124,7 @@ def test_keys_of_an_earlier_ballot_are_confirmed_and_drilled_for_a_later_one(
         "uuid": "22334455667788",
         "keys_of": BALLOT,
     }
-    closed.say("SOA", "election-drafted", later)
+    closed.publish_event("SOA", "election-drafted", later)
     person = closed.people["SOC"]
     made = done(person.secretly("trustee", "init", CYCLE, "b-co", "--json"))
     assert made.document["done"] is True

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from tests.ballots.clients.house import CYCLE
-from tests.ballots.clients.town import BALLOT, Town, done, said
+from tests.ballots.clients.town import BALLOT, VotingEnvironment, done, recorded_data
 from thidua.client.receipts import ReceiptClaims, hash_in, sign_receipt, tracker_in
 from thidua.contracts import secret_ballots as s
 from thidua.custody.voter import VoterDesk
@@ -16,7 +16,7 @@ from thidua.log.entry import read_entry
 from thidua.signing import Algorithm, SigningKey
 
 if TYPE_CHECKING:
-    from tests.ballots.clients.people import Person, Told
+    from tests.ballots.clients.people import CommandResult, Person
 
 pytestmark = pytest.mark.system
 
@@ -31,10 +31,10 @@ def prepared(person: Person, text: str = '{"SOA": "yes"}') -> str:
     return tracker
 
 
-def test_a_voter_answers_questions_sees_the_tracker_and_casts(opened: Town) -> None:
+def test_a_voter_answers_questions_sees_the_tracker_and_casts(opened: VotingEnvironment) -> None:
     told = opened.people["SOA"].secretly("ballot", "cast", CYCLE, BALLOT, keyboard="d\nk\ny\n")
     assert told.code == 0, told
-    [vote] = said(opened, s.SecretVoteCast)
+    [vote] = recorded_data(opened, s.SecretVoteCast)
     assert f"Mã tra cứu / tracker\t{vote.tracker}" in told.out
     for shown in ("Sở A (SOA)", "vắng mặt tính như không đồng ý", "Phiếu kín: chỉ tổng số được mở"):
         assert shown in told.err
@@ -42,25 +42,27 @@ def test_a_voter_answers_questions_sees_the_tracker_and_casts(opened: Town) -> N
         assert word not in told.out
 
 
-def test_a_voter_who_says_no_at_the_end_has_sent_nothing(opened: Town) -> None:
+def test_a_voter_who_says_no_at_the_end_has_sent_nothing(opened: VotingEnvironment) -> None:
     told = opened.people["SOA"].secretly("ballot", "cast", CYCLE, BALLOT, keyboard="d\n\nn\n")
-    assert (told.code, said(opened, s.SecretVoteCast)) == (0, [])
+    assert (told.code, recorded_data(opened, s.SecretVoteCast)) == (0, [])
     assert "Đã lập, chưa gửi" in told.out
 
 
-def test_a_prepared_ballot_is_cast_by_its_tracker_and_found_in_the_box(opened: Town) -> None:
+def test_a_prepared_ballot_is_cast_by_its_tracker_and_found_in_the_box(
+    opened: VotingEnvironment,
+) -> None:
     tracker = prepared(opened.people["SOB"])
     before = opened.people["SOB"].run("ballot", "check", CYCLE, BALLOT, tracker, "--json")
     assert (before.code, before.document["in_box"]) == (5, False)
     done(opened.people["SOB"].run("ballot", "cast", CYCLE, BALLOT, tracker))
     again = done(opened.people["SOB"].run("ballot", "cast", CYCLE, BALLOT, tracker, "--json"))
     assert again.document["sequence"] == 1
-    assert [vote.tracker for vote in said(opened, s.SecretVoteCast)] == [tracker]
+    assert [vote.tracker for vote in recorded_data(opened, s.SecretVoteCast)] == [tracker]
     found = done(opened.people["SOC"].run("ballot", "check", CYCLE, BALLOT, tracker, "--json"))
     assert (found.document["unit"], found.document["counts"]) == ("SOB", True)
 
 
-def test_a_later_vote_replaces_an_earlier_one_and_check_says_so(opened: Town) -> None:
+def test_a_later_vote_replaces_an_earlier_one_and_check_says_so(opened: VotingEnvironment) -> None:
     first = opened.vote("SOC", '{"SOA": "yes"}')
     second = opened.vote("SOC", '{"SOA": "no"}')
     checked = {
@@ -72,7 +74,7 @@ def test_a_later_vote_replaces_an_earlier_one_and_check_says_so(opened: Town) ->
     assert newest.document["tracker"] == second
 
 
-def receipt_for(town: Town, tracker: str) -> ReceiptClaims:
+def receipt_for(town: VotingEnvironment, tracker: str) -> ReceiptClaims:
     """What the door vouches for about the vote of this tracker."""
     entries = [read_entry(position, raw) for position, raw in enumerate(town.house.raw, 1)]
     [entry] = [one for one in entries if tracker_in(one) == tracker]
@@ -80,8 +82,8 @@ def receipt_for(town: Town, tracker: str) -> ReceiptClaims:
 
 
 def check_with(
-    town: Town, receipt: ReceiptClaims, *more: str, key: SigningKey | None = None
-) -> Told:
+    town: VotingEnvironment, receipt: ReceiptClaims, *more: str, key: SigningKey | None = None
+) -> CommandResult:
     """``ballot check`` with that receipt as the door signs it, or another *key*."""
     door = key or town.house.founding.services["door"]
     (town.people["SOC"].folder / "receipt.jws").write_text(sign_receipt(receipt, door))
@@ -90,7 +92,7 @@ def check_with(
 
 
 def test_the_receipt_of_a_vote_names_its_tracker_and_leads_to_the_vote_in_the_box(
-    opened: Town,
+    opened: VotingEnvironment,
 ) -> None:
     tracker = opened.vote("SOB", '{"SOA": "yes"}')
     receipt = receipt_for(opened, tracker)
@@ -103,28 +105,34 @@ def test_the_receipt_of_a_vote_names_its_tracker_and_leads_to_the_vote_in_the_bo
     assert (elsewhere.code, elsewhere.document["tracker"]) == (0, tracker)
 
 
-def check_receipt_at_home(town: Town) -> Told:
+def check_receipt_at_home(town: VotingEnvironment) -> CommandResult:
     spki = town.house.founding.services["door"].verifying_key.spki
     words = ("receipt", "check", "receipt.jws", "--door-key", spki, "--json")
     return town.people["SOC"].run(*words)
 
 
-def test_a_voter_publishes_that_it_found_its_vote_and_no_other_units(opened: Town) -> None:
+def test_a_voter_publishes_that_it_found_its_vote_and_no_other_units(
+    opened: VotingEnvironment,
+) -> None:
     tracker = opened.vote("SOB", '{"SOA": "yes"}')
     words = ("ballot", "check", CYCLE, BALLOT, tracker, "--confirm", "--json")
     other = opened.people["SOC"].run(*words)
-    assert (other.code, said(opened, s.TrackerChecked)) == (3, [])
+    assert (other.code, recorded_data(opened, s.TrackerChecked)) == (3, [])
     assert "chỉ đơn vị đó xác nhận" in other.err
     for _again in range(2):
         told = done(opened.people["SOB"].run(*words))
         assert (told.document["tracker"], told.document["event"]["state"]) == (tracker, "recorded")
-        assert said(opened, s.TrackerChecked) == [s.TrackerChecked(ballot=BALLOT, tracker=tracker)]
+        assert recorded_data(opened, s.TrackerChecked) == [
+            s.TrackerChecked(ballot=BALLOT, tracker=tracker)
+        ]
     missing = (*words[:4], "A" * 43, "--confirm")
     assert opened.people["SOB"].run(*missing).code == 5
-    assert len(said(opened, s.TrackerChecked)) == 1
+    assert len(recorded_data(opened, s.TrackerChecked)) == 1
 
 
-def test_a_receipt_that_the_log_does_not_keep_is_evidence_and_never_exit_0(opened: Town) -> None:
+def test_a_receipt_that_the_log_does_not_keep_is_evidence_and_never_exit_0(
+    opened: VotingEnvironment,
+) -> None:
     first, second = opened.vote("SOA", '{"SOA": "yes"}'), opened.vote("SOB", '{"SOA": "no"}')
     receipt = receipt_for(opened, first)
     for broken in (
@@ -147,7 +155,7 @@ def test_a_receipt_that_the_log_does_not_keep_is_evidence_and_never_exit_0(opene
 
 
 def test_a_challenged_ballot_shows_its_choices_to_another_device_and_is_never_cast(
-    opened: Town,
+    opened: VotingEnvironment,
 ) -> None:
     voter, device = opened.people["SOA"], opened.people["SOC"]
     tracker = prepared(voter, '{"SOA": "no", "SOB": "yes"}')
@@ -159,14 +167,14 @@ def test_a_challenged_ballot_shows_its_choices_to_another_device_and_is_never_ca
     assert told.document["choices"] == {"SOA": "no", "SOB": "yes"}
     assert told.document["tracker"] == tracker
     refused = voter.run("ballot", "cast", CYCLE, BALLOT, tracker)
-    assert (refused.code, said(opened, s.SecretVoteCast)) == (3, [])
+    assert (refused.code, recorded_data(opened, s.SecretVoteCast)) == (3, [])
     assert (
         "không bao giờ được gửi / this ballot was opened for checking and cannot be cast"
         in refused.err
     )
 
 
-def test_a_cast_ballot_is_never_opened(opened: Town) -> None:
+def test_a_cast_ballot_is_never_opened(opened: VotingEnvironment) -> None:
     tracker = opened.vote("SOA", '{"SOA": "yes"}')
     told = opened.people["SOA"].secretly(
         "ballot", "challenge", CYCLE, BALLOT, tracker, "--to", "challenge.json"
@@ -175,7 +183,9 @@ def test_a_cast_ballot_is_never_opened(opened: Town) -> None:
     assert not (opened.people["SOA"].folder / "challenge.json").exists()
 
 
-def test_a_client_that_encrypted_other_choices_is_caught_by_the_challenge(opened: Town) -> None:
+def test_a_client_that_encrypted_other_choices_is_caught_by_the_challenge(
+    opened: VotingEnvironment,
+) -> None:
     voter = opened.people["SOA"]
     prepared(voter)
     path = voter.folder / "challenge.json"
@@ -198,7 +208,7 @@ def test_a_client_that_encrypted_other_choices_is_caught_by_the_challenge(opened
     ['{"XXX": "yes"}', '{"SOA": "maybe"}', '{"SOA": 1}', "[]", "{", ""],
 )
 def test_choices_that_make_no_vote_are_refused_without_being_repeated(
-    opened: Town, text: str
+    opened: VotingEnvironment, text: str
 ) -> None:
     voter = opened.people["SOA"]
     (voter.folder / "choices.json").write_text(text)
@@ -208,17 +218,17 @@ def test_choices_that_make_no_vote_are_refused_without_being_repeated(
     assert "XXX" not in told.err
 
 
-def test_a_wrong_passphrase_is_named_and_nothing_is_prepared(opened: Town) -> None:
+def test_a_wrong_passphrase_is_named_and_nothing_is_prepared(opened: VotingEnvironment) -> None:
     voter = opened.people["SOA"]
     (voter.folder / "passphrase").write_text("một câu hoàn toàn khác\n")
     (voter.folder / "choices.json").write_text("{}")
     told = voter.secretly("ballot", "cast", CYCLE, BALLOT, "--choices", "choices.json", "--yes")
-    assert (told.code, said(opened, s.SecretVoteCast)) == (3, [])
+    assert (told.code, recorded_data(opened, s.SecretVoteCast)) == (3, [])
     assert "sai câu mật khẩu" in told.err
 
 
 def test_after_the_opening_no_credential_is_made_and_after_the_closing_nothing_is_cast(
-    opened: Town,
+    opened: VotingEnvironment,
 ) -> None:
     late = opened.people["SOA"].secretly("ballot", "credential", CYCLE, BALLOT)
     assert (late.code, "the ballot is open" in late.err) == (3, True)
@@ -226,11 +236,11 @@ def test_after_the_opening_no_credential_is_made_and_after_the_closing_nothing_i
     opened.close()
     closed = opened.people["SOA"].run("ballot", "cast", CYCLE, BALLOT, tracker)
     assert closed.code == 3
-    assert said(opened, s.SecretVoteCast) == []
+    assert recorded_data(opened, s.SecretVoteCast) == []
 
 
 def test_no_choice_seed_or_credential_is_left_in_plain_on_the_voters_disk_or_in_the_log(
-    opened: Town,
+    opened: VotingEnvironment,
 ) -> None:
     voter = opened.people["SOA"]
     opened.vote("SOA", '{"SOA": "yes", "SOB": "no"}')

@@ -8,7 +8,14 @@ import pytest
 from keyring.backends import fail
 
 from tests.ballots.clients.house import CYCLE
-from tests.ballots.clients.town import BALLOT, DRAFT, Town, done, founded, said
+from tests.ballots.clients.town import (
+    BALLOT,
+    DRAFT,
+    VotingEnvironment,
+    done,
+    new_environment,
+    recorded_data,
+)
 from tests.shared.custody.stores import MemoryStore, with_store
 from thidua.contracts import secret_ballots as s
 
@@ -23,15 +30,15 @@ HERE = (CYCLE, BALLOT)
 
 
 @pytest.fixture
-def drafted(tmp_path: Path) -> Iterator[Town]:
+def drafted(tmp_path: Path) -> Iterator[VotingEnvironment]:
     """A town in which a secret ballot was drafted, and nothing more."""
-    with founded(tmp_path) as town:
-        town.say("SOA", "election-drafted", DRAFT)
+    with new_environment(tmp_path) as town:
+        town.publish_event("SOA", "election-drafted", DRAFT)
         yield town
 
 
 def test_a_voter_and_a_trustee_work_with_passphrases_that_only_the_key_store_knows(
-    drafted: Town,
+    drafted: VotingEnvironment,
 ) -> None:
     person, store = drafted.people["SOA"], MemoryStore()
     with with_store(store):
@@ -51,7 +58,9 @@ def test_a_voter_and_a_trustee_work_with_passphrases_that_only_the_key_store_kno
     assert (person.folder / "again.txt").read_text() == (person.folder / "paper.txt").read_text()
 
 
-def test_a_machine_without_a_key_store_makes_nothing_and_names_the_way_out(drafted: Town) -> None:
+def test_a_machine_without_a_key_store_makes_nothing_and_names_the_way_out(
+    drafted: VotingEnvironment,
+) -> None:
     person = drafted.people["SOA"]
     for words in (("ballot", "credential"), ("trustee", "init")):
         with with_store(fail.Keyring()):
@@ -59,13 +68,13 @@ def test_a_machine_without_a_key_store_makes_nothing_and_names_the_way_out(draft
         assert (told.code, "--passphrase-file" in told.err) == (3, True), told
         assert "Traceback" not in told.err
     assert list(person.folder.rglob("*.sealed")) == []
-    assert said(drafted, s.CredentialRegistered) == []
+    assert recorded_data(drafted, s.CredentialRegistered) == []
     wrong = person.run("trustee", "init", *HERE, "--key-store", "cloud")
     assert (wrong.code, "none | os" in wrong.err) == (2, True)
     done(person.secretly("trustee", "init", *HERE, *STORE))
 
 
-def test_what_another_account_made_is_not_in_this_key_store(drafted: Town) -> None:
+def test_what_another_account_made_is_not_in_this_key_store(drafted: VotingEnvironment) -> None:
     person = drafted.people["SOA"]
     with with_store(MemoryStore()):
         done(person.run("ballot", "credential", *HERE, *STORE))
@@ -75,7 +84,7 @@ def test_what_another_account_made_is_not_in_this_key_store(drafted: Town) -> No
     assert not (person.folder / "paper.txt").exists()
 
 
-def test_a_destroyed_share_leaves_nothing_in_the_key_store(closed: Town) -> None:
+def test_a_destroyed_share_leaves_nothing_in_the_key_store(closed: VotingEnvironment) -> None:
     person, store = closed.people["SOB"], MemoryStore()
     [folder] = person.folder.glob("custody/*/trustee-4")
     uuid = folder.parent.name

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
-from tests.ballots.clients.house import CONFERENCE, CYCLE, House, Stage, begun, served
-from tests.ballots.clients.people import Person, Told
+from tests.ballots.clients.house import CONFERENCE, CYCLE, InProcessServer, Stage, begun, served
+from tests.ballots.clients.people import CommandResult, Person
 from thidua.clock import format_instant
 from thidua.deciding.log_index import recorded_event
 from thidua.log.entry import read_entry
@@ -53,10 +53,10 @@ DRAFT = {
 
 
 @dataclass
-class Town:
+class VotingEnvironment:
     """A test server and all the users who take part in a secret ballot."""
 
-    house: House
+    house: InProcessServer
     url: str
     folder: Path
     people: dict[str, Person] = field(default_factory=dict)
@@ -73,14 +73,14 @@ class Town:
         authority = [(self.people["BNV"], office) for office in OFFICES]
         return authority + [(self.people[unit], ()) for unit in UNITS]
 
-    def say(self, who: str, wire_type: str, data: dict[str, object]) -> None:
+    def publish_event(self, who: str, wire_type: str, data: dict[str, object]) -> None:
         """Submit an event that has no dedicated command, as the user *who*."""
         event = {"type": f"thidua.ballots.{wire_type}.v1", "subject": CYCLE, "data": data}
         done(self.people[who].send(event))
 
     def make_keys(self) -> None:
         """Draft the election and run all rounds of key generation."""
-        self.say("SOA", "election-drafted", self.draft)
+        self.publish_event("SOA", "election-drafted", self.draft)
         for _round in range(4):
             for person, office in self.trustees():
                 done(person.secretly("trustee", "init", CYCLE, self.ballot, *office))
@@ -113,7 +113,7 @@ class Town:
         self.closes = (self.house.now + timedelta(hours=2)).replace(microsecond=0)
         drafted = {name: self.draft[name] for name in ("ballot", "conference", "about", "nominees")}
         closes = format_instant(self.closes)
-        self.say("SOA", "ballot-opened", {**drafted, "mode": "secret", "closes": closes})
+        self.publish_event("SOA", "ballot-opened", {**drafted, "mode": "secret", "closes": closes})
 
     def vote(self, unit: str, text: str) -> str:
         """Cast a vote for *unit* without prompts and return its tracker."""
@@ -142,17 +142,17 @@ class Town:
     def minute(self) -> None:
         """Approve the ranking and issue the conference's minutes."""
         minutes = {"conference": CONFERENCE, "document": "0" * 64, "divergences": []}
-        self.say("SOA", "ranking-approved", {"conference": CONFERENCE, "ranking": 1})
-        self.say("SOA", "minutes-issued", minutes)
+        self.publish_event("SOA", "ranking-approved", {"conference": CONFERENCE, "ranking": 1})
+        self.publish_event("SOA", "minutes-issued", minutes)
 
 
-def done(result: Told) -> Told:
+def done(result: CommandResult) -> CommandResult:
     """Assert that a command succeeded and return its result."""
     assert result.code == 0, result
     return result
 
 
-def said(town: Town, kind: type) -> list:
+def recorded_data(town: VotingEnvironment, kind: type) -> list:
     """Return the data of all recorded events of one type."""
     entries = [read_entry(position, raw) for position, raw in enumerate(town.house.raw, 1)]
     data = [recorded_event(entry).data for entry in entries if entry.is_recorded]
@@ -160,28 +160,32 @@ def said(town: Town, kind: type) -> list:
 
 
 @contextmanager
-def founded(folder: Path) -> Iterator[Town]:
+def new_environment(folder: Path) -> Iterator[VotingEnvironment]:
     """Yield a new environment in which SOB and SOC read the archive over HTTP and the others from its folder."""
     house, player = begun(folder / "house")
     with served(house) as url:
-        town = Town(house, url, folder)
+        town = VotingEnvironment(house, url, folder)
         move_in(town, player, lambda _, home: Person(home))
         yield town
 
 
 @contextmanager
-def gone_on(folder: Path, other: Path, stage: Stage, closes: datetime | None) -> Iterator[Town]:
+def gone_on(
+    folder: Path, other: Path, stage: Stage, closes: datetime | None
+) -> Iterator[VotingEnvironment]:
     """Yield an environment that resumes from a *stage* saved in the folder *other*."""
     shutil.copytree(other, folder, dirs_exist_ok=True)
-    house = House(stage.founding, folder / "house", stage)
+    house = InProcessServer(stage.founding, folder / "house", stage)
     with served(house) as url:
         people = {name: Person(folder / name) for name in SOURCES}
-        town = Town(house, url, folder, people, closes)
+        town = VotingEnvironment(house, url, folder, people, closes)
         _settle(town)
         yield town
 
 
-def move_in(town: Town, player: ScenarioPlayer, sits: Callable[[str, Path], Person]) -> None:
+def move_in(
+    town: VotingEnvironment, player: ScenarioPlayer, sits: Callable[[str, Path], Person]
+) -> None:
     """Create each user's folder with the key from *player*; *sits* builds the user from its name and folder."""
     for name, source in SOURCES.items():
         home = town.folder / name
@@ -195,7 +199,7 @@ def move_in(town: Town, player: ScenarioPlayer, sits: Callable[[str, Path], Pers
     _settle(town)
 
 
-def _settle(town: Town) -> None:
+def _settle(town: VotingEnvironment) -> None:
     for name, person in town.people.items():
         over_http = name in ("SOB", "SOC")
         settings = {

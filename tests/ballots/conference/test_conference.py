@@ -190,7 +190,9 @@ def test_v15_votes_may_go_against_the_scores_and_the_minutes_must_say_so() -> No
     votes = {"LCA": 7, "LCH": 7, "LSN": 1, "SLA": 6}
     conf.voted_on_paper(story, AT, ballot("co-bo", *votes), votes)
     assert conf.proposed(story) == ("LCA", "LCH", "SLA")
-    flagged = {one.unit: one.against_ranking for one in conf.told(story, b.ProposalRecorded)}
+    flagged = {
+        one.unit: one.against_ranking for one in conf.recorded_data(story, b.ProposalRecorded)
+    }
     assert flagged == {"LCA": False, "LCH": False, "SLA": True}
 
     minutes = b.MinutesIssued(conference=CONFERENCE, document=SHA256)

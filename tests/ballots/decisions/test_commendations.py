@@ -8,7 +8,14 @@ from typing import TYPE_CHECKING, Final
 import pytest
 
 from services.ballots.domain import JUDGE, Cycle
-from tests.ballots.decisions.year_2020 import MINISTRY, accept, appraised, code_of, founded, refusal
+from tests.ballots.decisions.year_2020 import (
+    MINISTRY,
+    accept,
+    appraised,
+    code_of,
+    initial_story,
+    refusal,
+)
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u
@@ -46,7 +53,7 @@ TURNED_DOWN: Final = c.CommendationRefused(
 
 
 def proposed(data: c.CommendationProposed = RESCUE) -> Story[Cycle]:
-    story = founded()
+    story = initial_story()
     accept(story, DAY, data, "/units/LCA")
     return story
 
@@ -63,7 +70,7 @@ def proposed(data: c.CommendationProposed = RESCUE) -> Story[Cycle]:
 def test_a_unit_proposes_for_itself_what_the_authority_may_confer(
     changed: dict[str, object], source: str, code: Code
 ) -> None:
-    assert code_of(founded().when(DAY, source, RESCUE.model_copy(update=changed))) is code
+    assert code_of(initial_story().when(DAY, source, RESCUE.model_copy(update=changed))) is code
 
 
 def test_a_proposal_is_made_anew_until_it_is_decided_and_by_nobody_else() -> None:
@@ -120,7 +127,7 @@ def test_a_commendation_is_revoked_once_after_its_decision_and_not_decided_anew(
 
 
 def test_an_answer_needs_a_proposal_of_that_unit() -> None:
-    assert refusal(founded(), LATER, DECIDED).code is Code.REFERENCE_UNKNOWN
+    assert refusal(initial_story(), LATER, DECIDED).code is Code.REFERENCE_UNKNOWN
     other = TURNED_DOWN.model_copy(update={"unit": "HGI"})
     assert refusal(proposed(), LATER, other).code is Code.REFERENCE_UNKNOWN
     somebody = DECIDED.model_copy(update={"name_vi": "Đội khác"})

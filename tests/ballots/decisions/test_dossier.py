@@ -13,6 +13,7 @@ from tests.ballots.decisions.year_2020 import (
     HOLIDAYS,
     MINISTRY,
     accept,
+    add_unvalidated,
     appraised,
     award,
     code_of,
@@ -25,7 +26,6 @@ from tests.ballots.decisions.year_2020 import (
     regulation,
     returned,
     submitted,
-    tell,
 )
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
@@ -199,7 +199,9 @@ def test_a_limit_passes_only_once_the_authority_has_published_the_holidays() -> 
     assert early.facts["needed"] == b.DossierCompleted.word()
     unknown = refusal(story, "2022-01-06 08:00", failed)
     assert (unknown.code, unknown.facts["needed"]) == (Code.STATE_FORBIDS, "calendar 2022")
-    tell(story, "2022-01-06 09:00", u.CalendarPublished(year=2022, holidays=(date(2022, 1, 3),)))
+    add_unvalidated(
+        story, "2022-01-06 09:00", u.CalendarPublished(year=2022, holidays=(date(2022, 1, 3),))
+    )
     assert refusal(story, "2022-01-06 10:00", failed).facts["needed"] == b.DossierCompleted.word()
     accept(story, "2022-01-07 08:00", failed)
 

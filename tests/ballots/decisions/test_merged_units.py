@@ -15,7 +15,7 @@ from tests.ballots.decisions.year_2020 import (
     award,
     completed,
     council,
-    founded,
+    initial_story,
     join,
     proposed,
     received,
@@ -107,7 +107,7 @@ def test_the_authority_fills_an_office_whose_unit_has_merged(office: b.Office, u
 
 
 def test_the_authority_puts_nobody_in_the_place_of_an_officer_that_is_there() -> None:
-    assert refusal(founded(), AT, appointed("chair", "DBN")).code is Code.ALREADY_DONE
+    assert refusal(initial_story(), AT, appointed("chair", "DBN")).code is Code.ALREADY_DONE
 
 
 def test_whom_it_did_not_recognise_the_authority_replaces_only_when_nobody_is_left_to_lead() -> (

@@ -13,7 +13,7 @@ from tests.ballots.decisions.year_2020 import (
     NEXT,
     accept,
     code_of,
-    founded,
+    initial_story,
     proposed,
     refusal,
 )
@@ -76,7 +76,7 @@ def test_no_officer_is_recognised_before_an_election() -> None:
 
 
 def test_e02_a_carried_over_officer_may_be_recognised() -> None:
-    story = founded()
+    story = initial_story()
     decision = recognised("chair", "LCH").model_copy(update={"decided_on": date(2020, 3, 18)})
     accept(story, "2020-03-18 08:00", decision)
 
@@ -105,7 +105,7 @@ def test_recognition_is_refused_only_of_an_officer_who_was_elected_and_not_yet_r
 
 
 def test_invariant_7_a_year_has_one_chair_and_one_deputy() -> None:
-    story = founded()
+    story = initial_story()
     for office in ("chair", "deputy"):
         second = refusal(story, "2020-12-01 08:00", carried(office, "SLA"))
         assert second.code is Code.ALREADY_DONE

@@ -114,33 +114,35 @@ def ranking(version: int = 1, *units: str) -> u.RankingConsolidated:
 
 
 @told_once
-def founded(rules: u.RegulationIssued | None = None) -> Story[Cycle]:
+def initial_story(rules: u.RegulationIssued | None = None) -> Story[Cycle]:
     """Return a history with the seven units' registry, the calendars, the base salary and the year's regulation."""
     story = Story(JUDGE, authority="BVHTTDL", cycle=CYCLE)
-    tell(story, "2019-12-02 08:00", u.AuthorityEstablished(authority="BVHTTDL", name_vi="Bộ"))
+    add_unvalidated(
+        story, "2019-12-02 08:00", u.AuthorityEstablished(authority="BVHTTDL", name_vi="Bộ")
+    )
     for number, holidays in HOLIDAYS.items():
         calendar = u.CalendarPublished(year=number, holidays=holidays)
-        tell(story, "2019-12-02 08:00", calendar)
+        add_unvalidated(story, "2019-12-02 08:00", calendar)
     for amount, since in ((1_490_000, date(2019, 7, 1)), (1_800_000, date(2023, 7, 1))):
         salary = u.BaseSalarySet(amount=amount, valid_from=since, basis="NĐ 38/2019/NĐ-CP")
-        tell(story, "2019-12-02 08:00", salary)
-    tell(story, "2019-12-02 08:00", rules or regulation())
+        add_unvalidated(story, "2019-12-02 08:00", salary)
+    add_unvalidated(story, "2019-12-02 08:00", rules or regulation())
     formed = u.ClusterFormed(
         cluster="BGPB",
         name_vi="Cụm thi đua các tỉnh miền núi, biên giới phía Bắc",
         valid_from=date(2015, 1, 1),
         basis="QĐ 1/QĐ-BVHTTDL",
     )
-    tell(story, "2019-12-02 08:00", formed)
+    add_unvalidated(story, "2019-12-02 08:00", formed)
     for code in UNITS:
         join(story, code)
-    tell(story, "2019-12-02 09:00", u.CycleOpened())
+    add_unvalidated(story, "2019-12-02 09:00", u.CycleOpened())
     carried = {"chair": "LCH", "deputy": "LCA"}
     for office, unit in carried.items():
         officer = b.OfficerCarriedOver.model_validate(
             {"office": office, "unit": unit, "elected_on": date(2019, 11, 22), "basis": "QĐ 2"}
         )
-        tell(story, "2020-01-06 08:00", officer)
+        add_unvalidated(story, "2020-01-06 08:00", officer)
     return story
 
 
@@ -148,8 +150,8 @@ def join(story: Story[Cycle], code: str, since: date = date(2008, 3, 1)) -> None
     """Register a unit and add it to the cluster."""
     unit = year.unit(code, NAMES.get(code, code), since)
     member = u.MembershipStarted(cluster="BGPB", unit=code, valid_from=since, basis="QĐ 1")
-    tell(story, "2019-12-02 08:30", unit)
-    tell(story, "2019-12-02 08:30", member)
+    add_unvalidated(story, "2019-12-02 08:30", unit)
+    add_unvalidated(story, "2019-12-02 08:30", member)
 
 
 @told_once
@@ -161,14 +163,16 @@ def prepared(
     signed: tuple[str, ...] = UNITS,
 ) -> Story[Cycle]:
     """Return the history just before the ranking, with the registrations and the concluded pledge."""
-    story = founded(rules)
+    story = initial_story(rules)
     for code in registered:
         aims = (u.Aim(title="co-bo"),)
-        tell(story, "2020-03-12 08:00", u.ParticipationRegistered(unit=code, aims=aims), code)
-    tell(story, "2020-03-20 08:00", book or rulebook(), "LCH")
+        add_unvalidated(
+            story, "2020-03-12 08:00", u.ParticipationRegistered(unit=code, aims=aims), code
+        )
+    add_unvalidated(story, "2020-03-20 08:00", book or rulebook(), "LCH")
     for code in signed:
         signature = p.PledgeSigned(unit=code, version=1, signer_role="Giám đốc")
-        tell(story, "2020-03-20 09:00", signature, code)
+        add_unvalidated(story, "2020-03-20 09:00", signature, code)
     declined = tuple(code for code in UNITS if code not in signed)
     concluded = p.PledgeConcluded(version=1, signed=signed, declined=declined)
     story.given("2020-03-20 09:30", "/services/pledges", concluded)
@@ -268,7 +272,7 @@ def award(unit: str, title: str, reward: int | None = None) -> b.AwardDecided:
     )
 
 
-def tell(story: Story[Cycle], at: str, data: EventData, unit: str | None = None) -> None:
+def add_unvalidated(story: Story[Cycle], at: str, data: EventData, unit: str | None = None) -> None:
     """Add *data* to the log without validation, published by *unit* or else by the ministry."""
     story.given(at, MINISTRY if unit is None else f"/units/{unit}", data)
 

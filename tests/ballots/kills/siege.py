@@ -18,8 +18,8 @@ from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
 from tests.ballots.clients.house import UNTIL
-from tests.ballots.clients.people import Person, Told
-from tests.ballots.clients.town import CYCLE, Town, done, move_in, said
+from tests.ballots.clients.people import CommandResult, Person
+from tests.ballots.clients.town import CYCLE, VotingEnvironment, done, move_in, recorded_data
 from tests.ballots.kills.postbox import Postbox, answered
 from tests.conftest import THREE
 from thidua.client.door_client import DoorClient, DoorUnreachableError
@@ -100,7 +100,7 @@ class Steady(Person):
 
     house: RealHouse
 
-    def run(self, *words: str, keyboard: str = "") -> Told:
+    def run(self, *words: str, keyboard: str = "") -> CommandResult:
         self.house.calm()
         result = super().run(*words, keyboard=keyboard)
         sends = words[:2] in (("ballot", "cast"), ("event", "send"))
@@ -124,7 +124,7 @@ class Mortal(Steady):
     mortal: tuple[str, ...] = SECRETLY
     deaths: int = 0
 
-    def run(self, *words: str, keyboard: str = "") -> Told:
+    def run(self, *words: str, keyboard: str = "") -> CommandResult:
         if words[0] == "trustee" and words[1] in self.mortal and SPARED not in words:
             self._die(words)
         return super().run(*words, keyboard=keyboard)
@@ -147,19 +147,19 @@ class Mortal(Steady):
 
 
 @dataclass
-class Siege(Town):
+class Siege(VotingEnvironment):
     """A secret ballot environment with injected failures."""
 
     house: RealHouse
 
     def make_keys(self) -> None:
         """Run all rounds of key generation; a trustee killed after publishing just waits for the others."""
-        self.say("SOA", "election-drafted", self.draft)
+        self.publish_event("SOA", "election-drafted", self.draft)
         for _round in range(ROUNDS):
             for person, office in self.trustees():
                 result = person.secretly("trustee", "init", CYCLE, self.ballot, *office)
                 assert result.code in (0, UNSENT), result
-            if self.ballot in [one.ballot for one in said(self, s.ElectionFixed)]:
+            if self.ballot in [one.ballot for one in recorded_data(self, s.ElectionFixed)]:
                 return
         raise AssertionError(result)
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 import pytest
 
 from tests.ballots.clients.house import CYCLE
-from tests.ballots.clients.town import BALLOT, DRAFT, OFFICES, done, said
+from tests.ballots.clients.town import BALLOT, DRAFT, OFFICES, done, recorded_data
 from tests.ballots.kills.siege import SECRETLY, Siege, besieged, blows
 from tests.shared.voting.test_belenios_tool import tool
 from tests.system.searching import seen_in
@@ -81,10 +81,12 @@ def counted_once(town: Siege, folder: Path, owners: set[int]) -> Verified:
     town.house.box.replay_decisions(entries)
     assert [entry.position for entry in entries] == list(range(1, len(entries) + 1))
     for kind in (b.BallotClosed, s.TallyEncrypted, s.ResultPublished, b.TallyPublished):
-        assert [one.ballot for one in said(town, kind)].count(town.ballot) == 1, kind
-    parts = [one.owner for one in said(town, s.PartiallyDecrypted) if one.ballot == town.ballot]
+        assert [one.ballot for one in recorded_data(town, kind)].count(town.ballot) == 1, kind
+    parts = [
+        one.owner for one in recorded_data(town, s.PartiallyDecrypted) if one.ballot == town.ballot
+    ]
     assert (len(parts), set(parts)) == (len(owners), owners)
-    assert hold_archives(archives_in(entries)) == len(said(town, s.ElectionOpened))
+    assert hold_archives(archives_in(entries)) == len(recorded_data(town, s.ElectionOpened))
     one_sum_each(town)
     path = folder / f"{town.draft['uuid']}.bel"
     folder.mkdir()
@@ -196,7 +198,7 @@ def test_killed_at_every_stage_with_a_trustee_of_each_group_gone_for_good_the_co
         assert (checked.returncode, "all checks passed" in checked.stderr) == (0, True)
         town.minute()
         town.destroy(LEFT)
-        assert {one.owner for one in said(town, s.KeyShareDestroyed)} == {1, 3, 4}
+        assert {one.owner for one in recorded_data(town, s.KeyShareDestroyed)} == {1, 3, 4}
         all_fell(town, {"BNV": 6, "SOA": 6})
         assert town.house.box.outcome()["fingerprints_equal"]
 
@@ -208,11 +210,11 @@ def test_with_too_many_trustees_gone_the_ballot_is_void_by_the_rule_and_counted_
 ) -> None:
     stages = frozenset({ClockAdvanced.TYPE, b.BallotVoided.TYPE})
     with besieged(tmp_path, random.Random(3), stages, ()) as town:
-        town.say("SOA", "election-drafted", town.draft)
+        town.publish_event("SOA", "election-drafted", town.draft)
         done(town.people["SOC"].secretly("trustee", "init", CYCLE, BALLOT))
         town.lose("SOC:5")
         reason = "Một người giữ khóa mất khóa trước diễn tập"
-        town.say("SOA", "ballot-voided", {"ballot": BALLOT, "reason": reason})
+        town.publish_event("SOA", "ballot-voided", {"ballot": BALLOT, "reason": reason})
 
         town.draft = {**DRAFT, "ballot": "b-bk-2", "uuid": "CcDdEeFfGgHhJj"}
         up_to_the_closing(town)
@@ -225,8 +227,8 @@ def test_with_too_many_trustees_gone_the_ballot_is_void_by_the_rule_and_counted_
         )
         town.pass_to(town.closes + timedelta(hours=48, seconds=1))
         all_fell(town, {})
-        assert [one.ballot for one in said(town, b.BallotVoided)] == [BALLOT, "b-bk-2"]
-        assert said(town, s.ResultPublished) == []
+        assert [one.ballot for one in recorded_data(town, b.BallotVoided)] == [BALLOT, "b-bk-2"]
+        assert recorded_data(town, s.ResultPublished) == []
         assert decrypt(town, "BNV", *OFFICES[1]) == 3
         one_sum_each(town)
 
@@ -235,5 +237,5 @@ def test_with_too_many_trustees_gone_the_ballot_is_void_by_the_rule_and_counted_
         for name, office in LEFT.items():
             assert decrypt(town, name, *office) == 0
         counted_once(town, tmp_path / "bel", {1, 3, 4})
-        assert [one.ballot for one in said(town, s.ResultPublished)] == ["b-bk-3"]
+        assert [one.ballot for one in recorded_data(town, s.ResultPublished)] == ["b-bk-3"]
         all_fell(town, {})

@@ -8,7 +8,13 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from tests.ballots.clients.house import CYCLE
-from tests.ballots.clients.town import BALLOT, Town, done, founded, said
+from tests.ballots.clients.town import (
+    BALLOT,
+    VotingEnvironment,
+    done,
+    new_environment,
+    recorded_data,
+)
 from tests.ballots.page.modules import page_modules
 from tests.shared.browser.script import Script
 from thidua.contracts import secret_ballots as s
@@ -26,8 +32,8 @@ SEED = "5a" * 32
 
 
 @pytest.fixture(scope="module")
-def town(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Town]:
-    with founded(tmp_path_factory.mktemp("town")) as town:
+def town(tmp_path_factory: pytest.TempPathFactory) -> Iterator[VotingEnvironment]:
+    with new_environment(tmp_path_factory.mktemp("town")) as town:
         town.make_keys()
         town.confirm()
         town.register()
@@ -42,12 +48,12 @@ def script() -> Iterator[Script]:
 
 
 @pytest.fixture
-def election(town: Town) -> str:
-    [fixed] = said(town, s.ElectionFixed)
+def election(town: VotingEnvironment) -> str:
+    [fixed] = recorded_data(town, s.ElectionFixed)
     return str(fixed.election)
 
 
-def code_of(town: Town, unit: str) -> str:
+def code_of(town: VotingEnvironment, unit: str) -> str:
     """What the unit types at the page."""
     person = town.people[unit]
     [folder] = person.folder.glob("custody/*/voter")
@@ -62,7 +68,7 @@ def of_the_page(script: Script, election: str, code: str) -> dict[str, Any]:
     return {"election": election, "ballot": made["text"], "choices": CHOICES, "seed": SEED}
 
 
-def written(town: Town, document: dict[str, Any]) -> Path:
+def written(town: VotingEnvironment, document: dict[str, Any]) -> Path:
     """The file on another device."""
     path = town.people["SOC"].folder / "phieu-kiem-tra.json"
     path.write_text(json.dumps(document, ensure_ascii=False, separators=(",", ":")))
@@ -70,7 +76,7 @@ def written(town: Town, document: dict[str, Any]) -> Path:
 
 
 def test_the_pages_file_is_checked_at_the_command_line_and_no_other_choice_passes(
-    town: Town, script: Script, election: str
+    town: VotingEnvironment, script: Script, election: str
 ) -> None:
     file = of_the_page(script, election, code_of(town, "SOA"))
     path = written(town, file)
@@ -84,7 +90,7 @@ def test_the_pages_file_is_checked_at_the_command_line_and_no_other_choice_passe
 
 
 def test_the_command_lines_file_opens_with_the_pages_code_to_the_very_same_ballot(
-    town: Town, script: Script, election: str
+    town: VotingEnvironment, script: Script, election: str
 ) -> None:
     voter = town.people["SOB"]
     (voter.folder / "choices.json").write_text('{"SOA": "no"}')

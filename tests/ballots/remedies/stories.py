@@ -69,7 +69,7 @@ def projected(story, url="sqlite://"):
     log = Entries(judge=3)
     for event in story.events:
         at = f"{event.rx + timedelta(hours=7):%Y-%m-%d %H:%M}"
-        log.says(event.source, event.data, event.subject, at, correction=event.correction)
+        log.publish_event(event.source, event.data, event.subject, at, correction=event.correction)
     engine = open_engine(url)
     projector = Projector(engine)
     projector.start()

@@ -82,7 +82,7 @@ def deciding(*steps):
 
 
 def without_officers():
-    story = year.founded()
+    story = year.initial_story()
     assert answer(withdraw(story, CARRIED)) == "recorded"
     return story
 

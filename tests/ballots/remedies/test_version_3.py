@@ -215,7 +215,7 @@ def test_commendations_and_yearly_awards_share_a_titles_quota():
 
 
 def test_a_commendation_bears_its_true_date_even_if_it_was_entered_later():
-    story = year.founded()
+    story = year.initial_story()
     accept(story, "2020-09-01 09:00", RESCUE, "/units/LCA")
     assert answers(story, "2020-09-01 10:00", DECIDED) == ["DATE_INVALID", "recorded"]
 
@@ -244,7 +244,7 @@ def test_a_late_report_and_dossier_are_recorded_if_the_regulation_says_so():
 
 
 def test_a_commendations_form_lists_only_titles_with_a_free_place_that_suit_its_recipient():
-    story = year.founded()
+    story = year.initial_story()
 
     def listed():
         return commendation_titles(story.fold, CYCLE, "kt-lca-1", local(MORNING))

@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from services.ballots.domain import Cycle
 from services.ballots.domain.outcome import RanksByUnit, compute_outcome
 from tests.ballots import conference_2020 as conf
-from tests.ballots.conference_2020 import ballot, book, boxed, question, ready, told
+from tests.ballots.conference_2020 import ballot, book, boxed, question, ready, recorded_data
 from tests.ballots.decisions.year_2020 import CHAIR, NEXT, UNITS, accept, prepared, ranking
 from tests.ballots.voting.any_votes import STANDING, Step, held, rulebooks, shares, stories
 from tests.units.year_2020 import titles
@@ -75,7 +75,7 @@ def invariant_2_each_unit_is_counted_at_most_once_and_only_while_the_ballot_is_o
 def invariant_2_the_figures_of_every_tally_add_up(
     rulebook: u.RulebookAdopted, story: Story[Cycle]
 ) -> None:
-    for tally in told(story, b.TallyPublished):
+    for tally in recorded_data(story, b.TallyPublished):
         voted = story.state.ballots[tally.ballot]
         assert tally.returned <= tally.issued <= len(voted.roll)
         assert tally.returned == tally.valid + sum(tally.invalid.values())
@@ -180,13 +180,13 @@ def invariant_3_rules_and_roll_are_always_those_of_the_moment_of_opening(
 def invariant_4_proposals_for_a_title_always_have_a_strict_order_within_its_places(
     rulebook: u.RulebookAdopted, story: Story[Cycle]
 ) -> None:
-    note(f"proposals: {min(len(told(story, b.ProposalRecorded)), 3)}")
+    note(f"proposals: {min(len(recorded_data(story, b.ProposalRecorded)), 3)}")
     for title in titles():
-        made = [one for one in told(story, b.ProposalRecorded) if one.title == title.code]
+        made = [one for one in recorded_data(story, b.ProposalRecorded) if one.title == title.code]
         assert [one.order for one in made] == list(range(1, len(made) + 1))
         assert len({one.unit for one in made}) == len(made)
-        first = [one for one in told(story, b.RollFrozen) if one.round == 1]
-        about = {one.ballot: one.about for one in told(story, b.BallotOpened)}
+        first = [one for one in recorded_data(story, b.RollFrozen) if one.round == 1]
+        about = {one.ballot: one.about for one in recorded_data(story, b.BallotOpened)}
         places = [one.places for one in first if about[one.ballot] == title.code]
         assert len(made) <= max(places, default=0)
 
@@ -203,7 +203,7 @@ def invariant_6_no_unit_is_ever_proposed_for_two_titles_that_exclude_each_other(
 def invariant_7_no_election_ever_makes_one_unit_chair_and_deputy_or_two_of_either(
     rulebook: u.RulebookAdopted, story: Story[Cycle]
 ) -> None:
-    chairs, deputies = told(story, b.ChairElected), told(story, b.DeputyElected)
+    chairs, deputies = recorded_data(story, b.ChairElected), recorded_data(story, b.DeputyElected)
     note(f"elected: {len(chairs)} {len(deputies)}")
     assert len(chairs) <= 1
     assert len(deputies) <= 1
@@ -215,11 +215,11 @@ def invariant_7_no_election_ever_makes_one_unit_chair_and_deputy_or_two_of_eithe
 def invariant_9_what_a_ballot_decided_is_never_decided_otherwise(
     rulebook: u.RulebookAdopted, story: Story[Cycle]
 ) -> None:
-    decided = {one.ballot: one for one in told(story, b.OutcomeDecided)}
+    decided = {one.ballot: one for one in recorded_data(story, b.OutcomeDecided)}
     note(f"decided: {min(len(decided), 3)}")
-    assert len(told(story, b.OutcomeDecided)) == len(decided)
-    assert len({one.ballot for one in told(story, b.BallotClosed)}) == len(
-        told(story, b.BallotClosed)
+    assert len(recorded_data(story, b.OutcomeDecided)) == len(decided)
+    assert len({one.ballot for one in recorded_data(story, b.BallotClosed)}) == len(
+        recorded_data(story, b.BallotClosed)
     )
     for name, one in story.state.ballots.items():
         assert one.outcome == decided.get(name)

@@ -124,7 +124,7 @@ def test_invariant_7_who_wins_the_first_of_two_parallel_elections_drops_out_of_t
     second = outcome(story, "deputy")
     assert second.votes == {"LCA": 5, "HGI": 2}
     assert (second.passed, second.next) == ((), "second-round")
-    (round_two,) = conf.told(story, b.RevoteOrdered)
+    (round_two,) = conf.recorded_data(story, b.RevoteOrdered)
     assert round_two.among == ("HGI",)
 
 
@@ -139,7 +139,7 @@ def test_invariant_7_an_office_filled_while_it_was_voted_on_is_not_filled_twice(
     assert isinstance(story.when(LATER, MINISTRY, carried, NEXT), Recorded)
     story.due(at=conf.CALL_ENDS)
     assert elected(story) == {}
-    assert [one.ballot for one in conf.told(story, b.BallotVoided)] == ["chair"]
+    assert [one.ballot for one in conf.recorded_data(story, b.BallotVoided)] == ["chair"]
     chair = story.fold.cycle(NEXT).frame.chair
     assert chair is not None
     assert chair.unit == "LCA"

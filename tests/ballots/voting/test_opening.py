@@ -38,7 +38,7 @@ def suspended() -> u.UnitSuspended:
 def test_roll_quorum_and_places_are_frozen_when_a_ballot_is_opened() -> None:
     story = ready(UNITS[:5])
     accept(story, AT, ballot("co-bo", "LCA", "LCH", "LSN", "SLA"), CHAIR)
-    (frozen,) = conf.told(story, b.RollFrozen)
+    (frozen,) = conf.recorded_data(story, b.RollFrozen)
     assert frozen == b.RollFrozen(
         ballot="co-bo", rulebook=1, roll=tuple(sorted(UNITS)), quorum=5, places=3, round=1
     )
@@ -156,7 +156,7 @@ def test_v9_where_the_rulebook_says_so_a_unit_under_inspection_has_no_vote() -> 
     story = ready(rulebook=book(suspended_vote=False))
     story.given("2020-11-21 08:50", MINISTRY, suspended())
     accept(story, AT, call("co-bo", "LCA", "LCH"), CHAIR)
-    (frozen,) = conf.told(story, b.RollFrozen)
+    (frozen,) = conf.recorded_data(story, b.RollFrozen)
     assert (len(frozen.roll), frozen.quorum) == (6, 4)
     refused = refusal(story, LATER, cast("co-bo", "LCA"), "/units/CBG")
     assert refused.code is Code.NOT_ON_ROLL
@@ -191,14 +191,18 @@ def test_v14_a_merger_changes_the_roll_of_ballots_opened_after_it_only() -> None
     accept(
         story, "2020-12-01 09:00", call("deputy", "LSN", closes=local("2020-12-30 17:00")), CHAIR
     )
-    rolls = {one.ballot: (len(one.roll), one.quorum) for one in conf.told(story, b.RollFrozen)}
+    rolls = {
+        one.ballot: (len(one.roll), one.quorum) for one in conf.recorded_data(story, b.RollFrozen)
+    }
     assert rolls == {"chair": (7, 5), "deputy": (6, 4)}
     for name, nominee in (("chair", "LCA"), ("deputy", "LSN")):
         for voter in there[:4]:
             accept(story, "2020-12-02 08:00", cast(name, nominee), f"/units/{voter}")
     accept(story, "2020-12-02 08:00", cast("chair", "LCA"), f"/units/{there[4]}")
     story.due(at="2020-12-30 17:00")
-    needed = {one.ballot: (one.base, one.needed) for one in conf.told(story, b.OutcomeDecided)}
+    needed = {
+        one.ballot: (one.base, one.needed) for one in conf.recorded_data(story, b.OutcomeDecided)
+    }
     assert needed == {"chair": (7, 4), "deputy": (6, 4)}
 
 

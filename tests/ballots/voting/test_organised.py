@@ -44,7 +44,7 @@ def two_deputies() -> Story[Cycle]:
 
 def test_a_cluster_with_two_deputies_elects_both_in_one_ballot() -> None:
     story = two_deputies()
-    assert [one.unit for one in conf.told(story, b.DeputyElected)] == ["HGI", "LSN"]
+    assert [one.unit for one in conf.recorded_data(story, b.DeputyElected)] == ["HGI", "LSN"]
     again = conf.answer(story, AT, conf.ballot("deputy", "LCH", ballot="ba"))
     assert isinstance(again, Refused)
     assert again.code == Code.ALREADY_DONE
@@ -104,7 +104,7 @@ def test_a_title_given_by_consent_is_proposed_in_the_order_of_the_ranking() -> N
     )
     accept(story, AT, agreed, CHAIR)
     assert conf.proposed(story, "bang-khen-bo") == ("HGI", "DBN", "CBG")
-    assert {one.votes for one in conf.told(story, b.ProposalRecorded)} == {7}
+    assert {one.votes for one in conf.recorded_data(story, b.ProposalRecorded)} == {7}
     twice = conf.answer(story, AT, agreed.model_copy(update={"ballot": "lan-hai"}))
     assert isinstance(twice, Refused)
     assert twice.code == Code.ALREADY_DONE

@@ -52,7 +52,7 @@ def again(*nominees: str, **changed: object) -> b.BallotOpened:
 
 def ordered(story: Story[Cycle]) -> b.RevoteOrdered:
     """The one further round that was ordered."""
-    (found,) = conf.told(story, b.RevoteOrdered)
+    (found,) = conf.recorded_data(story, b.RevoteOrdered)
     return found
 
 
@@ -198,7 +198,7 @@ def test_v7_the_second_round_fills_the_place_when_one_reaches_the_threshold() ->
     story = voted(Y7)
     voted_on_paper(story, LATER, again("LSN", "SLA"), {"LSN": 2, "SLA": 5})
     assert proposed(story) == ("LCA", "LCH", "SLA")
-    assert [one.against_ranking for one in conf.told(story, b.ProposalRecorded)][-1]
+    assert [one.against_ranking for one in conf.recorded_data(story, b.ProposalRecorded)][-1]
 
 
 def test_v7_when_nobody_reaches_it_then_the_third_place_stays_empty() -> None:
@@ -247,7 +247,7 @@ def test_an_ordered_round_is_held_before_the_matter_is_opened_anew() -> None:
     fresh = ballot("co-bo", ballot="co-bo-2")
     assert refusal(story, LATER, fresh, CHAIR).code is Code.STATE_FORBIDS
     accept(story, LATER, again("SLA", "LSN"), CHAIR)
-    (first, second) = conf.told(story, b.RollFrozen)
+    (first, second) = conf.recorded_data(story, b.RollFrozen)
     assert (first.round, first.places) == (1, 3)
     assert (second.round, second.places) == (2, 1)
 

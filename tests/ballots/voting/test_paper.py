@@ -247,7 +247,7 @@ def test_p5_the_outcome_waits_for_a_majority_of_the_board_with_its_head() -> Non
     accept(story, AT, signature("co-bo", "uy-vien-2"), SECOND)
     assert story.state.ballots["co-bo"].state == "open"
     accept(story, AT, signature("co-bo", "truong-ban"), HEAD)
-    assert [one.reason for one in conf.told(story, b.BallotClosed)] == ["counted"]
+    assert [one.reason for one in conf.recorded_data(story, b.BallotClosed)] == ["counted"]
     story = twice_counted()
     accept(story, AT, signature("co-bo", "truong-ban"), HEAD)
     assert story.state.ballots["co-bo"].state == "open"
@@ -337,7 +337,7 @@ def test_v3_an_opinion_after_the_box_is_opened_is_recorded_and_not_counted() -> 
     five = {"LCA": 5, "LCH": 5, "LSN": 4, "SLA": 1}
     counted(story, LATER, count("co-bo", five, issued=5, returned=5, valid=5))
     accept(story, LATER, opinion("co-bo", "DBN", "LSN"), CHAIR)
-    assert len(conf.told(story, b.WrittenOpinionReceived)) == 2
+    assert len(conf.recorded_data(story, b.WrittenOpinionReceived)) == 2
     assert (conf.tally(story, "co-bo").written, conf.outcome(story, "co-bo").votes["LSN"]) == (0, 4)
 
 
@@ -379,7 +379,7 @@ def test_fewer_slips_than_the_quorum_void_a_paper_ballot_at_its_closing() -> Non
     four = dict.fromkeys(FOUR, 3)
     counted(story, AT, count("co-bo", four, issued=4, returned=4, valid=4))
     assert story.state.ballots["co-bo"].state == "voided"
-    assert not conf.told(story, b.OutcomeDecided)
+    assert not conf.recorded_data(story, b.OutcomeDecided)
 
 
 def test_a_slip_that_does_not_come_back_still_took_part() -> None:

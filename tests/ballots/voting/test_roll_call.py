@@ -59,7 +59,7 @@ def extended(until: str) -> b.BallotExtended:
 
 def closed(story: Story[Cycle]) -> list[str]:
     """Why ballots were closed, in order."""
-    return [one.reason for one in conf.told(story, b.BallotClosed)]
+    return [one.reason for one in conf.recorded_data(story, b.BallotClosed)]
 
 
 def test_the_last_of_a_members_votes_is_the_one_that_counts() -> None:
@@ -71,7 +71,7 @@ def test_the_last_of_a_members_votes_is_the_one_that_counts() -> None:
     decided = conf.outcome(story, "co-bo")
     assert decided.votes == {"LCA": 0, "LCH": 0, "LSN": 5, "SLA": 0}
     assert decided.participants == 5
-    assert len(conf.told(story, b.VoteCast)) == 6
+    assert len(conf.recorded_data(story, b.VoteCast)) == 6
 
 
 def test_where_the_rulebook_counts_the_first_vote_another_is_refused() -> None:
@@ -89,7 +89,7 @@ def test_a_member_corrects_its_own_vote_and_the_replaced_one_stays_visible(repea
     accept(story, AT, cast("co-bo", "LCA"), SLA)
     accept(story, LATER, corrected("LSN"), SLA)
     assert story.state.ballots["co-bo"].votes == {"SLA": {"LSN": "yes"}}
-    assert conf.told(story, b.VoteCast) == [cast("co-bo", "LCA")]
+    assert conf.recorded_data(story, b.VoteCast) == [cast("co-bo", "LCA")]
 
 
 def test_a_unit_may_vote_for_itself_unless_the_rulebook_forbids_it() -> None:
@@ -222,10 +222,10 @@ def test_when_fewer_than_the_quorum_took_part_the_ballot_is_void_at_its_closing(
     story = calling()
     all_cast(story, AT, "co-bo", dict.fromkeys(FIVE[:4], ("LCA",)))
     story.due(at=CALL_ENDS)
-    (void,) = conf.told(story, b.BallotVoided)
+    (void,) = conf.recorded_data(story, b.BallotVoided)
     assert "4" in void.reason
     assert "5" in void.reason
-    assert not conf.told(story, b.OutcomeDecided)
+    assert not conf.recorded_data(story, b.OutcomeDecided)
     assert not conf.proposed(story)
     assert conf.tally(story, "co-bo").returned == 4
     accept(story, "2020-11-21 11:05", conf.ballot("co-bo", ballot="co-bo-lai"), CHAIR)
@@ -257,7 +257,7 @@ def test_v3_an_opinion_after_the_closing_is_recorded_and_not_counted() -> None:
     story = calling(present=FIVE)
     all_cast(story, AT, "co-bo", dict.fromkeys(FIVE, ("LCA",)))
     accept(story, CALL_ENDS, opinion("co-bo", "CBG", "LCA"), CHAIR)
-    assert len(conf.told(story, b.WrittenOpinionReceived)) == 1
+    assert len(conf.recorded_data(story, b.WrittenOpinionReceived)) == 1
     assert conf.tally(story, "co-bo").written == 0
     assert conf.outcome(story, "co-bo").votes["LCA"] == 5
 

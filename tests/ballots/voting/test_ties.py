@@ -10,7 +10,15 @@ import pytest
 from services.ballots.domain import JUDGE, Cycle
 from services.ballots.domain.conference import find_divergences
 from tests.ballots import conference_2020 as conf
-from tests.ballots.conference_2020 import CONFERENCE, book, call, outcome, proposed, question, told
+from tests.ballots.conference_2020 import (
+    CONFERENCE,
+    book,
+    call,
+    outcome,
+    proposed,
+    question,
+    recorded_data,
+)
 from tests.ballots.decisions import year_2020 as year
 from tests.ballots.decisions.year_2020 import CHAIR, UNITS, accept, refusal
 from tests.units.year_2020 import DEPUTY
@@ -82,7 +90,7 @@ def test_two_nominees_of_equal_votes_and_rank_for_one_place_are_left_to_the_conf
     assert (decided.reached, decided.passed) == (("HGI", "SLA"), ())
     assert (decided.tie_by, decided.next) == (None, "empty")
     assert proposed(story) == ()
-    (left,) = told(story, b.TieLeftOpen)
+    (left,) = recorded_data(story, b.TieLeftOpen)
     assert left == b.TieLeftOpen(
         ballot="co-bo", among=("HGI", "SLA"), places=1, left_to="conference"
     )
@@ -92,13 +100,13 @@ def test_the_first_judge_version_goes_on_to_take_the_first_by_code() -> None:
     story = voted(version=1)
     decided = outcome(story, "co-bo")
     assert (decided.passed, decided.tie_by, decided.next) == (("HGI",), "ranking", "done")
-    assert told(story, b.TieLeftOpen) == []
+    assert recorded_data(story, b.TieLeftOpen) == []
 
 
 def test_whom_the_conference_chooses_is_proposed() -> None:
     story = voted()
     accept(story, AT, decision("SLA"), CHAIR)
-    (proposal,) = told(story, b.ProposalRecorded)
+    (proposal,) = recorded_data(story, b.ProposalRecorded)
     assert proposal == b.ProposalRecorded(
         title="co-bo", unit="SLA", order=1, ballot="co-bo", votes=7, against_ranking=False
     )
@@ -114,14 +122,14 @@ def test_the_ranking_settles_what_it_can_and_leaves_only_equals_open() -> None:
     story = voted("co-bo", "CBG", "HGI", "SLA")
     assert outcome(story, "co-bo").passed == ()
     assert outcome(story, "co-bo").tie_by == "ranking"
-    assert told(story, b.TieLeftOpen)[0].among == ("HGI", "SLA")
+    assert recorded_data(story, b.TieLeftOpen)[0].among == ("HGI", "SLA")
 
 
 def test_an_office_stays_free_until_the_conference_has_decided_and_is_filled_once() -> None:
     story = voted("chair", "HGI", "LSN", ranked_equal=("HGI", "LSN"))
-    assert told(story, b.ChairElected) == []
+    assert recorded_data(story, b.ChairElected) == []
     accept(story, AT, decision("LSN", ballot="chair"), CHAIR)
-    (elected,) = told(story, b.ChairElected)
+    (elected,) = recorded_data(story, b.ChairElected)
     assert (elected.unit, elected.for_year, elected.votes) == ("LSN", 2021, 7)
 
 
@@ -142,7 +150,7 @@ def test_chair_and_deputy_decide_between_others_and_never_about_themselves() -> 
 
 def test_lots_are_drawn_at_a_conference_and_by_nobody_alone() -> None:
     story = voted(ties=(TieRuleV2(by="base"), TieRuleV2(by="lots")))
-    assert told(story, b.TieLeftOpen)[0].left_to == "lots"
+    assert recorded_data(story, b.TieLeftOpen)[0].left_to == "lots"
     alone = refusal(story, AT, decision("SLA", conference=None), DEPUTY)
     assert alone.facts["state"] == "lots are drawn at a conference"
     accept(story, AT, decision("SLA", reason="Bốc thăm trước hội nghị"), CHAIR)
@@ -150,13 +158,13 @@ def test_lots_are_drawn_at_a_conference_and_by_nobody_alone() -> None:
 
 def test_where_the_rulebook_names_nobody_who_decides_the_place_stays_empty() -> None:
     story = voted(ties=(TieRule(by="base"),))
-    assert told(story, b.TieLeftOpen)[0].left_to is None
+    assert recorded_data(story, b.TieLeftOpen)[0].left_to is None
     assert refusal(story, AT, decision("SLA"), CHAIR).code is Code.STATE_FORBIDS
 
 
 def test_where_the_rulebook_leaves_tied_places_empty_nothing_is_open() -> None:
     story = voted(tie="empty")
-    assert (outcome(story, "co-bo").next, told(story, b.TieLeftOpen)) == ("empty", [])
+    assert (outcome(story, "co-bo").next, recorded_data(story, b.TieLeftOpen)) == ("empty", [])
     assert refusal(story, AT, decision("SLA"), CHAIR).code is Code.REFERENCE_UNKNOWN
 
 
@@ -209,5 +217,5 @@ def test_units_that_pass_with_equal_votes_and_rank_share_their_place_in_the_orde
     accept(story, "2020-11-21 08:40", call("co-bo", "HGI", "SLA", "CBG"), CHAIR)
     conf.all_cast(story, "2020-11-21 09:00", "co-bo", dict.fromkeys(UNITS, ("HGI", "SLA", "CBG")))
     story.due(at=conf.CALL_ENDS)
-    orders = {one.unit: one.order for one in told(story, b.ProposalRecorded)}
+    orders = {one.unit: one.order for one in recorded_data(story, b.ProposalRecorded)}
     assert orders == {"HGI": 1, "SLA": 1, "CBG": 3}

@@ -28,7 +28,7 @@ class Sender:
     house: DoorStack
     unit: str
 
-    def said(self, content: bytes, **changed: Any) -> dict[str, str]:
+    def upload_headers(self, content: bytes, **changed: Any) -> dict[str, str]:
         """Return the tus and Authorization headers for uploading *content*, with some statement fields changed."""
         statement = {
             "aud": self.house.founding.origin,
@@ -48,7 +48,7 @@ class Sender:
 
     async def begin(self, content: bytes, **changed: Any) -> httpx.Response:
         """Start an upload."""
-        headers = self.said(content, **changed)
+        headers = self.upload_headers(content, **changed)
         size = changed.get("size", len(content))
         return await self.house.http.post(UPLOADS, headers={**headers, "upload-length": str(size)})
 
@@ -61,7 +61,7 @@ class Sender:
         request_headers = {
             "content-type": "application/offset+octet-stream",
             "upload-offset": str(offset),
-            **self.said(content),
+            **self.upload_headers(content),
             **request_headers,
         }
         return await self.house.http.patch(
@@ -76,13 +76,13 @@ class Sender:
         headers = {
             "content-type": "application/offset+octet-stream",
             "upload-offset": "0",
-            **self.said(content, **changed),
+            **self.upload_headers(content, **changed),
         }
         return await self.house.http.patch(url, content=content, headers=headers), url
 
     async def offset(self, url: str, content: bytes) -> int:
         """Return the number of bytes that the server has received for an upload."""
-        response = await self.house.http.head(url, headers=self.said(content))
+        response = await self.house.http.head(url, headers=self.upload_headers(content))
         assert response.status_code == 200
         assert response.headers["cache-control"] == "no-store"
         return int(response.headers["upload-offset"])
@@ -92,7 +92,9 @@ class Sender:
         status: dict[str, Any] = {}
 
         async def has_state() -> bool:
-            response = await self.house.http.get(url, headers=self.said(content, **changed))
+            response = await self.house.http.get(
+                url, headers=self.upload_headers(content, **changed)
+            )
             status.clear()
             status.update(response.json())
             return status.get("state") == state

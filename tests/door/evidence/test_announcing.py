@@ -112,7 +112,7 @@ async def test_a_file_waits_for_a_scanner_that_gives_no_verdict_and_nobody_sees_
     assert answer.status_code == 204
 
     async def waits() -> bool:
-        told = await house.http.get(place, headers=sender.said(content))
+        told = await house.http.get(place, headers=sender.upload_headers(content))
         return told.json()["state"] == "scanning" and told.json()["waits"] is not None
 
     await until(waits, "the scanner was not asked")

@@ -55,7 +55,7 @@ async def test_a_file_sent_in_parts_over_a_broken_line_is_whole_and_recorded(
     headers = {"content-type": "application/offset+octet-stream", "upload-offset": "400000"}
     with pytest.raises(ConnectionError):
         await sender.house.http.patch(
-            place, content=breaks_off(), headers={**sender.said(content), **headers}
+            place, content=breaks_off(), headers={**sender.upload_headers(content), **headers}
         )
     again = await sender.begin(content)
     assert again.headers["location"] == place
@@ -115,7 +115,7 @@ async def test_a_file_that_is_not_the_declared_one_is_refused_and_may_be_sent_an
 ) -> None:
     content = pdf(1000, "declared")
     place = (await sender.begin(content)).headers["location"]
-    said = sender.said(content)
+    said = sender.upload_headers(content)
     headers = {"content-type": "application/offset+octet-stream", "upload-offset": "0"}
     other = await sender.house.http.patch(
         place, content=pdf(1000, "another"), headers={**said, **headers}
@@ -153,7 +153,7 @@ async def test_more_bytes_than_declared_are_refused(sender: Sender) -> None:
     place = (await sender.begin(content)).headers["location"]
     headers = {"content-type": "application/offset+octet-stream", "upload-offset": "0"}
     answer = await sender.house.http.patch(
-        place, content=content + b"x", headers={**sender.said(content), **headers}
+        place, content=content + b"x", headers={**sender.upload_headers(content), **headers}
     )
     assert (answer.status_code, answer.json()["code"]) == (413, "EVIDENCE_TOO_LARGE")
 
@@ -166,12 +166,12 @@ async def test_too_large_and_too_much_are_refused_before_a_byte_is_sent(sender: 
     assert [answer.status_code for answer in answers] == [201] * 4 + [413]
     assert answers[-1].json()["code"] == "EVIDENCE_QUOTA"
     place = answers[0].headers["location"]
-    said = other.said(b"", size=2_000_000, hash="2" * 64)
+    said = other.upload_headers(b"", size=2_000_000, hash="2" * 64)
     assert (await other.house.http.delete(place, headers=said)).status_code == 204
     assert (await other.house.http.head(place, headers=said)).status_code == 404
     assert (await other.begin(b"", size=2_000_000, hash="6" * 64)).status_code == 201
     for digit in "3456":
-        said = other.said(b"", size=2_000_000, hash=digit * 64)
+        said = other.upload_headers(b"", size=2_000_000, hash=digit * 64)
         begun = await other.begin(b"", size=2_000_000, hash=digit * 64)
         await other.house.http.delete(begun.headers["location"], headers=said)
 
@@ -202,7 +202,7 @@ async def test_a_name_with_a_path_in_it_is_refused(sender: Sender, name: str) ->
     "address", ["..%2F..%2Fetc", "%00", "A" * 32, "0" * 31, "0" * 32, "a" * 5000]
 )
 async def test_an_address_that_is_no_uploads_is_not_found(sender: Sender, address: str) -> None:
-    said = sender.said(b"any")
+    said = sender.upload_headers(b"any")
     for method in ("HEAD", "GET", "PATCH", "DELETE"):
         headers = {"content-type": "application/offset+octet-stream", "upload-offset": "0"}
         answer = await sender.house.http.request(
@@ -224,9 +224,9 @@ async def test_an_infected_file_is_deleted_and_never_shown(sender: Sender) -> No
 def statement_faults(sender: Sender) -> list[tuple[dict[str, str], str]]:
     now = int(time.time())
     content = b"any"
-    foreign = Sender(sender.house, "SOC").said(content, unit="SOA")
+    foreign = Sender(sender.house, "SOC").upload_headers(content, unit="SOA")
     event = sender.house.sign("SOA", "thidua.units.report-submitted.v1", {})
-    valid = sender.said(content)["authorization"]
+    valid = sender.upload_headers(content)["authorization"]
     return [
         ({}, "UPLOAD_INVALID"),
         ({"authorization": "Basic YTpi"}, "UPLOAD_INVALID"),
@@ -234,11 +234,11 @@ def statement_faults(sender: Sender) -> list[tuple[dict[str, str], str]]:
         ({"authorization": "Thidua ..."}, "JWS_MALFORMED"),
         ({"authorization": f"{valid[:-6]}AAAAAA"}, "SIGNATURE_INVALID"),
         (foreign, "SOURCE_WRONG"),
-        (sender.said(content, aud="so.khac/p0"), "AUDIENCE_WRONG"),
-        (sender.said(content, exp=now - 3600), "STATEMENT_EXPIRED"),
-        (sender.said(content, exp=now + 9 * 86400), "STATEMENT_EXPIRED"),
-        (sender.said(content, subject="BNV/KHOI-9/2023"), "UPLOAD_FORBIDDEN"),
-        (sender.said(content, subject="XXX/KHOI-3/2023"), "UPLOAD_FORBIDDEN"),
+        (sender.upload_headers(content, aud="so.khac/p0"), "AUDIENCE_WRONG"),
+        (sender.upload_headers(content, exp=now - 3600), "STATEMENT_EXPIRED"),
+        (sender.upload_headers(content, exp=now + 9 * 86400), "STATEMENT_EXPIRED"),
+        (sender.upload_headers(content, subject="BNV/KHOI-9/2023"), "UPLOAD_FORBIDDEN"),
+        (sender.upload_headers(content, subject="XXX/KHOI-3/2023"), "UPLOAD_FORBIDDEN"),
     ]
 
 
@@ -258,7 +258,7 @@ async def test_a_unit_outside_the_cluster_puts_no_file_into_its_cycle(house: Doo
 
 
 async def test_a_client_of_another_protocol_version_is_told_ours(sender: Sender) -> None:
-    said = sender.said(b"any") | {"tus-resumable": "0.2.2", "upload-length": "3"}
+    said = sender.upload_headers(b"any") | {"tus-resumable": "0.2.2", "upload-length": "3"}
     answer = await sender.house.http.post(UPLOADS, headers=said)
     assert (answer.status_code, answer.headers["tus-version"]) == (412, "1.0.0")
 
@@ -268,14 +268,16 @@ async def test_an_upload_is_its_units_alone(sender: Sender) -> None:
     place = (await sender.begin(content)).headers["location"]
     other = Sender(sender.house, "SOC")
     assert (await other.part(place, content, 0)).status_code == 404
-    assert (await other.house.http.get(place, headers=other.said(content))).status_code == 404
+    assert (
+        await other.house.http.get(place, headers=other.upload_headers(content))
+    ).status_code == 404
 
 
 async def test_a_proxy_that_lets_only_post_through_is_no_hindrance(sender: Sender) -> None:
     content = pdf(700, "post")
     place = (await sender.begin(content)).headers["location"]
     headers = {
-        **sender.said(content),
+        **sender.upload_headers(content),
         "content-type": "application/offset+octet-stream",
         "upload-offset": "0",
         "x-http-method-override": "PATCH",
@@ -299,7 +301,7 @@ async def test_two_connections_do_not_write_into_one_upload(sender: Sender) -> N
     headers = {"content-type": "application/offset+octet-stream", "upload-offset": "0"}
     slow = asyncio.create_task(
         sender.house.http.patch(
-            place, content=slowly(), headers={**sender.said(content), **headers}
+            place, content=slowly(), headers={**sender.upload_headers(content), **headers}
         )
     )
     await begun.wait()

@@ -74,7 +74,7 @@ class OpenDesk(Served):
         self._player: ScenarioPlayer | None = None
         self._waiting: tuple[Line, ...] = ()
         if until is None:
-            self.founding, self.door = _founded(folder)
+            self.founding, self.door = _initialised_log(folder)
         else:
             self._begin(folder, until, year or read_scenario(SEED))
         self._open(folder)
@@ -103,7 +103,7 @@ class OpenDesk(Served):
     def play_on(self, wanted: Callable[[Line], bool]) -> Line:
         """Play the scenario up to the next line that matches *wanted*, and return that line without playing it."""
         line = self._play_until(wanted)
-        self._tell()
+        self._archive_and_project()
         return line
 
     def _open(self, folder: Path) -> None:
@@ -123,7 +123,7 @@ class OpenDesk(Served):
         self._projector = Projector(engine)
         self._projector.start()
         self._projected_count = 0
-        self._tell()
+        self._archive_and_project()
         self._site = FastAPI(docs_url=None, redoc_url=None)
         archive, page = SealedLog(folder / "archive"), self.voting_page
         self._ledger = LiveLedger(archive)
@@ -168,9 +168,9 @@ class OpenDesk(Served):
 
     def comes(self, moment: datetime) -> None:
         """Advance the sandbox's clock to *moment*."""
-        self.says(ClockAdvanced(to=moment), moment)
+        self.publish_event(ClockAdvanced(to=moment), moment)
 
-    def says(self, data: EventData, at: datetime | None = None) -> None:
+    def publish_event(self, data: EventData, at: datetime | None = None) -> None:
         """Publish a registry event with the root key, now or at the sandbox time *at*."""
         root = Publisher(
             self.founding.origin,
@@ -222,10 +222,10 @@ class OpenDesk(Served):
             # In a sandbox, an event arrives at the time it states.
             arrival = read_envelope(parsed.payload).time if self.is_sandbox else datetime.now(UTC)
             self.door.send(jws, arrival=arrival)
-            self._tell()
+            self._archive_and_project()
         return self._receipts[event_hash]
 
-    def _tell(self) -> None:
+    def _archive_and_project(self) -> None:
         """Seal and project the entries added since the last call."""
         fresh = list(enumerate(self.door.raw, 1))[self._projected_count :]
         self._projected_count += len(fresh)
@@ -236,7 +236,7 @@ class OpenDesk(Served):
             self._receipts[hash_in(entry)] = logged_event_response(hash_in(entry), entry, CLUSTER)
 
 
-def _founded(folder: Path) -> tuple[Founding, PureDoor]:
+def _initialised_log(folder: Path) -> tuple[Founding, PureDoor]:
     founding = plan_new_log(
         folder,
         origin=ORIGIN,

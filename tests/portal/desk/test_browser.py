@@ -62,7 +62,7 @@ class Desks:
             for place, line in enumerate(lines)
             if (line.publisher, line.type) == (unit, wire) and known.items() <= line.data.items()
         )
-        signed = {event.unit for event in self.said(p.PledgeSigned)}
+        signed = {event.unit for event in self.recorded_data(p.PledgeSigned)}
         rest = [
             line
             for line in lines[self.at : at]
@@ -76,7 +76,7 @@ class Desks:
         self.player.play()
         self.at = at
 
-    def said(self, kind: type[Any]) -> list[Any]:
+    def recorded_data(self, kind: type[Any]) -> list[Any]:
         """What of that kind is recorded."""
         events = (recorded_event(one) for one in self.box.entries() if one.is_recorded)
         return [event for event in events if isinstance(event.data, kind)]
@@ -119,7 +119,7 @@ def test_a_unit_signs_the_pledge_and_is_told_what_comes_next(
     screenshot(page, tmp_path / "4-recorded.png")
     entry = page.locator("#outcome a").first.get_attribute("href")
     assert "/ban-lam-viec/ban-nop/" in entry
-    [signed] = desks.said(p.PledgeSigned)
+    [signed] = desks.recorded_data(p.PledgeSigned)
     assert signed.data == p.PledgeSigned(unit="LCA", version=1, signer_role="Giám đốc")
     click_on(page, "Về bàn làm việc")
     expect(page.locator(".tasks").first).not_to_contain_text("Ký giao ước", use_inner_text=True)
@@ -166,7 +166,7 @@ def test_a_file_reaches_the_store_over_a_line_that_is_cut_and_its_name_stays_her
 
     told = page.evaluate("stored")
     assert (told["name"], told["bytes"]) == ("Báo cáo của ông A.pdf", told["fetched"])
-    [stored] = desks.said(u.EvidenceStored)
+    [stored] = desks.recorded_data(u.EvidenceStored)
     assert stored.data.evidence.sha256 == told["sha256"]
     assert all("ông A" not in entry.raw.decode() for entry in desks.box.entries())
 
@@ -223,7 +223,7 @@ def test_files_chosen_before_the_key_is_open_are_sent_once_it_is(
     click_on(page, "Sửa lại")
     sign(page, tmp_path / "review.png")
 
-    [reported] = [one for one in desks.said(u.ReportSubmittedV2) if one.unit == "CBG"]
+    [reported] = [one for one in desks.recorded_data(u.ReportSubmittedV2) if one.unit == "CBG"]
     assert [one.sha256 for one in reported.data.evidence] == [
         sha256(report.read_bytes()).hexdigest()
     ]
@@ -275,13 +275,13 @@ def test_a_unit_reports_with_two_files_and_scores_itself(
     page.locator("#o-evidence").set_input_files(mistake)
     with page.expect_response(lambda r: r.request.method == "DELETE" and r.ok):
         page.get_by_role("button", name="Bỏ Nhầm.pdf").click()
-    [tombstone] = desks.said(u.EvidenceDeleted)
+    [tombstone] = desks.recorded_data(u.EvidenceDeleted)
     assert tombstone.data.sha256 == sha256(mistake.read_bytes()).hexdigest()
     screenshot(page, tmp_path / "6-report.png")
     sign(page, tmp_path / "7-report-review.png")
     [reported] = [
         one
-        for one in desks.said(u.ReportSubmittedV2)
+        for one in desks.recorded_data(u.ReportSubmittedV2)
         if one.unit == "SLA" and one.data.kind == "yearly"
     ]
     assert [one.sha256 for one in reported.data.evidence] == [
@@ -305,7 +305,7 @@ def test_a_unit_reports_with_two_files_and_scores_itself(
     assert "Đã điền 12/12" in page.locator("#sum").inner_text()
     screenshot(page, tmp_path / "8-scores.png")
     sign(page, tmp_path / "9-scores-review.png")
-    [sheet] = [one for one in desks.said(u.ScoreSheetSubmitted) if one.unit == "SLA"]
+    [sheet] = [one for one in desks.recorded_data(u.ScoreSheetSubmitted) if one.unit == "SLA"]
     assert [format_points(mark.points) for mark in sheet.data.marks][:3] == [
         mark["points"] for mark in scores[:3]
     ]

@@ -101,9 +101,11 @@ async def test_the_authority_records_last_years_conference_corrects_it_and_sends
     assert 'name="vote/co-bo/1/yes/LSN" value="5"' in mistyped
 
     await user.sign("ghi-hoi-nghi", fields)
-    assert [item.unit for item in desk.said(b.ProposalRecorded)] == ["LCA", "LCH", "LSN"]
-    assert [(item.unit, item.for_year) for item in desk.said(b.ChairElected)] == [("LSN", 2021)]
-    assert set(desk.said(p.PledgeConcluded)[-1].signed) == set(MEMBERS)
+    assert [item.unit for item in desk.recorded_data(b.ProposalRecorded)] == ["LCA", "LCH", "LSN"]
+    assert [(item.unit, item.for_year) for item in desk.recorded_data(b.ChairElected)] == [
+        ("LSN", 2021)
+    ]
+    assert set(desk.recorded_data(p.PledgeConcluded)[-1].signed) == set(MEMBERS)
     assert await user.sign("ghi-hoi-nghi", fields) == []
     minutes = await user.get(f"/nam/{CYCLE}/bo-phieu/phieu-3/bien-ban")
     assert "biên bản kiểm phiếu đã ký: BB 02" in minutes
@@ -120,8 +122,17 @@ async def test_the_authority_records_last_years_conference_corrects_it_and_sends
     assert "Gửi hồ sơ" in await user.get(f"{user.home}/nop-ho-so/{CYCLE}")
     sending = {"day": "25/11/2020", "submission": FILE, "minutes": FILE, "units": MEMBERS}
     await user.sign("nop-ho-so", sending)
-    assert {item.unit for item in desk.said(b.DossierSubmitted)} == {"LCA", "LCH", "LSN", "DBN"}
-    assert len(desk.said(b.ClusterReportSubmitted)) == len(desk.said(b.MinutesIssued)) == 1
+    assert {item.unit for item in desk.recorded_data(b.DossierSubmitted)} == {
+        "LCA",
+        "LCH",
+        "LSN",
+        "DBN",
+    }
+    assert (
+        len(desk.recorded_data(b.ClusterReportSubmitted))
+        == len(desk.recorded_data(b.MinutesIssued))
+        == 1
+    )
     assert 'id="form"' not in await user.get(f"/en{user.home}/nop-ho-so/{CYCLE}")
     assert 'id="form"' not in await user.get(f"/ban-lam-viec/CBG/ghi-hoi-nghi/{CYCLE}")
     assert "Bỏ phiếu" in await user.get(f"/nam/{CYCLE}/bo-phieu/phieu-2")
@@ -140,4 +151,4 @@ async def test_a_live_conference_is_continued_with_a_second_round_and_a_tie(tmp_
     too_many = await user.post("ghi-hoi-nghi", {**second, "tie/co-bo/2/chosen": list(both)})
     assert 'href="#o-tie-co-bo-2"' in too_many
     await user.sign("ghi-hoi-nghi", {**second, "tie/co-bo/2/chosen": "LCI"})
-    assert [item.unit for item in desk.said(b.ProposalRecorded)] == ["LCI"]
+    assert [item.unit for item in desk.recorded_data(b.ProposalRecorded)] == ["LCI"]

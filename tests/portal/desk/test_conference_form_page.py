@@ -35,4 +35,8 @@ def test_the_chair_sees_the_outcome_keeps_a_draft_and_signs_once(page, tmp_path)
         expect(page.locator("#outcome")).to_contain_text("Đã ghi tất cả")
         page.get_by_role("link", name="Biên bản hội nghị").click()
         expect(page.locator("main")).to_contain_text("Lạng Sơn")
-        assert [item.unit for item in desk.said(b.ProposalRecorded)] == ["LCA", "LCH", "LSN"]
+        assert [item.unit for item in desk.recorded_data(b.ProposalRecorded)] == [
+            "LCA",
+            "LCH",
+            "LSN",
+        ]

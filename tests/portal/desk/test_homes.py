@@ -248,10 +248,10 @@ def test_a_new_installation_is_led_from_units_to_members_without_a_guessed_clust
         assert "nhập danh sách đơn vị" in screen(desk, home).text
         assert "quy tắc mới" not in screen(desk, home).text
         names = {"name_vi": "Sở A", "short_vi": "Sở A", "kind": "other", "province": "AA"}
-        desk.says(u.UnitRegisteredV2(unit="AA", **names, **since))
+        desk.publish_event(u.UnitRegisteredV2(unit="AA", **names, **since))
         assert "lập cụm thi đua" in screen(desk, home).text
         for code in ("MOT", "HAI"):
-            desk.says(u.ClusterFormed(cluster=code, name_vi=f"Cụm {code}", **since))
+            desk.publish_event(u.ClusterFormed(cluster=code, name_vi=f"Cụm {code}", **since))
         assert "Mở năm" not in screen(desk, home).row("Cụm MOT")
         [cluster] = screen(desk, home).links("Thêm thành viên", "//tr[contains(th, 'Cụm MOT')]")
         [form] = screen(desk, cluster).links("Thêm thành viên")
@@ -261,7 +261,7 @@ def test_a_new_installation_is_led_from_units_to_members_without_a_guessed_clust
             .tree.get_element_by_id("form")
             .fields["cluster"]
         )
-        desk.says(u.MembershipStarted(cluster="MOT", unit="AA", **since))
+        desk.publish_event(u.MembershipStarted(cluster="MOT", unit="AA", **since))
         assert f"Mở năm thi đua: Cụm MOT, năm {datetime.now(UTC).astimezone(LOCAL).year}" in screen(
             desk, home
         ).row("Cụm MOT")

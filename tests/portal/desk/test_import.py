@@ -135,7 +135,9 @@ def test_an_imported_award_is_shown_and_can_be_withdrawn_and_imported_again(cler
     assert clerk.prepare("khen-thuong", table) == []
 
     item = {"unit": "XA-A", "year": "2019", "reference": "co-thi-dua"}
-    clerk.desk.says(u.RegistryEventWithdrawn(event="award-imported", item=item, reason="Nhập nhầm"))
+    clerk.desk.publish_event(
+        u.RegistryEventWithdrawn(event="award-imported", item=item, reason="Nhập nhầm")
+    )
     assert "12/QĐ" not in clerk.client.get("/don-vi/XA-A").text
     [again] = clerk.prepare("khen-thuong", table)
     assert again["data"] == first["data"]

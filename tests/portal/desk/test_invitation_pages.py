@@ -53,13 +53,13 @@ def test_units_join_by_link_and_a_successor_needs_the_inviters_confirmation(
 ):
     for code, name in (("HGI", "Hà Giang"), ("LCA", "Lào Cai")):
         names = {"name_vi": f"Sở Văn hóa {name}", "short_vi": name, "province": code}
-        desk.says(
+        desk.publish_event(
             u.UnitRegistered(
                 unit=code, kind="other", valid_from=date(2015, 1, 1), basis="QĐ 1", **names
             )
         )
     first_link = InvitationLink()
-    desk.says(first_link.to_invitation_event(ORIGIN, AUTHORITY))
+    desk.publish_event(first_link.to_invitation_event(ORIGIN, AUTHORITY))
     inviter, clerk, successor = new_page(), new_page(), new_page()
     join(inviter, first_link.url(desk.url("")))
     expect(inviter.locator("#joined")).to_be_visible()

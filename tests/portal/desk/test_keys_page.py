@@ -40,7 +40,7 @@ UNIT: Final = {
 @pytest.fixture
 def desk(tmp_path: Path) -> Iterator[OpenDesk]:
     with OpenDesk(tmp_path) as running:
-        running.says(u.UnitRegistered.model_validate_json(json.dumps(UNIT)))
+        running.publish_event(u.UnitRegistered.model_validate_json(json.dumps(UNIT)))
         yield running
 
 
@@ -99,7 +99,7 @@ def registers(
 def test_from_the_root_key_to_a_clerks_and_a_lost_key(page: Page, desk: OpenDesk) -> None:
     authority = makes(page, desk, f"/authorities/{AUTHORITY}", "van-phong")
     assert "người vận hành máy chủ" in page.locator("#slip-who").inner_text()
-    desk.says(authority.data_by(f"/authorities/{AUTHORITY}"))
+    desk.publish_event(authority.data_by(f"/authorities/{AUTHORITY}"))
 
     first = makes(page, desk, "/units/LCA", "Giám đốc")
     assert "Bộ Văn hóa" in page.locator("#slip-who").inner_text()
@@ -133,7 +133,7 @@ def test_what_was_signed_before_a_cut_line_is_told_on_the_desk_and_the_key_close
     page: Page, desk: OpenDesk
 ) -> None:
     authority = makes(page, desk, f"/authorities/{AUTHORITY}", "van-phong")
-    desk.says(authority.data_by(f"/authorities/{AUTHORITY}"))
+    desk.publish_event(authority.data_by(f"/authorities/{AUTHORITY}"))
     opens(page, desk, "BVHTTDL/van-phong")
     key = SigningKey.generate(desk.founding.root.alg)
     asked = KeyRequest.of(key, origin=ORIGIN, owner="/units/LCA", kid="LCA/a")
@@ -186,7 +186,7 @@ def test_a_line_whose_code_was_read_out_otherwise_is_not_registered(
     page: Page, desk: OpenDesk
 ) -> None:
     authority = makes(page, desk, f"/authorities/{AUTHORITY}", "van-phong")
-    desk.says(authority.data_by(f"/authorities/{AUTHORITY}"))
+    desk.publish_event(authority.data_by(f"/authorities/{AUTHORITY}"))
     opens(page, desk, "BVHTTDL/van-phong")
     entries = len(desk.door.raw)
     asked = KeyRequest.of(
@@ -216,7 +216,7 @@ def test_on_a_new_machine_the_saved_file_opens_the_key(
     page.locator("#file-words").fill(WORDS)
     page.locator("#file [type=submit]").first.click()
     expect(page.locator("#outcome")).to_contain_text("chưa được đăng ký")
-    desk.says(authority.data_by(f"/authorities/{AUTHORITY}"))
+    desk.publish_event(authority.data_by(f"/authorities/{AUTHORITY}"))
     visit(page, desk)
     page.locator("#file-key").set_input_files(saved)
     page.locator("#file-words").fill("ba từ")
@@ -232,7 +232,7 @@ def test_a_changed_passphrase_opens_the_saved_file_and_unlocking_returns_to_the_
     page: Page, desk: OpenDesk
 ) -> None:
     authority = makes(page, desk, f"/authorities/{AUTHORITY}", "Văn phòng")
-    desk.says(authority.data_by(f"/authorities/{AUTHORITY}"))
+    desk.publish_event(authority.data_by(f"/authorities/{AUTHORITY}"))
     opens(page, desk, "BVHTTDL/van-phong")
     page.get_by_text("Đổi câu mật khẩu", exact=True).click()
     for current, outcome in (("câu sai", "không đúng"), (WORDS, "Đã đổi")):

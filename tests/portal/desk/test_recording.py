@@ -127,7 +127,7 @@ async def test_one_person_enters_last_year_in_four_confirmations_and_a_unit_disp
     assert "Chủ đề" in await clerk.errors(path, {**pledge, "pledge/theme": ""})
     assert "Mức: " in await clerk.errors(path, {**pledge, "pledge/targets/0/sense": ""})
     await clerk.sign(path, pledge)
-    assert sorted(desk.said(p.PledgeConcluded)[0].signed) == UNITS
+    assert sorted(desk.recorded_data(p.PledgeConcluded)[0].signed) == UNITS
     assert "Mọi đơn vị đã có nội dung này" in await clerk.get(path)
 
     reports = {"stated": "29/10/2020", "source_reference": PAPER, **every_unit("received")}
@@ -159,7 +159,7 @@ async def test_one_person_enters_last_year_in_four_confirmations_and_a_unit_disp
     closing = {"stated": "10/11/2020", "source_reference": PAPER, "checker": "LCA", "close": "yes"}
     closing |= {**every_unit("checked"), "units/LCH/bonus": "2", "units/LCH/reason": "Cụm trưởng"}
     await clerk.sign(f"{clerk.overview}/chot-diem", closing)
-    totals = {row.unit: str(row.total) for row in desk.said(u.RankingConsolidated)[0].rows}
+    totals = {row.unit: str(row.total) for row in desk.recorded_data(u.RankingConsolidated)[0].rows}
     # Sơn La scored itself 96 and loses half a point for its late report.
     assert (totals["LCH"], totals["LCA"], totals["SLA"]) == ("99.5", "98.0", "95.5")
 

@@ -41,7 +41,7 @@ def test_the_source_is_shown_signed_and_remembered_and_a_step_needs_one_confirma
         page.get_by_role("button", name="Kiểm tra và xem lại").click()
         page.locator("#sign").click()
         expect(page.locator("#outcome")).to_contain_text("Đã ghi tất cả")
-        assert [report.unit for report in desk.said(u.ReportSubmitted)] == ["CBG", "SLA"]
+        assert [report.unit for report in desk.recorded_data(u.ReportSubmitted)] == ["CBG", "SLA"]
         assert "Ngày nhận theo lời bên nhập: 29/10/2020" in " ".join(
             page.request.get(desk.url(f"/su-kien/{len(desk.door.raw)}")).text().split()
         )

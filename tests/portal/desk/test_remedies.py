@@ -89,7 +89,10 @@ def scoring(tmp_path):
 
 def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scoring):
     desk, chair = scoring
-    original, before = chair.latest(u.PointsAdjusted)["position"], desk.said(u.PointsAdjusted)[-1]
+    original, before = (
+        chair.latest(u.PointsAdjusted)["position"],
+        desk.recorded_data(u.PointsAdjusted)[-1],
+    )
     form = chair.actions(original)["Đính chính"]
     assert "Lý do đính chính: Cần điền mục này." in chair.submit(form, points="0,5")
     assert 'id="wrong"' not in chair.get(form)
@@ -100,7 +103,9 @@ def test_a_correction_keeps_the_key_needs_a_reason_and_is_linked_both_ways(scori
     assert "Thay đổi so với bản gốc" in review
     correction = chair.sign(review)
 
-    assert desk.said(u.PointsAdjusted)[-1] == before.model_copy(update={"points": Decimal("0.5")})
+    assert desk.recorded_data(u.PointsAdjusted)[-1] == before.model_copy(
+        update={"points": Decimal("0.5")}
+    )
     assert (
         f"đã đính chính tại mục {correction}" in Page.read(chair.get(f"/su-kien/{original}")).text
     )

@@ -28,11 +28,13 @@ def desk(tmp_path):
     with OpenDesk(tmp_path) as running:
         common = {"valid_from": date(2015, 1, 1), "basis": "QĐ 1"}
         for cluster, units in CLUSTERS.items():
-            running.says(u.ClusterFormed(cluster=cluster, name_vi=f"Cụm {cluster}", **common))
+            running.publish_event(
+                u.ClusterFormed(cluster=cluster, name_vi=f"Cụm {cluster}", **common)
+            )
             for unit in units:
                 names = {"name_vi": f"Sở {unit}", "short_vi": unit, "province": unit}
-                running.says(u.UnitRegistered(unit=unit, kind="other", **names, **common))
-                running.says(u.MembershipStarted(cluster=cluster, unit=unit, **common))
+                running.publish_event(u.UnitRegistered(unit=unit, kind="other", **names, **common))
+                running.publish_event(u.MembershipStarted(cluster=cluster, unit=unit, **common))
         yield running
 
 

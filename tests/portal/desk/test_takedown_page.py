@@ -33,7 +33,7 @@ def test_text_is_withheld_shown_again_and_withheld_once_more(tmp_path, page, err
             "valid_from": "2015-01-01",
             "basis": TEXT,
         }
-        desk.says(u.ClusterFormed.model_validate_strings(fields))
+        desk.publish_event(u.ClusterFormed.model_validate_strings(fields))
         desk.sit_down(page)
         page.goto(desk.url(f"/su-kien/{desk._ledger.latest_snapshot().position}"))
         sign(page, "Ẩn phần chữ")

@@ -47,29 +47,33 @@ def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Engine]:
         u.RequiredPaper(kind=kind, name_vi=f"Văn bản {kind}", titles=titles)
         for kind, titles in ASKED.items()
     )
-    log.says(MINISTRY, u.DossierRequirementsSet(year=2020, basis="QĐ 45", papers=papers))
+    log.publish_event(MINISTRY, u.DossierRequirementsSet(year=2020, basis="QĐ 45", papers=papers))
     hashes = {kind: sha256(content).hexdigest() for kind, content in SENT.items()}
     for kind, digest in hashes.items():
         stored = EvidenceV2(sha256=digest, bytes=len(SENT[kind]), name=f"{digest[:16]}.pdf")
-        log.says("/services/door", u.EvidenceStored(unit="HGI", evidence=stored))
+        log.publish_event("/services/door", u.EvidenceStored(unit="HGI", evidence=stored))
     documents = tuple(b.Document(kind=kind, name=kind, sha256=one) for kind, one in hashes.items())
     head = u.LetterheadSet(unit="HGI", parent="UBND tỉnh Hà Giang", place="Hà Giang", symbol="SVH")
-    log.says(unit("HGI"), head)
+    log.publish_event(unit("HGI"), head)
     scan = EvidenceV2(sha256=SIGNED, bytes=9, name="ban-ky.pdf")
     kept = u.EvidenceStoredV2(
         unit="HGI", evidence=scan, signatures=("partial", "intact", "changed")
     )
-    log.says("/services/door", kept)
+    log.publish_event("/services/door", kept)
     checks = (
         u.SignatureCheck(validity="valid", changes="signatures"),
         u.SignatureCheck(validity="valid", changes="none"),
         u.SignatureCheck(validity="invalid"),
     )
-    log.says("/services/door", u.EvidenceChecked(unit="HGI", sha256=SIGNED, signatures=checks))
+    log.publish_event(
+        "/services/door", u.EvidenceChecked(unit="HGI", sha256=SIGNED, signatures=checks)
+    )
     registered = u.ParticipationRegistered(unit="HGI", aims=(u.Aim(title="co-bo"),))
-    paper = u.PaperAttached(event=log.says(unit("HGI"), registered), document=SIGNED)
-    log.says(unit("HGI"), paper)
-    log.says(unit("HGI"), b.DossierSubmitted(unit="HGI", titles=("co-bo",), documents=documents))
+    paper = u.PaperAttached(event=log.publish_event(unit("HGI"), registered), document=SIGNED)
+    log.publish_event(unit("HGI"), paper)
+    log.publish_event(
+        unit("HGI"), b.DossierSubmitted(unit="HGI", titles=("co-bo",), documents=documents)
+    )
     with followed(log, tmp_path_factory.mktemp("dossier")) as made:
         yield made
 

@@ -64,34 +64,36 @@ def read() -> Iterator[ReadSnapshot]:
     log = Entries(judge=3)
     year.founding(log)
     for code, visitors in (("SLA", 100), ("CBG", 50)):
-        log.says(unit(code), report(code, visitors), PREVIOUS)
+        log.publish_event(unit(code), report(code, visitors), PREVIOUS)
     year.spring(log)
     year.autumn(log)
-    log.says(unit("SLA"), report("SLA", 130, LIST))
+    log.publish_event(unit("SLA"), report("SLA", 130, LIST))
     year.conference(log)
     notes = b.ProceedingsRecorded(conference="hoi-nghi", discussion=LIST, conclusions="Giao ban.")
-    log.says(year.CHAIR, notes)
+    log.publish_event(year.CHAIR, notes)
     for source, data in (
         (unit("LCA"), RESCUE),
         (MINISTRY, DECIDED),
         (unit("LCA"), RESCUE.model_copy(update={"commendation": "kt.2", "name_vi": "Thư viện"})),
     ):
-        log.says(source, data)
+        log.publish_event(source, data)
     log.at = "2020-12-10 08:00"
     later = date(2020, 12, 10)
     names = {"name_vi": "Sở Tây Bắc", "short_vi": "Sở Tây Bắc", "basis": "QĐ 2"}
-    log.says(MINISTRY, u.UnitRenamed(unit="LCH", valid_from=later, **names))
-    log.says(
+    log.publish_event(MINISTRY, u.UnitRenamed(unit="LCH", valid_from=later, **names))
+    log.publish_event(
         MINISTRY, b.OfficerCarriedOver(office="chair", unit="CBG", elected_on=later, basis="QĐ")
     )
     changed = {"version": 2, "basis": "Quy chế sửa đổi", "adopted_on": later}
-    log.says(unit("CBG"), year.rulebook().model_copy(update=changed))
+    log.publish_event(unit("CBG"), year.rulebook().model_copy(update=changed))
     decided = {"decision": "QĐ 7", "decided_on": date(2020, 12, 9), "reward": 11_920_000}
-    log.says(MINISTRY, b.AwardDecided(unit="LCA", award=year.FLAG, **decided))
+    log.publish_event(MINISTRY, b.AwardDecided(unit="LCA", award=year.FLAG, **decided))
     starts = datetime(2020, 12, 1, 1, tzinfo=UTC)
-    log.says(unit("CBG"), b.ConferenceConvened(conference="sau", starts=starts, place="Sơn La"))
-    log.says(unit("CBG"), b.ConferenceOpened(conference="sau"))
-    log.says(unit("CBG"), b.ConferenceClosed(conference="sau"))
+    log.publish_event(
+        unit("CBG"), b.ConferenceConvened(conference="sau", starts=starts, place="Sơn La")
+    )
+    log.publish_event(unit("CBG"), b.ConferenceOpened(conference="sau"))
+    log.publish_event(unit("CBG"), b.ConferenceClosed(conference="sau"))
     yield from snapshot(log.raw)
 
 

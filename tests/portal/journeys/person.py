@@ -59,7 +59,7 @@ class Person:
     files: Path
     _has_key: bool = field(default=False)
 
-    def says(self, line: Line, task: Task, shapes: Sequence[FieldSpec]) -> None:
+    def publish_event(self, line: Line, task: Task, shapes: Sequence[FieldSpec]) -> None:
         """Submit the event of *line* through the form of *task*."""
         page = self.page
         if not self._has_key:

@@ -87,9 +87,9 @@ class PlayedDesk(OpenDesk):
     def play_rest(self, said: int) -> None:
         """Play the rest of the scenario, skipping the next *said* lines, which were submitted in a browser."""
         lines, self._waiting = self._waiting[said:], ()
-        self.tell(lines)
+        self.publish_lines(lines)
 
-    def tell(self, lines: Sequence[Line]) -> None:
+    def publish_lines(self, lines: Sequence[Line]) -> None:
         """Publish *lines* through the scenario player, without a browser."""
         assert self._player is not None
         for signer in self.publishers.values():
@@ -98,9 +98,9 @@ class PlayedDesk(OpenDesk):
             self._player.scenario, lines=tuple(lines), numbers=tuple(range(len(lines)))
         )
         self._player.play()
-        self._tell()
+        self._archive_and_project()
 
-    def said(self, kind: type[EventData]) -> list[Any]:
+    def recorded_data(self, kind: type[EventData]) -> list[Any]:
         """Return the data of all recorded events of type *kind*."""
         entries = (read_entry(position, raw) for position, raw in enumerate(self.door.raw, 1))
         events = (recorded_event(entry) for entry in entries if entry.is_recorded)

@@ -82,11 +82,11 @@ def in_secret(desk: PlayedDesk, people: dict[str, Seated]) -> None:
 
     chair = people["SOA"]
     prepares(chair)
-    [draft] = desk.said(s.ElectionDrafted)
+    [draft] = desk.recorded_data(s.ElectionDrafted)
     trustees = SimulatedTrustees(draft, randbelow)
     for message in trustees.key_generation_events():
         program(message)
-    election = read_election(desk.said(s.ElectionFixed)[0].election)
+    election = read_election(desk.recorded_data(s.ElectionFixed)[0].election)
     codes = {unit: registers(people[unit]) for unit in UNITS}
     for seat in trustees.seats:
         program(
@@ -103,7 +103,7 @@ def in_secret(desk: PlayedDesk, people: dict[str, Seated]) -> None:
     for unit, chosen in VOTES.items():
         casts(people[unit], codes[unit], [f"q0-{UNITS.index(one)}" for one in chosen])
     desk.comes(MORNING + timedelta(days=2))
-    [closed] = desk.said(s.TallyEncrypted)
+    [closed] = desk.recorded_data(s.TallyEncrypted)
     clock = (MORNING + timedelta(days=2, seconds=second) for second in count(1))
     for owner in (1, 3, 4):
         tally = tally_in(closed.tally, closed.counted)
@@ -114,7 +114,7 @@ def in_secret(desk: PlayedDesk, people: dict[str, Seated]) -> None:
     chair.sit_down()
     chair.click("Chuẩn bị phiếu kín: Bằng khen")
     chair.signs()
-    assert len(desk.said(s.ElectionFixed)) == 2
+    assert len(desk.recorded_data(s.ElectionFixed)) == 2
 
 
 def prepares(chair: Seated) -> None:
@@ -182,5 +182,5 @@ def test_a_ballot_ends_the_same_however_it_is_held(
         shown = people["SOA"].stage
         again = "(bỏ phiếu lại)"
         assert f"Cờ thi đua = SOA 1/3 {again} ✓ SOB 3/3 = SOC 2/3 {again}" in shown
-        [decided] = desk.said(b.OutcomeDecided)
+        [decided] = desk.recorded_data(b.OutcomeDecided)
         assert decided.passed == ("SOB",)

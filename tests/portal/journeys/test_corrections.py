@@ -28,8 +28,8 @@ def test_mistyped_minus_points_are_corrected_after_the_ranking(new_page, tmp_pat
             reason="Nộp báo cáo muộn",
         )
         desk.decides(mistake, desk.cycle, closing.time, by=closing.publisher)
-        desk.tell([closing])
-        assert desk.said(u.RankingConsolidatedV2)[-1].rows[-1].unit == leader
+        desk.publish_lines([closing])
+        assert desk.recorded_data(u.RankingConsolidatedV2)[-1].rows[-1].unit == leader
 
         officer = Seated(desk, new_page(), desk.authority)
         officer.sits_at(f"{ROOT}/{officer.code}")
@@ -56,6 +56,6 @@ def test_mistyped_minus_points_are_corrected_after_the_ranking(new_page, tmp_pat
 
         first, second = (
             {row.unit: row.total for row in ranking.rows}
-            for ranking in desk.said(u.RankingConsolidatedV2)
+            for ranking in desk.recorded_data(u.RankingConsolidatedV2)
         )
         assert second == {**first, leader: first[leader] + 18}

@@ -93,6 +93,11 @@ def test_the_secretary_records_hands_and_mistakes_are_mended_before_the_outcome(
         certificates(chair, visitor)
         desk.comes(datetime(2020, 11, 21, 9, 40, tzinfo=LOCAL))
 
-        assert desk.said(b.OutcomeDecided)[0].votes == {"LCA": 6, "LCH": 5, "LSN": 5, "SLA": 2}
-        assert desk.said(b.TallyPublished)[1].marks["DBN"] == b.Answers(yes=4, no=1)
+        assert desk.recorded_data(b.OutcomeDecided)[0].votes == {
+            "LCA": 6,
+            "LCH": 5,
+            "LSN": 5,
+            "SLA": 2,
+        }
+        assert desk.recorded_data(b.TallyPublished)[1].marks["DBN"] == b.Answers(yes=4, no=1)
         assert visitor.found == {}

@@ -55,7 +55,7 @@ def test_the_heir_of_a_member_of_the_counting_board_hands_out_its_slips(
         )
         heir.click(heir.first)
         heir.signs()
-        [slips] = desk.said(b.SlipsIssued)
+        [slips] = desk.recorded_data(b.SlipsIssued)
         assert slips.ballot == "phieu-1"
 
 
@@ -68,7 +68,7 @@ def test_a_team_that_merged_away_is_planned_anew_and_its_heir_checks(
         chair.sits_at(f"{ROOT}/SOA")
         chair.click("Kế hoạch chấm điểm chéo")
         chair.signs(back=DESK)
-        plan = desk.said(u.CrossCheckPlanned)[-1]
+        plan = desk.recorded_data(u.CrossCheckPlanned)[-1]
         assert [(one.team, one.members, one.checks) for one in plan.teams] == [
             ("t1", ("SOA",), ("SOC",)),
             ("t2", ("SOC",), ("SOA",)),
@@ -77,4 +77,4 @@ def test_a_team_that_merged_away_is_planned_anew_and_its_heir_checks(
         heir.sits_at(f"{ROOT}/SOC")
         heir.click("Chấm chéo")
         heir.signs(back=DESK)
-        assert [one.unit for one in desk.said(u.CrossCheckRecordedV2)] == ["SOA"]
+        assert [one.unit for one in desk.recorded_data(u.CrossCheckRecordedV2)] == ["SOA"]

@@ -45,10 +45,10 @@ def test_a_dossier_is_returned_completed_and_decided_with_all_others(
         officer.signs(back="Về hồ sơ và khen thưởng")
         assert "Thiếu biên bản" in officer.page.locator("#noi-dung").inner_text()
 
-        desk.tell(year.lines[begun + 1 : decided])
+        desk.publish_lines(year.lines[begun + 1 : decided])
         officer.looks()
         officer.click("Quyết định cho 7 đơn vị")
         officer.types("decision", "QĐ 34/QĐ-BVHTTDL")
         officer.signs(back="Về bàn làm việc")
-        assert len(desk.said(b.AwardDecided)) == 7
+        assert len(desk.recorded_data(b.AwardDecided)) == 7
         assert "7 đơn vị chờ thông báo kết quả" in officer.page.locator("#noi-dung").inner_text()

@@ -123,7 +123,7 @@ def test_a_second_year_begins_from_the_first_and_its_deputy_sees_it_through_a_ti
         authority.signs(back=DESK)
         agree(chair)
         own = [one for one in first.lines if one.type in BY_PROGRAMS and one.expect is None]
-        desk.tell([a_year_later(one) for one in own])
+        desk.publish_lines([a_year_later(one) for one in own])
         desk.comes(MORNING)
 
         deputy.sit_down(YEAR)
@@ -149,4 +149,4 @@ def test_a_second_year_begins_from_the_first_and_its_deputy_sees_it_through_a_ti
         open_cycle(authority)
         authority.click("Kết thúc năm thi đua")
         authority.signs(back=DESK)
-        assert len(desk.said(u.CycleClosed)) == 1
+        assert len(desk.recorded_data(u.CycleClosed)) == 1

@@ -94,7 +94,7 @@ class Year:
                 key.write_bytes(self.player.root.to_pem())
             person = Person(self.new_page(), self.box.site, line.publisher, key, self.files)
             self.people[line.publisher] = person
-        person.says(line, task, input_field_specs(task))
+        person.publish_event(line, task, input_field_specs(task))
         if line.type in UNIT_REGISTERED:
             self._play_on([])
             self.player._register_key(line)

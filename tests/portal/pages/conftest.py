@@ -35,7 +35,7 @@ def site_on(
     The app is cached per archive, and reads the database from the most recent call.
     """
     app = _site(archive or Path("/nonexistent"), sandbox, voting_page)
-    app.state.moments.live = app.state.long_polls.source.engine = engine
+    app.state.read_models.live = app.state.long_polls.source.engine = engine
     return app
 
 

@@ -334,7 +334,7 @@ async def test_an_empty_year_answers_with_empty_lists(
 ) -> None:
     log = Entries()
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     engine = open_engine(f"sqlite:///{tmp_path}/young.sqlite3")
     projector = Projector(engine)
     projector.start()

@@ -244,21 +244,21 @@ async def test_a_moment_that_the_log_does_not_have_is_not_found(
 async def test_few_earlier_moments_are_kept_and_none_is_taken_from_its_reader(
     engine_2020: Engine, sealed: Path
 ) -> None:
-    moments = ReadModelProvider(engine_2020, SealedLog(sealed), most_entries=100)
+    read_models = ReadModelProvider(engine_2020, SealedLog(sealed), most_entries=100)
     await capture_as_of("50")
-    with moments.open_snapshot() as read:
+    with read_models.open_snapshot() as read:
         for position in range(1, MAX_CACHED + 3):
             await capture_as_of(str(position))
-            with moments.open_snapshot() as other:
+            with read_models.open_snapshot() as other:
                 assert other.position == position
-        assert len(moments._cache) == MAX_CACHED
+        assert len(read_models._cache) == MAX_CACHED
         assert read.position == 50
         assert len(read.rows(timeline)) == 50
     await capture_as_of("101")
-    with pytest.raises(InvalidAsOfError, match="thidua replay"), moments.open_snapshot():
+    with pytest.raises(InvalidAsOfError, match="thidua replay"), read_models.open_snapshot():
         pass
     await capture_as_of(None)
-    moments.dispose()
+    read_models.dispose()
 
 
 @pytest.mark.system

@@ -32,12 +32,12 @@ async def test_the_offices_of_a_block_have_its_names(
         valid_from=date(2020, 1, 1),
         basis="QĐ 1 về các cụm",
     )
-    log.says(MINISTRY, named)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    log.publish_event(MINISTRY, named)
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     carried = b.OfficerCarriedOver(
         office="chair", unit="LCA", elected_on=date(2019, 12, 1), basis="Biên bản của cụm"
     )
-    log.says(MINISTRY, carried)
+    log.publish_event(MINISTRY, carried)
     projector = Projector(engine)
     projector.start()
     projector.apply(log.raw)

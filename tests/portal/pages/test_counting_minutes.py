@@ -120,13 +120,13 @@ def opened_and_void() -> Entries:
     """One ballot that is open, and one that was voided before anything was counted."""
     log = Entries()
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-11-21 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-11-21 08:00")
     for name in ("mo", "huy"):
         opening = {"ballot": name, "about": "co-bo", "mode": "paper", "nominees": ("LCA",)}
-        log.says(unit("LCH"), b.BallotOpened(**opening))
+        log.publish_event(unit("LCH"), b.BallotOpened(**opening))
         slips = b.SlipsIssued(ballot=name, prepared=2, issued_to=("LCA",), unused=1)
-        log.says(unit("LCH"), slips)
-    log.says(unit("LCH"), b.BallotVoided(ballot="huy", reason="Thùng phiếu bị vỡ"))
+        log.publish_event(unit("LCH"), slips)
+    log.publish_event(unit("LCH"), b.BallotVoided(ballot="huy", reason="Thùng phiếu bị vỡ"))
     return log
 
 

@@ -226,25 +226,25 @@ def roll_call(marks: dict[str, b.Answer], reason: str | None = None) -> Entries:
     """A roll call of two; with a *reason* it is void."""
     log = Entries()
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-11-21 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-11-21 08:00")
     opening = {"ballot": "goi-ten", "about": "co-bo", "mode": "roll-call", "nominees": ("LCA",)}
-    log.says(unit("LCH"), b.BallotOpened(**opening))
+    log.publish_event(unit("LCH"), b.BallotOpened(**opening))
     for code, answer in marks.items():
-        log.says(unit(code), b.VoteCast(ballot="goi-ten", marks={"LCA": answer}))
+        log.publish_event(unit(code), b.VoteCast(ballot="goi-ten", marks={"LCA": answer}))
     if reason is not None:
-        log.says(unit("LCH"), b.BallotVoided(ballot="goi-ten", reason=reason))
+        log.publish_event(unit("LCH"), b.BallotVoided(ballot="goi-ten", reason=reason))
         return log
-    log.says("/services/ballots", b.BallotClosed(ballot="goi-ten", reason="all-voted"))
+    log.publish_event("/services/ballots", b.BallotClosed(ballot="goi-ten", reason="all-voted"))
     two = {"issued": 2, "returned": 2, "valid": 2, "written": 0}
     answers = {"LCA": b.Answers(yes=1, no=1)}
     tally = b.TallyPublished(ballot="goi-ten", mode="roll-call", marks=answers, **two)
-    log.says("/services/ballots", tally)
+    log.publish_event("/services/ballots", tally)
     threshold = {"base_of": "members", "base": 2, "share": Share(num=2, den=3), "needed": 2}
     outcome = b.OutcomeDecided(
         ballot="goi-ten", about="co-bo", rulebook=1, round=1, members=2, participants=2, quorum=2,
         places=1, votes={"LCA": 1}, reached=(), passed=(), next="empty", **threshold,
     )  # fmt: skip
-    log.says("/services/ballots", outcome)
+    log.publish_event("/services/ballots", outcome)
     return log
 
 

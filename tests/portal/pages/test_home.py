@@ -54,8 +54,8 @@ async def test_the_home_page_filters_and_pages_the_clusters(tmp_path, visit, mon
     formed = u.ClusterFormed.model_validate_json(
         '{"cluster": "SONG", "name_vi": "Cụm Sông Xanh", "valid_from": "2020-01-01", "basis": "QĐ 1"}'
     )
-    log.says(MINISTRY, formed, subject="BVHTTDL")
-    log.says(MINISTRY, u.CycleOpened(), subject="BVHTTDL/SONG/2020")
+    log.publish_event(MINISTRY, formed, subject="BVHTTDL")
+    log.publish_event(MINISTRY, u.CycleOpened(), subject="BVHTTDL/SONG/2020")
     second = "/nam/BVHTTDL/SONG/2020"
     monkeypatch.setattr(home_page, "CLUSTERS_PER_PAGE", 1)
     with followed(log, tmp_path) as engine:

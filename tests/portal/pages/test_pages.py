@@ -343,10 +343,10 @@ async def test_a_reason_that_looks_like_a_day_breaks_no_page(
 ) -> None:
     log = Entries()
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     reasons = ("2020-99-99", "2020-99-99T99:99:99.000Z", "<script>alert(1)</script>")
     for reason in reasons:
-        log.says(MINISTRY, u.UnitSuspended(unit="LCA", reason=reason, basis=reason))
+        log.publish_event(MINISTRY, u.UnitSuspended(unit="LCA", reason=reason, basis=reason))
     projector = Projector(engine)
     projector.start()
     projector.apply(log.raw)
@@ -364,16 +364,18 @@ async def test_a_units_page_says_which_files_the_store_holds_and_who_else_uses_t
 ) -> None:
     log = Entries()
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     held, missing = "a" * 64, "b" * 64
     files = tuple(
         EvidenceV2(sha256=one, bytes=10, name="Báo cáo <1>.pdf") for one in (held, missing)
     )
-    log.says("/units/LCA", u.ReportSubmitted(unit="LCA", kind="yearly", evidence=files))
-    log.says("/units/HGI", u.ReportSubmitted(unit="HGI", kind="yearly", evidence=files[:1]))
+    log.publish_event("/units/LCA", u.ReportSubmitted(unit="LCA", kind="yearly", evidence=files))
+    log.publish_event(
+        "/units/HGI", u.ReportSubmitted(unit="HGI", kind="yearly", evidence=files[:1])
+    )
     for code in ("LCA", "HGI"):
         stored = EvidenceV2(sha256=held, bytes=10, name="aaaaaaaa.pdf")
-        log.says("/services/door", u.EvidenceStored(unit=code, evidence=stored))
+        log.publish_event("/services/door", u.EvidenceStored(unit=code, evidence=stored))
     projector = Projector(engine)
     projector.start()
     projector.apply(log.raw)

@@ -133,8 +133,8 @@ async def test_a_page_keeps_the_line_breaks_of_a_cell_and_opens_a_code_with_a_do
     log = Entries()
     founding(log)
     spring(log)
-    log.says(unit("LCH"), PLAN.model_copy(update={"inspection": "dot.1"}))
-    log.says(
+    log.publish_event(unit("LCH"), PLAN.model_copy(update={"inspection": "dot.1"}))
+    log.publish_event(
         unit("SLA"), FOUND.model_copy(update={"inspection": "dot.1", "shortcomings": (found,)})
     )
     with followed(log, tmp_path) as engine:

@@ -111,9 +111,11 @@ async def test_a_long_text_is_folded_to_two_lines_and_whole_in_the_file(
 ) -> None:
     log = Entries()
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     told = "Dòng một\nDòng hai\n" + "dài " * 60
-    log.says("/units/LCA", u.ReportSubmitted(unit="LCA", kind="yearly", summary=told.strip()))
+    log.publish_event(
+        "/units/LCA", u.ReportSubmitted(unit="LCA", kind="yearly", summary=told.strip())
+    )
     projector = Projector(engine)
     projector.start()
     projector.apply(log.raw)

@@ -57,10 +57,10 @@ async def test_a_flag_stays_with_its_holder_until_it_is_conferred_anew(
     log = Entries()
     founding(log)
     spring(log)
-    log.says(MINISTRY, given("LCA"))
-    log.says(MINISTRY, regulation().model_copy(update={"year": 2021}))
+    log.publish_event(MINISTRY, given("LCA"))
+    log.publish_event(MINISTRY, regulation().model_copy(update={"year": 2021}))
     for data in (u.CycleOpened(), *next_year):
-        log.says(MINISTRY, data, NEXT)
+        log.publish_event(MINISTRY, data, NEXT)
     with followed(log, tmp_path) as engine:
         async with visit(site_on(engine)) as reader:
             text = Page.read((await reader.get("/cum/BVHTTDL/BGPB")).text).text
@@ -107,10 +107,10 @@ def test_who_joins_in_the_spring_of_a_school_year_is_on_its_board(tmp_path: Path
     log = Entries()
     founding(log)
     school = Organisation(first_month=9)
-    log.says(
+    log.publish_event(
         MINISTRY, u.ClusterOrganised(cluster="BGPB", year=2020, basis="QĐ 1", organisation=school)
     )
-    log.says(
+    log.publish_event(
         MINISTRY,
         u.MembershipStarted(cluster="BGPB", unit="MOI", valid_from=date(2021, 2, 1), basis="QĐ 2"),
     )

@@ -112,12 +112,12 @@ async def test_text_that_looks_like_a_formula_stays_text(
 ) -> None:
     log = Entries()
     founding(log)
-    log.says(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
+    log.publish_event(MINISTRY, u.CycleOpened(), at="2020-01-10 08:00")
     formula = "=HYPERLINK(1)"
     carried = b.OfficerCarriedOver(
         office="chair", unit="LCA", elected_on=date(2019, 12, 1), basis=formula
     )
-    log.says(MINISTRY, carried)
+    log.publish_event(MINISTRY, carried)
     projector = Projector(engine)
     projector.start()
     projector.apply(log.raw)

@@ -44,12 +44,12 @@ async def told(
     founding(log)
     for service in ("units", "ballots", "pledges"):
         activated = u.JudgeActivatedV2(service=service, version=2, at_once=True)
-        log.says(MINISTRY, activated)
+        log.publish_event(MINISTRY, activated)
     log.judge = 2
     for season in after:
         season(log)
     for source, data in events:
-        log.says(source, data, at="2020-11-21 08:00")
+        log.publish_event(source, data, at="2020-11-21 08:00")
     engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
     projector = Projector(engine)
     projector.start()

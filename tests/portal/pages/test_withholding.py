@@ -60,12 +60,12 @@ def withheld_year(name):
     log, positions = Entries(judge=3), []
     for event in year.play()[-1].events:
         at = event.rx.astimezone(LOCAL).strftime("%Y-%m-%d %H:%M")
-        log.says(event.source, event.data, event.subject, at)
+        log.publish_event(event.source, event.data, event.subject, at)
         if MARKER in event.data.model_dump_json() and not event.source.startswith("/services/"):
             positions.append(len(log.raw))
     before = len(log.raw)
     for position in positions:
-        log.says(
+        log.publish_event(
             f"/authorities/{year.authority}",
             u.TextWithheld(position=position, reason=REASON),
             year.authority,
@@ -152,8 +152,8 @@ async def test_a_withholding_covers_one_units_text_changes_no_row_and_can_be_wit
 ):
     secret, log = "Khiển trách một viên chức phòng Tổng hợp", Entries(judge=3)
     founding(log)
-    log.says("/units/HGI", report("HGI", secret))
-    log.says("/units/LCA", report("LCA", secret))
+    log.publish_event("/units/HGI", report("HGI", secret))
+    log.publish_event("/units/LCA", report("LCA", secret))
     position = len(log.raw)
     log.refuse(
         "/units/LCA",
@@ -162,10 +162,10 @@ async def test_a_withholding_covers_one_units_text_changes_no_row_and_can_be_wit
         {"given": "x", "subject": "x"},
     )
     withholding = u.TextWithheld(position=position, reason=REASON)
-    log.says(
+    log.publish_event(
         "/authorities/OTHER", withholding.model_copy(update={"position": position - 1}), "OTHER"
     )
-    log.says(MINISTRY, withholding)
+    log.publish_event(MINISTRY, withholding)
     undo = u.RegistryEventWithdrawn(
         event=withholding.word(), item=identifying_fields(withholding), reason="Ẩn nhầm mục"
     )
@@ -185,5 +185,5 @@ async def test_a_withholding_covers_one_units_text_changes_no_row_and_can_be_wit
         assert (f'/{position}"' not in found, f'/{position - 1}"' in found) == (is_withheld, True)
         assert "014085001234" not in refused
         assert 'class="bytes"' not in refused
-        log.says(MINISTRY, undo)
+        log.publish_event(MINISTRY, undo)
     assert prints[0] == prints[1]

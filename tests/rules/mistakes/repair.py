@@ -355,7 +355,7 @@ class Repair:
             self.now = max(self.now, *filter(None, closing), self.now)
         self.log.settle(self.now)
         step, ranking = self._up_to_date(step), self._state("units").ranking
-        judgement = self.log.says(
+        judgement = self.log.publish_event(
             self.now, step.source, step.data, step.subject, correction=correction
         )
         if self._state("units").ranking is not ranking:

@@ -38,7 +38,7 @@ def test_the_judges_answer_every_remedy_in_every_state_and_agree(name: str) -> N
                 source = rng.choice((source, f"/authorities/{year.authority}"))
             now += timedelta(seconds=1)
             correction = "Nhập nhầm" if way == "correct" else None
-            judgement = log.says(now, source, data, subject, correction=correction)
+            judgement = log.publish_event(now, source, data, subject, correction=correction)
             remedies += way != "again" and isinstance(judgement, Recorded)
             for cycle in (year.cycle, year.next_cycle):
                 units, ballots, pledges = log.frames(cycle)

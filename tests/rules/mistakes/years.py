@@ -88,11 +88,11 @@ class Year:
         )
         log = Together(self.authority, self.cycle)
         for data in founding_events(founding):
-            log.stands(start, f"/authorities/{self.authority}", data)
+            log.add_unvalidated(start, f"/authorities/{self.authority}", data)
         logs = [log.branch()]
         for step in (step for step in self.steps if step.since <= version):
             log.settle(step.at)
-            judgement = log.says(step.at, step.source, step.data, step.subject)
+            judgement = log.publish_event(step.at, step.source, step.data, step.subject)
             assert isinstance(judgement, Recorded), (self.name, step, judgement)
             logs.append(log.branch())
         return logs

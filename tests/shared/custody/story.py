@@ -88,7 +88,7 @@ class Story:
     events: list[Event] = field(default_factory=list)
     credentials: dict[str, Credential] = field(default_factory=dict)
 
-    def say(self, source: str, data: EventData) -> Event:
+    def publish(self, source: str, data: EventData) -> Event:
         number = f"{len(self.events) + 1}"
         event = Event(f"h{number}", number, source, SUBJECT, NOW, NOW, "k", data)
         self.events.append(event)
@@ -110,7 +110,7 @@ class Story:
                     self.told, place, self.desk(place.owner), PASSPHRASE, chance(place.owner)
                 )
                 if step.says is not None:
-                    self.say(place.source, step.says)
+                    self.publish(place.source, step.says)
                     waiting = True
 
     def fix(self) -> Election:
@@ -125,7 +125,7 @@ class Story:
             election=election.text,
             trustees=hex_hash(trustees.text),
         )
-        self.say(SERVICE, fixed)
+        self.publish(SERVICE, fixed)
         return election
 
     def confirm(self) -> None:
@@ -134,7 +134,7 @@ class Story:
             desk = self.desk(place.owner)
             desk.confirm(election)
             data = drilled(self.told, trustees, place, desk, PASSPHRASE, chance(place.owner))
-            self.say(place.source, data)
+            self.publish(place.source, data)
 
     def register(self, unit: str, seed: int) -> None:
         draw = chance(seed)
@@ -144,7 +144,7 @@ class Story:
         data = s.CredentialRegistered(
             ballot=BALLOT, credential=str(credential.public), proof=s.Proof(**proof.document())
         )
-        self.say(f"/units/{unit}", data)
+        self.publish(f"/units/{unit}", data)
 
     def open(self, election: Election) -> None:
         roll = [credential.public for credential in self.credentials.values()]
@@ -155,7 +155,7 @@ class Story:
             registered=len(roll),
             timestamp=1_700_000_000,
         )
-        self.say(SERVICE, data)
+        self.publish(SERVICE, data)
 
     def cast(self, election: Election, unit: str, choices, sequence: int = 1) -> Ballot:
         ballot = make_ballot(
@@ -164,21 +164,23 @@ class Story:
         data = s.SecretVoteCast(
             ballot=BALLOT, vote=ballot.text, tracker=ballot.tracker, sequence=sequence
         )
-        self.say(f"/units/{unit}", data)
+        self.publish(f"/units/{unit}", data)
         return ballot
 
     def close(self, election: Election) -> None:
         ballots = [read_ballot(election, vote.text) for vote in self.told.votes]
         tally = add_up(election, last_of_each(ballots))
-        self.say(SERVICE, b.BallotClosed(ballot=BALLOT, reason="deadline"))
-        self.say(SERVICE, s.TallyEncrypted(ballot=BALLOT, counted=tally.counted, tally=tally.text))
+        self.publish(SERVICE, b.BallotClosed(ballot=BALLOT, reason="deadline"))
+        self.publish(
+            SERVICE, s.TallyEncrypted(ballot=BALLOT, counted=tally.counted, tally=tally.text)
+        )
 
 
 @cache
 def closed() -> Story:
     """Return the cached history up to the ballot's closing; copy its events before changing them."""
     story = Story(Path(mkdtemp(prefix="story-")))
-    story.say("/units/LCA", DRAFT)
+    story.publish("/units/LCA", DRAFT)
     story.generate()
     election = story.fix()
     for seed, unit in enumerate(UNITS):

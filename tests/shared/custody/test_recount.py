@@ -40,7 +40,7 @@ def told_with(*more: tuple[str, object]) -> Told:
     story = closed()
     longer = Story(story.folder, list(story.events), story.credentials)
     for source, data in more:
-        longer.say(source, data)
+        longer.publish(source, data)
     return longer.told
 
 
@@ -215,14 +215,14 @@ def test_a_trustee_whose_desk_is_another_than_the_logs_is_stopped(tmp_path) -> N
 
 def test_a_share_that_is_not_the_published_polynomials_names_its_sender(tmp_path) -> None:
     story = Story(tmp_path)
-    story.say("/units/LCA", DRAFT)
+    story.publish("/units/LCA", DRAFT)
     while 4 not in story.told.sealed or len(story.told.sealed) < 5:
         for place in story.told.places:
             step = next_step(
                 story.told, place, story.desk(place.owner), PASSPHRASE, chance(place.owner)
             )
             if step.says is not None:
-                story.say(place.source, step.says)
+                story.publish(place.source, step.says)
     told = story.told
     wrong = told.sealed[4]
     shares = (wrong.shares[1], *wrong.shares[1:])
@@ -243,7 +243,7 @@ def test_keys_made_for_an_earlier_ballot_serve_a_later_one_and_are_needed_until_
     later = DRAFT.model_copy(update={"ballot": "lan-hai", "uuid": "2" * 14, "keys_of": BALLOT})
     story = closed()
     longer = Story(story.folder, list(story.events))
-    longer.say("/units/LCA", later)
+    longer.publish("/units/LCA", later)
     ballots = told_of(SUBJECT, longer.events)
     assert ballots.keys_for(ballots.named("lan-hai")) is ballots.named(BALLOT)
     assert ballots.open_with(ballots.named(BALLOT)) == [BALLOT, "lan-hai"]

@@ -35,7 +35,7 @@ def peak():
 """
 
 
-def told(program: str) -> list[float]:
+def measure_in_subprocess(program: str) -> list[float]:
     """Run *program* on the form in a separate process, where the readers' memory can be measured, and return its output."""
     done = subprocess.run(
         [sys.executable, "-c", FORM + program], capture_output=True, text=True, check=False
@@ -46,7 +46,7 @@ def told(program: str) -> list[float]:
 
 def read_largest() -> tuple[float, float, float]:
     """Return the number of events in the form, and the CPU seconds and peak memory in MB needed to read it."""
-    events, seconds, megabytes = told("""
+    events, seconds, megabytes = measure_in_subprocess("""
 raw = filled(rules, lines)
 began = time.process_time()
 report = check(raw)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from tests.shared.excel.largest_form import ROWS, read_largest, told
+from tests.shared.excel.largest_form import ROWS, measure_in_subprocess, read_largest
 
 pytestmark = pytest.mark.system
 
@@ -16,7 +16,7 @@ def test_the_largest_form_is_read_within_300_megabytes() -> None:
 
 
 def test_the_largest_form_with_a_fault_on_every_line_is_marked_within_a_bound() -> None:
-    faults, megabytes = told("""
+    faults, megabytes = measure_in_subprocess("""
 report = check(filled(rules, [{**line, "as_of": None} for line in lines]))
 assert marked(report)
 print(len(report.faults), peak())

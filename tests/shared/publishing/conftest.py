@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import httpx
 import pytest
 
-from tests.shared.publishing.desk import Desk, Told
+from tests.shared.publishing.desk import CommandResult, Desk
 from tests.shared.publishing.pretend import KEY, ORIGIN, PretendDoor
 from tests.shared.publishing.serving import served
 from thidua.cli import app
@@ -28,7 +28,7 @@ def desk(
     monkeypatch.setenv("COLUMNS", "200")
     (tmp_path / "soa.pem").write_bytes(KEY.to_pem())
 
-    def run(*words: str) -> Told:
+    def run(*words: str) -> CommandResult:
         clients: list[httpx.Client] = []
 
         class Watched(httpx.Client):
@@ -43,7 +43,7 @@ def desk(
             app.main()
         captured = capsys.readouterr()
         assert all(client.is_closed for client in clients), "a command closes its connections"
-        return Told(int(ended.value.code or 0), captured.out, captured.err)
+        return CommandResult(int(ended.value.code or 0), captured.out, captured.err)
 
     desk = Desk(tmp_path, run, PretendDoor())
     with served(desk.door, desk.receipts) as url:

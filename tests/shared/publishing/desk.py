@@ -22,7 +22,7 @@ EVENT: dict[str, Any] = {
 
 
 @dataclass
-class Told:
+class CommandResult:
     code: int
     out: str
     err: str
@@ -39,7 +39,7 @@ class Desk:
     """A folder with settings and a key, and a fake door (ingestion gateway) that can be made unavailable."""
 
     folder: Path
-    run: Callable[..., Told]
+    run: Callable[..., CommandResult]
     door: PretendDoor
     receipts: dict[str, str] = field(default_factory=dict)
 

@@ -16,7 +16,7 @@ from thidua.client.receipts import ReceiptClaims, sign_receipt
 from thidua.signing import Algorithm, SigningKey, check_possession, parse_jws
 
 if TYPE_CHECKING:
-    from tests.shared.publishing.desk import Desk, Told
+    from tests.shared.publishing.desk import CommandResult, Desk
 
 DOOR_KEY = SigningKey.generate(Algorithm.EDDSA)
 
@@ -244,7 +244,7 @@ def test_a_new_key_is_proven_and_never_written_over_another(desk: Desk) -> None:
     assert desk.run("keygen", "new.pem", "--kid", "SOA/2", "--origin", ORIGIN).code == 2
 
 
-def rotate(desk: Desk, *words: str) -> Told:
+def rotate(desk: Desk, *words: str) -> CommandResult:
     return desk.run("key", "rotate", "new.pem", "--new-kid", "SOA/2", "--authority", "BNV", *words)
 
 

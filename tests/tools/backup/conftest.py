@@ -10,7 +10,7 @@ import pytest
 from services.tools.scenarios.sandbox import sandbox
 from tests.door.evidence.files import pdf
 from tests.system.test_independence import until
-from tests.tools.backup.houses import House, at_rest, house_of
+from tests.tools.backup.houses import Installation, at_rest, create_installation
 from thidua.client.door_client import DoorClient
 from thidua.client.uploads import EvidenceClient
 from thidua.testing.waiting import PATIENCE
@@ -29,7 +29,7 @@ BACKUPS = 6
 class Played:
     """A system whose year was played during backups: those backups in order, and a final one with its keys."""
 
-    house: House
+    house: Installation
     during: list[Path]
     last: Path
     keys: Path
@@ -42,7 +42,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Played]:
     folder = tmp_path_factory.mktemp("operators")
     (folder / "system").mkdir()
     with sandbox(until("thidua.pledges.pledge-signed.v1"), folder / "system") as box:
-        house = house_of(box, folder / "home")
+        house = create_installation(box, folder / "home")
         door = DoorClient(box.system.url("door"))
         during = Backups(house, folder / "backups", len(box.scenario.lines))
         player = box.create_player(door, during.meet)
@@ -60,7 +60,7 @@ def played(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Played]:
 class Backups:
     """Backups taken at evenly spaced points while a scenario of *lines* lines is played."""
 
-    house: House
+    house: Installation
     folder: Path
     lines: int
     made: list[Path] = field(default_factory=list)
@@ -91,7 +91,7 @@ class Backups:
             playing.result()
 
 
-def _store_evidence_file(house: House, player: ScenarioPlayer, folder: Path) -> None:
+def _store_evidence_file(house: Installation, player: ScenarioPlayer, folder: Path) -> None:
     member = player._publishers["SOA"]
     path = folder / "bao-cao.pdf"
     path.write_bytes(pdf(1000))

@@ -40,7 +40,7 @@ REASON = "Diễn tập khôi phục"
 
 
 @dataclass(frozen=True)
-class House:
+class Installation:
     """A running system and its operator's home folder."""
 
     box: Sandbox
@@ -84,10 +84,10 @@ class House:
         return RUN.invoke(BACKUP, [str(folder), "--check", "--home", str(self.home), *options])
 
 
-def house_of(box: Sandbox, home: Path) -> House:
+def create_installation(box: Sandbox, home: Path) -> Installation:
     """Create a home folder for a sandbox, with the keys and genesis record that ``thidua init`` would write."""
     shutil.copytree(box.system.folder / "keys", home / "keys")
-    house = House(box, home)
+    house = Installation(box, home)
     record = {
         "archive_vkey": house.signer.public.vkey,
         "root_spki": box.founding.root.verifying_key.spki,
@@ -111,7 +111,7 @@ def restored(folder: Path, place: Path, redis_url: str, *options: str) -> Result
 
 
 @contextmanager
-def another(house: House, place: Path) -> Iterator[Sandbox]:
+def another(house: Installation, place: Path) -> Iterator[Sandbox]:
     """Provide a second system for the same log, with an empty store and no processes started."""
     with own_redis() as valkey:
         environment = {

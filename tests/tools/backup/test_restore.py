@@ -18,7 +18,7 @@ from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content
 from services.tools.scenarios.sandbox import JUDGES
 from tests.system.test_independence import says
 from tests.tools.backup.conftest import CYCLE
-from tests.tools.backup.houses import REASON, House, another, at_rest, prints, restored
+from tests.tools.backup.houses import REASON, Installation, another, at_rest, prints, restored
 from thidua.audit.rejudging import Rejudging
 from thidua.client.door_client import DoorClient
 from thidua.clock import parse_rfc3339, to_ms
@@ -235,7 +235,7 @@ def test_what_waited_to_be_judged_is_judged_after_a_restore_with_its_arrival_and
     reply = judged(door, unsealed, moment_after)
     assert reply.outcome == "recorded", reply.document
     door.close()
-    here = House(second, played.house.home)
+    here = Installation(second, played.house.home)
     target, place = tmp_path / "backup", tmp_path / "place"
     done = here.backup(target, "--json")
     told = json.loads(done.stdout)

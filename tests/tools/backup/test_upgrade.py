@@ -22,7 +22,7 @@ from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.upgrading import REPORTING, upgrade
-from tests.tools.backup.houses import RUN, House, another, restored
+from tests.tools.backup.houses import RUN, Installation, another, restored
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -43,7 +43,7 @@ UPGRADE.command()(upgrade)
 class Old:
     """A system whose read models another release has made; none of its processes runs."""
 
-    house: House
+    house: Installation
     engine: Engine
 
     def upgrade(self, *options: str) -> Result:
@@ -79,7 +79,7 @@ def old(played: Played, tmp_path: Path) -> Iterator[Old]:
         done = restored(played.last, place, box.system.redis_url, "--keys", str(played.keys))
         assert done.exit_code == 0, done.output
         engine = open_engine(box.system.environment["THIDUA_DATABASE_URL"])
-        yield Old(House(box, place), engine)
+        yield Old(Installation(box, place), engine)
         engine.dispose()
 
 

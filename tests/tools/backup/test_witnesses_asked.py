@@ -35,7 +35,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from tests.tools.backup.conftest import Played
-    from tests.tools.backup.houses import House
+    from tests.tools.backup.houses import Installation
 
 pytestmark = pytest.mark.system
 
@@ -47,7 +47,7 @@ N = Names()
 class Provinces:
     """Three witnesses that answer over HTTP, and the policy that wants two of them."""
 
-    house: House
+    house: Installation
     witnesses: dict[str, Witness]
     urls: dict[str, str]
 
@@ -73,7 +73,7 @@ class Provinces:
         return checkpoint.size
 
 
-def witness_of(name: str, house: House, folder: Path) -> Witness:
+def witness_of(name: str, house: Installation, folder: Path) -> Witness:
     key = SigningKey.generate(Algorithm.EDDSA)
     folder.mkdir()
     signer = NoteSigner(f"{name.lower()}.example.vn/cosigner", key, COSIGNATURE)

@@ -112,12 +112,12 @@ class Dutiful:
             root_alg="EdDSA",
             root_spki="A" * 60,
         )
-        self.together.stands(self.now, year.MINISTRY, opened)
+        self.together.add_unvalidated(self.now, year.MINISTRY, opened)
         ministry = u.AuthorityEstablished(authority=year.AUTHORITY, name_vi="Bộ")
-        self.together.stands(self.now, year.MINISTRY, ministry)
+        self.together.add_unvalidated(self.now, year.MINISTRY, ministry)
         for service in SERVICES:
             newest = u.JudgeActivatedV2(service=service, version=NEWEST, at_once=True)
-            self.together.stands(self.now, year.MINISTRY, newest)
+            self.together.add_unvalidated(self.now, year.MINISTRY, newest)
         cluster = {"cluster": year.CLUSTER, "valid_from": SINCE, "basis": "QĐ 486"}
         formed = u.ClusterFormed.model_validate({"name_vi": "Cụm", **cluster})
         self.together.accepts(self.now, year.MINISTRY, formed)

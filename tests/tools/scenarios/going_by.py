@@ -45,7 +45,7 @@ class Year:
         self.folds: dict[str, Folded[Any]] = {one.service: Folded(one) for one in JUDGES}
         self.entries = [read_entry(*one) for one in played(scenario, folder)[1]]
 
-    def said(self) -> Iterator[tuple[Entry, Event]]:
+    def user_events(self) -> Iterator[tuple[Entry, Event]]:
         """Yield each entry signed by a user, with its event, before applying it to the states."""
         for entry in self.entries:
             event = open_jws(parse_jws(entry.jws or b""), moment(entry.rx_ms)).event

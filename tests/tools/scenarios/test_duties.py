@@ -56,7 +56,7 @@ def test_a_duty_says_until_when_by_the_regulation_the_plan_or_the_ballot(
     at: str, unit: str, owed: dict[str, str | None], tmp_path_factory: pytest.TempPathFactory
 ) -> None:
     year = Year(SEED, tmp_path_factory.getbasetemp())
-    for _, event in year.said():
+    for _, event in year.user_events():
         if event.rx >= local(at):
             break
 

@@ -26,7 +26,7 @@ def test_what_is_accepted_was_offered_and_what_is_refused_was_not(
 ) -> None:
     year, lines = Year(scenario, tmp_path_factory.getbasetemp()), 0
 
-    for entry, event in year.said():
+    for entry, event in year.user_events():
         if not isinstance(event.data, OPERATORS):
             offered = any(is_it(offer, event) for offer in year.offered(event))
             assert offered is entry.is_recorded, (entry.position, event.source, event.data)
@@ -39,10 +39,10 @@ def test_whatever_a_judge_accepts_at_another_moment_or_from_somebody_else_is_off
     tmp_path_factory: pytest.TempPathFactory,
 ) -> None:
     folder, chance = tmp_path_factory.getbasetemp(), random.Random(2023)
-    events = [event for _, event in Year(SCENARIOS[1], folder).said()]
+    events = [event for _, event in Year(SCENARIOS[1], folder).user_events()]
     year, accepted = Year(SCENARIOS[1], folder), 0
 
-    for _, now in year.said():
+    for _, now in year.user_events():
         for event in chance.sample(events, 10):
             source = chance.choice(events).source
             tried = event._replace(source=source, rx=now.rx)
@@ -57,7 +57,7 @@ def test_a_duty_that_is_done_is_owed_no_more(tmp_path_factory: pytest.TempPathFa
     year, done = Year(SEED, tmp_path_factory.getbasetemp()), 0
     before: Event | None = None
 
-    for _, event in year.said():
+    for _, event in year.user_events():
         if before is not None:
             still = [one for one in year.offered(before) if one.owed and is_it(one, before)]
             assert still == [], before

@@ -78,7 +78,7 @@ def test_what_the_log_says_was_erased_after_the_copy_does_not_come_back(
     kept: Kept, redis_url: str
 ) -> None:
     said = Entries()
-    said.says(MINISTRY, erased("LCA"), AUTHORITY)
+    said.publish_event(MINISTRY, erased("LCA"), AUTHORITY)
     with redis.Redis.from_url(redis_url) as client:
         for position, raw in said.raw:
             client.xadd(Names().log, {"e": raw}, id=f"{position}-0")
