@@ -21,9 +21,15 @@ import structlog
 
 from services.archive.sealed_state import VerifierStateCache
 from thidua.audit.authentic import NotAuthenticError
-from thidua.errors import LogCorruptError, RetryError, StopError
+from thidua.errors import LogCorruptError, RetryError, StopError, ThiduaError
 from thidua.journal import Journal
 from thidua.log.entry import read_entry
+from thidua.tlog._key_fingerprint import (
+    LOG_KEY,
+    key_fingerprint,
+    read_claimed_policy,
+    write_log_key,
+)
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import EMPTY_ROOT
 from thidua.tlog.notes import (
@@ -91,6 +97,13 @@ class SealedLog:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.public = folder / PUBLIC
+
+    def key_fingerprint(self) -> str | None:
+        """Return the fingerprint of the archive's keys, or ``None`` if they cannot be read yet."""
+        try:
+            return key_fingerprint(read_claimed_policy(self.public))
+        except ThiduaError:
+            return None
 
     def checkpoint(self) -> Checkpoint | None:
         """Return the latest checkpoint (the log's signed size and root hash), or ``None`` if nothing is archived yet."""
@@ -181,6 +194,8 @@ class Archive(SealedLog):
             with self._thread_lock:
                 self._load_from_disk()
                 self._gate = self.read_gate_state()
+                if self.position:
+                    self._publish_log_key()
         except Exception:
             self.stop()
             raise
@@ -278,11 +293,17 @@ class Archive(SealedLog):
 
     def _sign_checkpoint(self, writer: TileWriter) -> None:
         root = writer.write()
+        self._publish_log_key()
         checkpoint = unsigned(self.signer.name, writer.size, root)
         raw = checkpoint.signed(self.signer.line(checkpoint.text)).note.encode()
         write_whole(self.public / kept_path(writer.size), raw)
         write_whole(self.public / CHECKPOINT, raw)
         self._status = ArchiveHead(writer.size, root)
+
+    def _publish_log_key(self) -> None:
+        """Store the checkpoint key in the archive, so that an auditor needs only its fingerprint."""
+        if not (self.public / LOG_KEY).exists():
+            write_whole(self.public / LOG_KEY, write_log_key(self.signer.public))
 
     def _load_from_disk(self) -> None:
         checkpoint = self.checkpoint()

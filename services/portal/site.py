@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
-import asyncio
-from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from fastapi import Response
 from fastapi.responses import FileResponse
 from fastapi.staticfiles import StaticFiles
-from starlette.exceptions import HTTPException
 
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.archive.event_source import EventSource
 from services.portal.api.feed import add_feed
 from services.portal.api.routes import add_api
+from services.portal.archive_files import ArchiveFiles
 from services.portal.desk.access_pages import PortalGate
 from services.portal.desk.ledger import LiveLedger
 from services.portal.desk.pages import add_workspace_routes
@@ -25,17 +23,12 @@ from services.portal.pages.routes import add_pages
 from services.portal.rendering.branding import LOGO_URL, Branding
 from services.portal.rendering.errors import add_error_handlers
 from services.portal.rendering.renderer import Renderer
-from thidua.tlog.addresses import read_address
-from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
-from thidua.tlog.kept_notes import PACK
-from thidua.tlog.tiles import TILES
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
     from fastapi import FastAPI, Request
     from sqlalchemy import Engine
-    from starlette.types import Scope
 
     from services.archive.store import SealedLog
 
@@ -48,44 +41,6 @@ HEADERS: Final = {
     "referrer-policy": "same-origin",
     "x-content-type-options": "nosniff",
 }
-
-
-class ArchiveFiles(StaticFiles):
-    """
-    A static file server for the log archive, using the URL layout of the C2SP tlog-tiles specification.
-
-    Signed text files, such as checkpoints, must be revalidated by caches. Merkle tree files (tiles) are
-    served as immutable. Files that the archive has deleted or merged to save space remain available at their
-    original URLs.
-    """
-
-    async def get_response(self, path: str, scope: Scope) -> Response:
-        """Return an archive file, reconstructing it if it was deleted or merged to save space."""
-        try:
-            return await super().get_response(path, scope)
-        except HTTPException as error:
-            if error.status_code != HTTPStatus.NOT_FOUND:
-                raise
-            try:
-                content = await asyncio.to_thread(read_address, Path(self.directory or ""), path)
-            except (ArchiveUnreadableError, ArchiveFaultError):
-                raise error from None
-        return self._with_headers(Response(content), path)
-
-    def file_response(self, full_path: Any, *args: Any, **kwargs: Any) -> Response:
-        """Return the file with its content type and cache headers."""
-        response = super().file_response(full_path, *args, **kwargs)
-        return self._with_headers(
-            response, Path(full_path).relative_to(self.directory or "").as_posix()
-        )
-
-    def _with_headers(self, response: Response, path: str) -> Response:
-        is_tile = path.startswith(f"{TILES}/")
-        is_text = not is_tile and not path.endswith(PACK)
-        kind = "text/plain; charset=utf-8" if is_text else "application/octet-stream"
-        cache_control = "public, max-age=31536000, immutable" if is_tile else "no-cache"
-        response.headers.update({"content-type": kind, "cache-control": cache_control})
-        return response
 
 
 def add_site(

@@ -1,5 +1,6 @@
 """An auditor downloads and verifies a members-only archive."""
 
+import httpx
 from typer.testing import CliRunner
 
 from services.tools.operations.init import CHECKPOINT_KEY
@@ -8,8 +9,9 @@ from thidua.cli.app import app
 from thidua.client._access import read_token_digest
 from thidua.client.identity import read_key
 from thidua.contracts import units as u
+from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
-from thidua.tlog.policy import Policy, write_policy
+from thidua.tlog.policy import Policy
 
 TOKEN = "thidua-read-example"
 
@@ -18,27 +20,33 @@ class MembersOnlyDesk(OpenDesk):
     members_only = True
 
 
-def test_verify_downloads_with_a_read_token_until_it_is_revoked(tmp_path):
-    digest, policy, token = read_token_digest(TOKEN), tmp_path / "policy.txt", tmp_path / "token"
+def test_the_archive_is_available_with_a_read_token_until_it_is_revoked(tmp_path):
+    digest, token = read_token_digest(TOKEN), tmp_path / "token"
     token.write_text(f"{TOKEN}\n")
     with MembersOnlyDesk(tmp_path) as desk:
         log_key = NoteSigner(ORIGIN, read_key(desk.keys / CHECKPOINT_KEY)).public
-        policy.write_text(
-            write_policy(Policy(log_key, root_spki=desk.founding.root.verifying_key.spki))
+        fingerprint = key_fingerprint(
+            Policy(log_key, root_spki=desk.founding.root.verifying_key.spki)
         )
         command = [
             "verify",
-            str(tmp_path / "copy"),
-            "--policy",
-            str(policy),
-            "--jobs",
-            "1",
+            desk.url(""),
+            "--fingerprint",
+            fingerprint,
+            "--read-token-file",
+            str(token),
         ]
-        command += ["--download", desk.url("/archive"), "--read-token-file", str(token)]
 
         desk.publish_event(u.ReadTokenIssued(digest=digest, name="Thanh tra Bộ", purpose="auditor"))
         verified = CliRunner().invoke(app, command)
         assert "V06 ✓" in verified.output, verified.output
+        for path in ("/archive/", "/archive/kho-luu.zip", "/archive/log-key"):
+            assert httpx.get(desk.url(path)).status_code == 401
+            assert httpx.get(desk.url(path), headers={"Thidua-Access": TOKEN}).status_code == 200
+        assert fingerprint in httpx.get(desk.url("/cai-dat")).text
+        assert (
+            fingerprint in httpx.get(desk.url("/kiem-tra"), headers={"Thidua-Access": TOKEN}).text
+        )
 
         desk.publish_event(u.ReadTokenRevoked(digest=digest))
         denied = CliRunner().invoke(app, command)

@@ -12,9 +12,10 @@ import pytest
 from starlette.exceptions import HTTPException
 
 from services.archive.compaction import AGE_SECONDS, ArchiveCompactor
-from services.portal.site import ArchiveFiles
+from services.archive.snapshot import archive_paths
+from services.portal.archive_files import ArchiveFiles
 from services.tools.backup.atomic_folder import AtomicFolderWriter
-from services.tools.backup.create import ARCHIVE, archive_paths, copy_archive_files
+from services.tools.backup.create import ARCHIVE, copy_archive_files
 from tests.reporting.archives import ORIGIN, archive_in, signer
 from thidua.log.entry import write_recorded
 from thidua.tlog.addresses import read_address
@@ -37,7 +38,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.archive.store import Archive
+from services.archive.store import Archive
 
 BEGINS = 1_577_836_800_000
 HOUR = 3_600_000

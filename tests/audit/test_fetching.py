@@ -9,6 +9,7 @@ import httpx
 import pytest
 
 from tests.audit.signed_log import SignedLog, signed_log
+from thidua.audit import _download
 from thidua.audit.fetching import ArchiveAwayError, fetch
 from thidua.custody.verified_log import events_in, held_log
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
@@ -102,12 +103,24 @@ def test_a_copy_of_a_site_that_gave_up_a_partial_bundle_takes_the_full_one(
     assert [raw for _, raw in held.entries()] == sealed
 
 
-def test_a_copy_that_broke_off_goes_on(kept: Kept, tmp_path: Path) -> None:
-    kept.site.instead["tile/entries/001.p/" + str(len(kept.log.entries) - WIDTH)] = None
+def test_an_interrupted_first_download_keeps_the_stored_bundles(kept, tmp_path, monkeypatch):
+    monkeypatch.setattr(_download, "_WRITE_BATCH", WIDTH)
+    last = f"tile/entries/001.p/{len(kept.log.entries) - WIDTH}"
+    kept.site.instead[last] = None
     with pytest.raises(ArchiveAwayError):
         kept.fetched(tmp_path / "copy")
     kept.site.instead.clear()
+    kept.site.asked.clear()
     assert kept.fetched(tmp_path / "copy") == len(kept.log.entries)
+    assert kept.site.asked == [CHECKPOINT, last]
+
+
+def test_a_listing_cannot_name_a_file_outside_the_copy(kept, tmp_path):
+    names = ["../escaped", "checkpoints/../../escaped", "checkpoints/000000000001/../../../escaped"]
+    kept.site.instead[""] = "\n".join([CHECKPOINT, *names]).encode()
+    with _download.connect(URL, kept.site) as remote:
+        assert remote.copy_notes(tmp_path / "copy", 10)
+    assert kept.site.asked == [""]
 
 
 def test_a_site_that_serves_another_history_or_a_shorter_one_is_refused(

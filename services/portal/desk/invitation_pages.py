@@ -48,7 +48,7 @@ def invitation_pages(
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _InvitationPages(read_models, renderer, live, language)
         routes.add_api_route(f"{prefix}{JOIN_PATH}", pages.show_join_page)
-        routes.add_api_route(f"{prefix}{SETUP_PATH}", pages.show_join_page)
+        routes.add_api_route(f"{prefix}{SETUP_PATH}", pages.show_setup_page)
         routes.add_api_route(f"{prefix}{JOIN_PATH}/{{reference}}.json", pages.get_invitation_json)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/moi", pages.show_invite_page)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/moi.json", pages.list_staff_invitations)
@@ -60,10 +60,22 @@ class _InvitationPages(DeskPages):
 
     def show_join_page(self) -> Response:
         """Render the invitee's page, which is the same for every link."""
+        return self._render_join_page(None)
+
+    def show_setup_page(self) -> Response:
+        """Render the first user's page, which adds the key fingerprint for the paper record."""
+        return self._render_join_page(self.renderer.key_fingerprint())
+
+    def _render_join_page(self, key_fingerprint: str | None) -> Response:
         with self.read_models.open_snapshot() as read:
             ledger = self.live.latest_snapshot()
             return self.render_page(
-                "join.html", JOIN_PATH, read, ledger, time=_sandbox_time(ledger)
+                "join.html",
+                JOIN_PATH,
+                read,
+                ledger,
+                time=_sandbox_time(ledger),
+                key_fingerprint=key_fingerprint,
             )
 
     def get_invitation_json(self, reference: str) -> Response:

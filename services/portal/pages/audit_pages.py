@@ -121,6 +121,7 @@ def audit_pages(
                 called={model.name: (model.vi, model.en) for model in ALL},
                 gate=archive.read_gate_state(),
                 checkpoint=checkpoint,
+                key_fingerprint=archive.key_fingerprint(),
                 qr=qr_code(checkpoint.text, label) if checkpoint else None,
                 checks=checks,
                 lamps=status_indicators(checks[0] if checks else None),

@@ -100,6 +100,10 @@ class Renderer:
         html = self._render("fault.html", formatter, "/", problem=document)
         return HTMLResponse(html, document["status"])
 
+    def key_fingerprint(self) -> str | None:
+        """Return the fingerprint of the log's keys, or ``None`` if nothing is archived yet."""
+        return self._archive.key_fingerprint()
+
     def _latest_checkpoint(self) -> Checkpoint | None:
         """Return the latest checkpoint for the page footer, or ``None`` if the archive is unreadable."""
         with suppress(ArchiveFaultError, ArchiveUnreadableError):

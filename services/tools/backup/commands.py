@@ -22,7 +22,7 @@ from services.tools.backup.create import (
     create_backup,
 )
 from services.tools.backup.marker import record_backup, record_verification
-from services.tools.operations.init import RECORD
+from services.tools.operations.init import POLICY_FILE, RECORD
 from services.tools.operations.log_commands import (
     HOME,
     Home,
@@ -150,7 +150,7 @@ def backup(
         )
         trust_policy = load_trust_policy(policy, home, settings.archive_dir)
         public_files = [
-            path for path in (home / RECORD, policy) if path is not None and path.exists()
+            path for path in (home / RECORD, policy or home / POLICY_FILE) if path.exists()
         ]
         engine = settings.open_database()
         files = (*public_files, *(configuration or ()))

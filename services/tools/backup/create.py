@@ -19,13 +19,13 @@ from __future__ import annotations
 import asyncio
 import time
 from dataclasses import dataclass
-from functools import partial
 from importlib.metadata import version
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.exc import SQLAlchemyError
 
+from services.archive.snapshot import archive_paths
 from services.archive.trimming import NotTrimmedError, latest_final_checkpoint
 from services.reporting.database import all_generations, read_transaction
 from services.reporting.fingerprint import fingerprints_of_snapshot, is_built_by_this_release
@@ -50,17 +50,10 @@ from services.tools.operations.secret_mounts import MOUNTS
 from thidua.clock import WallClock, format_instant
 from thidua.errors import RejectError, StopError
 from thidua.tlog.addresses import read_address
-from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
-from thidua.tlog.prints import FOLDER as PRINTS
 from thidua.tlog.tiles import (
     CHECKPOINT,
-    KEPT,
-    LEVEL_BITS,
-    WIDTH,
-    bundle_path,
     read_inside,
-    tile_path,
 )
 
 if TYPE_CHECKING:
@@ -230,22 +223,6 @@ def _write_backup(
     return manifest, draft.finish(manifest)
 
 
-def archive_paths(public: Path, size: int) -> Iterator[str]:
-    """
-    Yield the paths of the archive files needed to back up the first *size* log entries.
-
-    They include the historical checkpoints (signed summaries of the log) and read-model hashes for those
-    entries. The file with the current checkpoint is left out.
-    """
-    level = 0
-    while count := size >> (LEVEL_BITS * level):
-        yield from _tile_paths(public, partial(tile_path, level), count)
-        level += 1
-    yield from _tile_paths(public, bundle_path, size)
-    for folder in (KEPT, PRINTS):
-        yield from KeptNotes(public, folder).addresses(size)
-
-
 def copy_archive_files(draft: AtomicFolderWriter, public: Path, members: Iterable[str]) -> None:
     """Copy archive files into the backup. If compaction moves a file in the meantime, read it from its new location."""
     for relative in members:
@@ -322,20 +299,6 @@ def _read_fingerprints(engine: Engine | None) -> ManifestFingerprints | None:
             )
     except SQLAlchemyError:
         return None
-
-
-def _tile_paths(public: Path, path_of: Callable[[int, int], str], count: int) -> Iterator[str]:
-    """
-    Yield the paths of the tiles (fixed-size archive files) that hold *count* hashes or entries.
-
-    The last tile may be incomplete. Its shorter, earlier versions are included if they still exist.
-    """
-    full_tiles, width = divmod(count, WIDTH)
-    for index in range(full_tiles):
-        yield path_of(index, WIDTH)
-    for partial_width in range(1, width + 1):
-        if partial_width == width or (public / path_of(full_tiles, partial_width)).exists():
-            yield path_of(full_tiles, partial_width)
 
 
 def _describe_omissions(

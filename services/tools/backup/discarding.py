@@ -14,7 +14,7 @@ from sqlalchemy import MetaData
 from services.archive.store import SealedLog
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
 from services.tools.operations.founding_record import GenesisRecord
-from services.tools.operations.init import RECORD
+from services.tools.operations.init import POLICY_FILE, RECORD
 from services.tools.operations.log_commands import HOME, Home, RedisUrl, exit_on_error
 from services.tools.operations.redis_connection import ANSWER_SECONDS
 from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
@@ -180,7 +180,7 @@ def _move_keys_aside(home: Path) -> Path:
     now = WallClock().now().strftime("%Y%m%dT%H%M%SZ")
     discarded_folder = home / "discarded" / now
     discarded_folder.mkdir(mode=0o700, parents=True)
-    for name in (KEYS, RECORD):
+    for name in (KEYS, RECORD, POLICY_FILE):
         if (home / name).exists():
             (home / name).rename(discarded_folder / name)
     return discarded_folder

@@ -15,7 +15,8 @@ from typing import TYPE_CHECKING, Final
 from services.tools.operations.init import CHECKPOINT_KEY, RECORD
 from thidua.errors import RejectError
 from thidua.signing import SigningKey
-from thidua.tlog.notes import NoteSigner
+from thidua.tlog.notes import NoteKey, NoteSigner
+from thidua.tlog.policy import Policy
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -55,6 +56,10 @@ class GenesisRecord:
     def authority(self) -> str:
         """The code of the authority that initialised the log."""
         return self.root_kid.partition("/")[0]
+
+    def policy(self) -> Policy:
+        """Return the trust policy of the log's own keys, without witnesses."""
+        return Policy(NoteKey.parse(self.archive_vkey), root_spki=self.root_spki)
 
     @classmethod
     def read(cls, home: Path) -> GenesisRecord:

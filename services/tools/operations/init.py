@@ -26,7 +26,9 @@ from thidua.service.settings import Settings
 from thidua.service.store_faults import StoreRefusedError
 from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.signing import Algorithm, SigningKey, parse_jws
+from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
+from thidua.tlog.policy import Policy, write_policy
 from thidua.tlog.writing import write_whole
 
 PRIVATE: Final = 0o600
@@ -40,6 +42,8 @@ MAX_GENESIS_ENTRIES: Final = 2 + len(SERVICES) + len(SIGNING_SERVICES)
 """The maximum number of genesis entries: the opening, the authority, the judge versions and the service keys."""
 RECORD: Final = "founded.json"
 """The file name of the genesis record, which contains the log's name and public root key."""
+POLICY_FILE: Final = "policy.txt"
+"""The file name of the trust policy for auditors, which is stored beside the genesis record."""
 
 
 class LogLostError(ThiduaError):
@@ -210,7 +214,7 @@ def init(
     """
     Khởi tạo nhật ký: tạo khóa và ghi các mục đầu tiên. / Initialise a log: create its keys and write its first entries.
 
-    The public root key is printed and saved in founded.json. Give it to auditors on paper.
+    The public keys are saved in founded.json and policy.txt. Copy the printed key_fingerprint into the paper record.
     """
     try:
         options = {"origin": origin, "redis_url": redis_url}
@@ -248,15 +252,18 @@ def init(
 def write_genesis_record(
     home: Path, origin: str, entries: int, root_kid: str, root_spki: str
 ) -> str:
-    """Write the genesis record to *home* and return its JSON text."""
+    """Write the genesis record and the policy file to *home*, and return the record's JSON text."""
     archive_key = load_or_create_key(home / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+    policy = Policy(NoteSigner(origin, archive_key).public, root_spki=root_spki)
+    write_whole(home / POLICY_FILE, write_policy(policy).encode())
     record = json.dumps(
         {
             "origin": origin,
             "entries": entries,
             "root_kid": root_kid,
             "root_spki": root_spki,
-            "archive_vkey": NoteSigner(origin, archive_key).public.vkey,
+            "archive_vkey": policy.log.vkey,
+            "key_fingerprint": key_fingerprint(policy),
             "keys": str(home / "keys"),
         },
         ensure_ascii=False,

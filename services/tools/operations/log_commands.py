@@ -21,6 +21,7 @@ from services.tools.operations.correct_clock import correct_clock
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.operations.judge_version import judge_version
+from services.tools.operations.policy_file import show_policy
 from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
 from services.tools.operations.restore_log import (
     NotRestoredError,
@@ -44,7 +45,6 @@ from thidua.service.settings import Settings
 from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.signing import SigningKey
 from thidua.tlog.faults import ArchiveFaultError
-from thidua.tlog.notes import NoteKey
 from thidua.tlog.policy import Policy
 
 app = typer.Typer(
@@ -74,8 +74,7 @@ def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
     if policy is not None:
         return policy_in(policy, archive)
     try:
-        record = GenesisRecord.read(home)
-        return Policy(NoteKey.parse(record.archive_vkey), root_spki=record.root_spki)
+        return GenesisRecord.read(home).policy()
     except ThiduaError as error:
         raise NotRestoredError(
             f"không biết khóa của sổ: cần --policy hoặc {home / RECORD} ({error})",
@@ -257,6 +256,7 @@ app.command("correct-clock")(exit_on_error()(correct_clock))
 app.command("authority-keys")(exit_on_error()(authority_keys))
 app.command("set-up")(exit_on_error()(set_up))
 app.command("invite")(exit_on_error()(invite))
+app.command("policy")(exit_on_error()(show_policy))
 
 
 def load_root_key(path: Path) -> SigningKey | None:

@@ -17,6 +17,7 @@ from dotenv import set_key
 
 from services.access.settings import ACCESS, Mode
 from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.scenarios.forwarder import serve_proxy
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.serve.deployment import deployment
@@ -213,6 +214,7 @@ def _welcome_lines(folder: DataFolder, site: str, link: InvitationLink | None) -
     yield f"  kiểm tra / check:         {command} status"
     yield f"  sao lưu / back up:        {command} backup BACKUP --keys KEYS"
     yield f"  đường dẫn mới / new link: {command} log invite"
+    yield from prepare_paper_record(folder.keys_dir)
     if link is not None:
         yield ""
         yield from setup_link_lines(site, link)

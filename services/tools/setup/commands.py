@@ -14,6 +14,7 @@ import typer
 from services.access.settings import ACCESS
 from services.tools.operations.init import RECORD, existing_log_name, init
 from services.tools.operations.judge_version import publisher_with_root_key
+from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.operations.provision import write_private_file
 from services.tools.operations.secret_mounts import ACCESS_FILE
 from services.tools.setup.first_entries import initialise_log
@@ -126,6 +127,7 @@ def set_up(
             founded_at=founded_at,
             once=True,
         )
+        typer.echo("\n".join(prepare_paper_record(home)))
         return
     check_identity(given)
     link = InvitationLink()
@@ -135,6 +137,7 @@ def set_up(
     write_private_file(home / ACCESS_FILE, identity[ACCESS])
     initialise_log(home, redis_url, given | identity, link)
     typer.echo(f"{settings.origin}: đã khởi tạo / initialised")
+    typer.echo("\n".join(prepare_paper_record(home)))
 
 
 def invite(

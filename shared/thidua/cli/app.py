@@ -30,6 +30,7 @@ OWN: Final = {
     "event": "thidua.cli.events:app",
     "evidence": "thidua.cli.evidence:app",
     "verify": "thidua.cli.verify:verify_folder",
+    "archive": "thidua.cli._archive:app",
     "witness": "thidua.cli.witness:app",
     "outbox": "thidua.cli.outbox:app",
     "package": "thidua.cli.packages:app",

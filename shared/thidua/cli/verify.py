@@ -1,4 +1,4 @@
-"""``thidua verify``: offline verification of an archive folder against an independently obtained policy."""
+"""``thidua verify``: verification of an archive against independently obtained keys."""
 
 from __future__ import annotations
 
@@ -14,9 +14,16 @@ from rich.progress import BarColumn, Progress, TextColumn, TimeRemainingColumn
 
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.audit.disclosed import RowFound, bring
-from thidua.audit.verifying import Task, Verified, policy_in, verify
-from thidua.errors import ThiduaError
-from thidua.tlog.faults import ArchiveUnreadableError
+from thidua.audit.verifying import Task, Verified, verify
+from thidua.cli import _archive_source
+from thidua.cli._archive_source import (
+    FingerprintOption,
+    PolicyOption,
+    ReadTokenOption,
+    TrustAnchor,
+    exit_on_archive_error,
+    open_archive,
+)
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager
@@ -24,8 +31,8 @@ if TYPE_CHECKING:
 
     from thidua.audit.workers import Rebuild
 
-EXIT_FAILS = 4
-EXIT_NOT_CHECKED = 9
+EXIT_FAILS = _archive_source.EXIT_FAILS
+EXIT_NOT_CHECKED = _archive_source.EXIT_NOT_CHECKED
 
 VERDICT_LABELS = {
     Verdict.HOLDS: "✓ đúng / passed",
@@ -38,15 +45,14 @@ SIGNS = VERDICT_LABELS  # the name in 0.2.0
 
 def verify_folder(
     folder: Annotated[
-        Path,
-        typer.Argument(help="The archive's folder, as copied or exported.", show_default=False),
-    ],
-    policy: Annotated[
-        Path,
-        typer.Option(
-            help="Policy file, obtained through a separate channel: log key, witnesses, quorum, root key."
+        str,
+        typer.Argument(
+            metavar="ARCHIVE",
+            help="The archive: a folder, a ZIP file, or the address of the site.",
+            show_default=False,
         ),
     ],
+    policy: PolicyOption = None,
     as_json: Annotated[bool, typer.Option("--json", help="Print the report as JSON.")] = False,
     signatures: Annotated[
         bool, typer.Option(help="Verify event signatures. If skipped, the exit code is never 0.")
@@ -60,30 +66,19 @@ def verify_folder(
         typer.Option(help="Signed disclosure of personal data to check against its commitments."),
     ] = None,
     *,
-    download: Annotated[
-        str | None,
-        typer.Option(
-            help="First download the archive at this URL into the folder, or update the copy."
-        ),
-    ] = None,
-    read_token_file: Annotated[
-        Path | None,
-        typer.Option(help="File with a read token, for downloading a members-only archive."),
-    ] = None,
+    fingerprint: FingerprintOption = None,
+    read_token_file: ReadTokenOption = None,
 ) -> None:
     """
-    Kiểm tra kho lưu, ngoại tuyến. / Verify an archive, offline.
+    Kiểm tra kho lưu. / Verify an archive.
 
     Exit 0 only if every check ran and passed; 4 if a check failed; 9 if something could not be checked.
     """
-    try:
-        if download is not None:
-            _download(download, folder, policy, read_token_file)
-        if not folder.is_dir():
-            raise ArchiveUnreadableError(str(folder), "không phải thư mục / is not a folder")
-        trust_policy = policy_in(policy, folder)
+    trust = TrustAnchor.from_options(policy, fingerprint)
+    source = open_archive(str(folder), trust, read_token_file)
+    with exit_on_archive_error(), source as (archive, trust_policy):
         task = Task(
-            folder,
+            archive,
             trust_policy,
             judges=tuple(point.load() for point in entry_points(group="thidua.judges")),
             rebuilding=_find_read_model_rebuilder(),
@@ -93,24 +88,12 @@ def verify_folder(
             disclosures=tuple(map(bring, disclosure or ())),
         )
         verified = _verify_with_progress(task, quiet=as_json)
-    except ThiduaError as error:
-        typer.echo(f"{error}\n{error.diagnostics()}", err=True)
-        raise typer.Exit(EXIT_NOT_CHECKED) from None
     if as_json:
         typer.echo(json.dumps(verified.document(), ensure_ascii=False, indent=1))
     else:
         typer.echo(report(verified))
     if not verified.holds:
         raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
-
-
-def _download(url: str, folder: Path, policy: Path, read_token_file: Path | None) -> None:
-    # Imported here, so that offline verification loads no HTTP client.
-    from thidua.audit.fetching import fetch  # noqa: PLC0415 - only needed for a URL
-    from thidua.cli.answers import identity  # noqa: PLC0415 - only needed for a URL
-
-    settings = identity(read_token_file=read_token_file)
-    fetch(url, folder, policy_in(policy, folder), auth=settings.proof().auth)
 
 
 def report(found: Verified) -> str:

@@ -5,10 +5,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Final
 
+from thidua.tlog._key_fingerprint import LOG_KEY
 from thidua.tlog.kept_notes import KeptNotes
+from thidua.tlog.notes import MOST_NOTE_BYTES
 from thidua.tlog.partial_tiles import read_tile
 from thidua.tlog.prints import FOLDER as PRINTS
-from thidua.tlog.tiles import KEPT
+from thidua.tlog.tiles import KEPT, read_inside
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -24,4 +26,6 @@ def read_address(archive: Path, address: str) -> bytes:
     """
     if note := _NOTE.fullmatch(address):
         return KeptNotes(archive, note[1]).read(int(note[2]))
+    if address == LOG_KEY:
+        return read_inside(archive, address, MOST_NOTE_BYTES)
     return read_tile(archive, address)

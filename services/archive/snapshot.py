@@ -1,0 +1,111 @@
+"""The files that make up the archive at one checkpoint: their listing, and a streamed ZIP file of them."""
+
+from __future__ import annotations
+
+from functools import partial
+from io import RawIOBase
+from typing import TYPE_CHECKING, Final
+from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
+
+from thidua.tlog._key_fingerprint import LOG_KEY
+from thidua.tlog.addresses import read_address
+from thidua.tlog.kept_notes import KeptNotes
+from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
+from thidua.tlog.prints import FOLDER as PRINTS
+from thidua.tlog.tiles import (
+    CHECKPOINT,
+    KEPT,
+    LEVEL_BITS,
+    WIDTH,
+    bundle_path,
+    read_inside,
+    tile_path,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from pathlib import Path
+
+    from _typeshed import ReadableBuffer
+
+_ZIP_FOLDER: Final = "archive"
+_READABLE_FILE: Final = 0o100644 << 16
+
+
+def archive_paths(public: Path, size: int, *, superseded: bool = True) -> Iterator[str]:
+    """
+    Yield the paths of the key file, tiles, earlier checkpoints and fingerprints of the first *size* log entries.
+
+    The *superseded* versions of incomplete tiles keep their URLs working after a restore; an audit needs none.
+    """
+    if (public / LOG_KEY).exists():
+        yield LOG_KEY
+    level = 0
+    while count := size >> (LEVEL_BITS * level):
+        yield from _tile_paths(public, partial(tile_path, level), count, superseded=superseded)
+        level += 1
+    yield from _tile_paths(public, bundle_path, size, superseded=superseded)
+    for folder in (KEPT, PRINTS):
+        yield from KeptNotes(public, folder).addresses(size)
+
+
+class ArchiveSnapshot:
+    """The archive at its latest checkpoint. Sealing and compaction may continue while it is read."""
+
+    def __init__(self, public: Path) -> None:
+        self._public = public
+        self._checkpoint = read_inside(public, CHECKPOINT, MOST_NOTE_BYTES)
+        self.size = read_checkpoint(self._checkpoint).size
+
+    def paths(self, size: int) -> Iterator[str]:
+        """Yield the path of every file that a copy of the first *size* entries needs, the checkpoint first."""
+        yield CHECKPOINT
+        yield from archive_paths(self._public, size, superseded=False)
+
+    def stream_zip(self) -> Iterator[bytes]:
+        """Yield a ZIP file in parts. Memory holds one archive file and the ZIP's directory."""
+        output = _PendingBytes()
+        with ZipFile(output, "w") as packed:
+            for path in self.paths(self.size):
+                member = ZipInfo(f"{_ZIP_FOLDER}/{path}")
+                member.external_attr = _READABLE_FILE
+                packed.writestr(member, self._read(path), ZIP_DEFLATED, compresslevel=1)
+                yield output.take()
+        yield output.take()
+
+    def _read(self, path: str) -> bytes:
+        if path == CHECKPOINT:
+            return self._checkpoint
+        try:
+            return (self._public / path).read_bytes()
+        except FileNotFoundError:
+            return read_address(self._public, path)
+
+
+class _PendingBytes(RawIOBase):
+    """A stream that cannot seek and keeps only what has not been taken yet."""
+
+    def __init__(self) -> None:
+        self._parts: list[bytes] = []
+
+    def write(self, data: ReadableBuffer) -> int:
+        self._parts.append(bytes(data))
+        return len(self._parts[-1])
+
+    def take(self) -> bytes:
+        parts, self._parts = self._parts, []
+        return b"".join(parts)
+
+
+def _tile_paths(
+    public: Path, path_of: Callable[[int, int], str], count: int, *, superseded: bool
+) -> Iterator[str]:
+    """Yield the paths of the tiles that hold *count* hashes or entries."""
+    full_tiles, width = divmod(count, WIDTH)
+    for index in range(full_tiles):
+        yield path_of(index, WIDTH)
+    for partial_width in range(1, width + 1):
+        if partial_width == width or (
+            superseded and (public / path_of(full_tiles, partial_width)).exists()
+        ):
+            yield path_of(full_tiles, partial_width)

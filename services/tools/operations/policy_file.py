@@ -1,0 +1,54 @@
+"""``thidua log policy``: the log's policy file and key fingerprint, also for a log of an earlier release."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.init import POLICY_FILE
+from thidua.errors import ThiduaError
+from thidua.tlog._key_fingerprint import key_fingerprint
+from thidua.tlog.policy import write_policy
+from thidua.tlog.writing import write_whole
+
+
+def show_policy(
+    home: Annotated[
+        Path,
+        typer.Option(
+            help="The log's home folder, with founded.json and the keys.", envvar="THIDUA_HOME"
+        ),
+    ] = Path("thidua-home"),
+) -> None:
+    """
+    In mã nhận dạng sổ và tệp chính sách. / Print the key fingerprint and the policy, for the paper record.
+
+    The policy is also saved as HOME/policy.txt, unless that file exists.
+    """
+    policy = GenesisRecord.read(home).policy()
+    typer.echo("\n".join([*prepare_paper_record(home), "", write_policy(policy)]), nl=False)
+
+
+def prepare_paper_record(home: Path) -> list[str]:
+    """
+    Save the policy file if it is missing, and return the console lines that announce it with the fingerprint.
+
+    This runs at every start, which must not fail because an old record lacks a key or *home* is read-only.
+    """
+    try:
+        policy = GenesisRecord.read(home).policy()
+    except ThiduaError:
+        return []
+    lines = [
+        f"Mã nhận dạng sổ / key fingerprint: {key_fingerprint(policy)}",
+        "  Chép mã này vào biên bản lập sổ. / Copy it into the paper record, for auditors.",
+    ]
+    with suppress(OSError):
+        if not (home / POLICY_FILE).exists():
+            write_whole(home / POLICY_FILE, write_policy(policy).encode())
+        lines.append(f"  Tệp chính sách / policy file: {home / POLICY_FILE}")
+    return lines

@@ -1,0 +1,146 @@
+"""The archive that a command is given (a folder, a ZIP file or a URL), and the keys that it is checked against."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import TYPE_CHECKING, Annotated, Final
+
+import typer
+
+from thidua.audit._zip_archive import extract_archive
+from thidua.audit.verifying import policy_in
+from thidua.errors import ThiduaError
+from thidua.tlog._key_fingerprint import (
+    MistypedFingerprintError,
+    parse_key_fingerprint,
+    read_claimed_policy,
+    require_fingerprint,
+)
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from contextlib import AbstractContextManager
+
+    from thidua.audit._download import RemoteArchive
+    from thidua.tlog.policy import Policy
+
+EXIT_FAILS: Final = 4
+EXIT_NOT_CHECKED: Final = 9
+
+PolicyOption = Annotated[
+    Path | None,
+    typer.Option(
+        help="Policy file, obtained through a separate channel: log key, witnesses, quorum, root key."
+    ),
+]
+FingerprintOption = Annotated[
+    str | None,
+    typer.Option(
+        help="The key fingerprint from the paper record. It replaces --policy, or checks that file."
+    ),
+]
+ReadTokenOption = Annotated[
+    Path | None, typer.Option(help="File with a read token, for a members-only site.")
+]
+_NO_TRUSTED_KEYS: Final = (
+    "cần --fingerprint hoặc --policy, lấy từ biên bản lập sổ; không tin khóa do chính kho lưu đưa ra / "
+    "give --fingerprint or --policy from the paper record; the archive's own keys are not trusted"
+)
+_NO_LISTING: Final = (
+    "Máy chủ không liệt kê tệp nên bản sao thiếu các mã xác nhận trước (V05). / "
+    "The server has no file listing, so the copy lacks the earlier checkpoints (V05)."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class TrustAnchor:
+    """What the user trusts: a policy file, a key fingerprint, or both."""
+
+    policy_file: Path | None
+    fingerprint: str | None
+
+    @classmethod
+    def from_options(cls, policy_file: Path | None, fingerprint: str | None) -> TrustAnchor:
+        """Parse the options; raise a usage error if both are missing or the fingerprint is mistyped."""
+        if fingerprint is None:
+            if policy_file is None:
+                raise typer.BadParameter(_NO_TRUSTED_KEYS)
+            return cls(policy_file, None)
+        try:
+            return cls(policy_file, parse_key_fingerprint(fingerprint))
+        except MistypedFingerprintError as error:
+            message = f"{error}. {error.remedy}"
+            raise typer.BadParameter(message, param_hint="--fingerprint") from None
+
+    def policy(self, folder: Path, claimed: Callable[[], Policy]) -> Policy:
+        """Return the policy for the archive in *folder*. Its *claimed* keys count only if they match the fingerprint."""
+        if self.policy_file is None:
+            return require_fingerprint(claimed(), self.fingerprint or "")
+        policy = policy_in(self.policy_file, folder)
+        return policy if self.fingerprint is None else require_fingerprint(policy, self.fingerprint)
+
+
+@contextmanager
+def exit_on_archive_error() -> Iterator[None]:
+    """Print an error and exit with 4 if the archive is wrong, or with 9 if it could not be checked."""
+    try:
+        yield
+    except ThiduaError as error:
+        typer.echo(f"{error}\n{error.diagnostics()}", err=True)
+        code = EXIT_FAILS if isinstance(error, ArchiveFaultError) else EXIT_NOT_CHECKED
+        raise typer.Exit(code) from None
+
+
+def is_url(source: str) -> bool:
+    """Return whether *source* is the address of a site."""
+    return source.lower().startswith(("http://", "https://"))
+
+
+@contextmanager
+def open_archive(
+    source: str, trust: TrustAnchor, read_token_file: Path | None
+) -> Iterator[tuple[Path, Policy]]:
+    """Yield the archive's folder and its policy. A ZIP file or a site is first copied to a temporary folder."""
+    path = Path(source)
+    if path.is_dir():
+        yield path, trust.policy(path, lambda: read_claimed_policy(path))
+        return
+    if not is_url(source) and not path.is_file():
+        raise ArchiveUnreadableError(source, "không phải thư mục / is not a folder")
+    with TemporaryDirectory(prefix="thidua-archive-") as name:
+        folder = Path(name)
+        if is_url(source):
+            yield folder, copy_archive(source, folder, trust, read_token_file)[0]
+        else:
+            extract_archive(path, folder)
+            yield folder, trust.policy(folder, lambda: read_claimed_policy(folder))
+
+
+def copy_archive(
+    url: str, folder: Path, trust: TrustAnchor, read_token_file: Path | None
+) -> tuple[Policy, int]:
+    """Create or update a complete copy of the archive at *url*; return its policy and its number of entries."""
+    with connect_to_site(url, read_token_file) as remote:
+        policy = trust.policy(folder, remote.claimed_policy)
+        size = remote.copy_log(folder, policy)
+        if not remote.copy_notes(folder, size):
+            typer.echo(_NO_LISTING, err=True)
+    return policy, size
+
+
+def connect_to_site(
+    url: str, read_token_file: Path | None
+) -> AbstractContextManager[RemoteArchive]:
+    """Open the archive at *url*. A site's address without a path stands for its ``/archive/``."""
+    # Imported here, so that offline verification loads no HTTP client.
+    from thidua.audit._download import connect  # noqa: PLC0415 - only needed for a URL
+    from thidua.cli.answers import identity  # noqa: PLC0415 - only needed for a URL
+
+    address = url.rstrip("/")
+    has_path = "/" in address.partition("://")[2]
+    auth = identity(read_token_file=read_token_file).proof().auth
+    return connect(address if has_path else f"{address}/archive", auth=auth)

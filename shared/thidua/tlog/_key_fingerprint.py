@@ -1,0 +1,124 @@
+"""
+The key fingerprint: a short code for the paper record that identifies a log's checkpoint key and root key.
+
+With the fingerprint, a verifier can take both keys from an untrusted archive. It does not cover witnesses,
+which change over time. ``shared/verifiers/policy.mjs`` implements the same format.
+"""
+
+from __future__ import annotations
+
+import re
+from hashlib import sha256
+from typing import TYPE_CHECKING, Final
+
+from thidua.contracts.envelope import EnvelopeError, FormError
+from thidua.contracts.units import LogOpened
+from thidua.deciding.log_index import recorded_event
+from thidua.errors import RejectError, StopError, ThiduaError
+from thidua.log.entry import read_entry
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+from thidua.tlog.notes import MOST_NOTE_BYTES, NoteKey, read_checkpoint
+from thidua.tlog.policy import Policy
+from thidua.tlog.tiles import CHECKPOINT, TileFolder, read_inside
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+LOG_KEY: Final = "log-key"
+"""The archive file with the checkpoint key. It is deliberately no policy file, so it cannot be passed as one."""
+_DIGITS: Final = 24
+"""96 bits of the hash. Only second preimages matter: whoever generates the keys can sign two logs anyway."""
+_CHECK_DIGITS: Final = 4
+_LOOKALIKES: Final = str.maketrans("OIL", "011")
+
+
+class MistypedFingerprintError(RejectError):
+    """The text is not a key fingerprint, or its check digits are wrong."""
+
+    remedy = (
+        "Chép lại đủ 7 nhóm, mỗi nhóm 4 ký tự, từ biên bản lập sổ. / "
+        "Copy all 7 groups of 4 characters again from the paper record."
+    )
+
+    def __init__(self) -> None:
+        super().__init__("mã nhận dạng sổ bị gõ sai / the key fingerprint is mistyped")
+
+
+class OtherKeysError(ArchiveFaultError):
+    """The keys of an archive or a policy do not have the given fingerprint."""
+
+    remedy = (
+        "Đây không phải sổ ghi trong biên bản. Hãy xem lại biên bản, rồi yêu cầu người vận hành giải trình. / "
+        "This is not the log in the paper record. Check the record, then ask the operator to explain."
+    )
+
+    def __init__(self, fingerprint: str) -> None:
+        super().__init__("mã nhận dạng sổ / key fingerprint", fingerprint, "khóa khác / other keys")
+
+
+class NoLogKeyError(StopError):
+    """The archive was written by a release that did not store the checkpoint key in it."""
+
+    remedy = (
+        "Xin tệp chính sách (thidua log policy) rồi dùng --policy cùng với --fingerprint. / "
+        "Ask for the policy file (thidua log policy), and give --policy together with --fingerprint."
+    )
+
+    def __init__(self) -> None:
+        super().__init__(f"kho lưu không có tệp {LOG_KEY} / the archive has no file {LOG_KEY}")
+
+
+def key_fingerprint(policy: Policy) -> str:
+    """Return the fingerprint of the policy's log key and root key, as seven groups of four hex digits."""
+    keys = f"thidua-key-fingerprint/v1\n{policy.log.vkey}\n{policy.root_spki or ''}\n"
+    return _with_check_digits(sha256(keys.encode()).hexdigest()[:_DIGITS].upper())
+
+
+def parse_key_fingerprint(text: str) -> str:
+    """Return a typed fingerprint in its printed form, so that a typing error is never taken for a forgery."""
+    digits = re.sub(r"[\s.–-]", "", text.upper()).translate(_LOOKALIKES)
+    if not digits.isascii() or len(digits) != _DIGITS + _CHECK_DIGITS:
+        raise MistypedFingerprintError
+    printed = _with_check_digits(digits[:_DIGITS])
+    if printed.replace("-", "") != digits:
+        raise MistypedFingerprintError
+    return printed
+
+
+def require_fingerprint(policy: Policy, fingerprint: str) -> Policy:
+    """Return *policy* if its keys have the parsed *fingerprint*; otherwise raise :class:`OtherKeysError`."""
+    if key_fingerprint(policy) != fingerprint:
+        raise OtherKeysError(fingerprint)
+    return policy
+
+
+def claimed_policy(log_key: bytes, first_entry: bytes) -> Policy:
+    """Return the keys that an archive claims. They prove nothing until they match a fingerprint."""
+    try:
+        opened = recorded_event(read_entry(1, first_entry)).data
+    except (ThiduaError, EnvelopeError, FormError):
+        opened = None
+    if not isinstance(opened, LogOpened):
+        raise ArchiveFaultError("position 1", LogOpened.TYPE, "another entry")
+    key = NoteKey.parse(log_key.decode(errors="replace").strip())
+    return Policy(key, root_spki=opened.root_spki)
+
+
+def read_claimed_policy(folder: Path) -> Policy:
+    """Return the keys that the archive in *folder* claims."""
+    size = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES)).size
+    try:
+        log_key = read_inside(folder, LOG_KEY, MOST_NOTE_BYTES)
+    except ArchiveUnreadableError:
+        raise NoLogKeyError from None
+    return claimed_policy(log_key, TileFolder(folder, size).bundle(0)[0] if size else b"")
+
+
+def write_log_key(key: NoteKey) -> bytes:
+    """Return the content of the archive's key file."""
+    return f"{key.vkey}\n".encode()
+
+
+def _with_check_digits(digits: str) -> str:
+    check = sha256(digits.encode()).hexdigest()[:_CHECK_DIGITS].upper()
+    return "-".join(re.findall(".{4}", digits + check))
