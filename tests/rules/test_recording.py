@@ -284,6 +284,16 @@ def answer(disputed, outcome):
     )
 
 
+def test_a_recorder_corrects_a_reports_date_until_scoring_closes(log, request):
+    assert record(log, "CCC", REPORT) == "recorded"
+    request.getfixturevalue("scored")
+    earlier = {"correction": REASON, "stated": date(2020, 3, 10)}
+    assert record(log, "CCC", REPORT, **earlier) == "recorded"
+    assert record(log, "AAA", u.ScoringClosed()) == "recorded"
+    assert record(log, "CCC", REPORT, correction=REASON) == "STATE_FORBIDS"
+    assert record(log, "CCC", REPORT, **earlier) == "recorded"
+
+
 def test_a_dispute_blocks_the_ranking_until_a_third_party_answers(scored):
     disputed = dispute(scored)
     rejected = answer(disputed, "rejected")

@@ -22,7 +22,7 @@ from services.reporting.projections.conferences import list_conferences
 from services.reporting.projections.cycles import Cycle, find_cycle
 from services.reporting.projections.leadership import ActingOfficers, acting_officers
 from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.records import find_recorders_for_unit
+from services.reporting.projections.records import find_recorders_for_unit, read_paper_records
 from services.reporting.projections.scores import protests, reports, sheets, teams
 from services.reporting.stages import Stage, cycle_stages
 from thidua.contracts import CONTRACTS
@@ -148,6 +148,17 @@ class CycleView:
         return bool(
             (recorders | find_recorders_for_unit(self.request.read, self.cycle, code)) - {code}
         )
+
+    @cached_property
+    def has_unchecked_records(self) -> bool:
+        """Whether the user has neither confirmed nor disputed anything that others recorded for it in this year."""
+        code = self.request.code
+        states = {
+            record.state
+            for record in read_paper_records(self.request.read, self.cycle).values()
+            if record.unit == code != record.recorder
+        }
+        return states == {"recorded"}
 
     @cached_property
     def tasks(self) -> tuple[Task, ...]:

@@ -28,7 +28,7 @@ _MIN_GROUPED_DIGITS: Final = 5
 _FILE_FIELDS: Final = frozenset({"evidence", "document", "documents"})
 _IDENTIFIERS: Final = frozenset(
     {
-        "protest", "adjustment", "deduction", "team", "example", "inspection", "shortcoming", "commendation", "conference",
+        "protest", "adjustment", "deduction", "team", "example", "inspection", "shortcoming", "commendation", "conference", "record",
     }
 )  # fmt: skip
 """The fields that hold generated identifiers, which mean nothing to a reader."""

@@ -9,6 +9,7 @@ from fastapi import APIRouter, Path, Query, Request, Response
 from fastapi.responses import RedirectResponse
 
 from services.portal.desk.answers import submissions_that_task_answers
+from services.portal.desk.blocking_entries import find_blocking_entry
 from services.portal.desk.cross_check import (
     build_cross_check_view,
     with_all_criteria,
@@ -76,6 +77,7 @@ if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
+    from thidua.deciding import Refused
 
 VOTES: Final = frozenset({"vote-cast", "vote-corrected", "written-opinion-received"})
 
@@ -149,13 +151,7 @@ class _FormPages(DeskPages):
     def _render_remedy_form(self, desk_request: DeskRequest, task: Task) -> Response:
         """Render the form for correcting or withdrawing an event, with a notice if that would currently be refused."""
         refused = find_blocking_refusal(desk_request, task)
-        problem = (
-            None
-            if refused is None
-            else desk_request.formatter.explain_refusal(
-                {"code": refused.code, "facts": refused.facts}, task.offer.subject
-            )
-        )
+        problem = None if refused is None else _describe_refusal(desk_request, task, refused)
         response = self._render_form(
             desk_request, task, initial_input(desk_request.ledger, task), problem=problem
         )
@@ -213,9 +209,7 @@ class _FormPages(DeskPages):
         refused, event = filled.refusal, filled.event
         if refused is None or event is None:
             return self._render_form(desk_request, task, typed)
-        problem = desk_request.formatter.explain_refusal(
-            {"code": refused.code, "facts": refused.facts}
-        )
+        problem = _describe_refusal(desk_request, task, refused)
         if voter := refused.facts.get("voter"):
             # A show of hands contains many votes, so tell the secretary which one is invalid.
             problem = {
@@ -225,7 +219,7 @@ class _FormPages(DeskPages):
         field_name = source_field_for_refusal(refused, event.stated) or field_of_refusal(
             refused, {**event.data, STATED.name: event.stated} if event.stated else event.data
         )
-        if field_name is None:
+        if field_name is None or "remedy_url" in problem:
             return self._render_form(desk_request, task, typed, problem=problem)
         detail = problem["detail"]
         return self._render_form(
@@ -336,3 +330,12 @@ class _FormPages(DeskPages):
     def _find_task(self, desk_request: DeskRequest, name: str) -> Task | None:
         remedy_task = find_correction_task(desk_request, self.live, name)
         return remedy_task or find_response_task(desk_request, name) or desk_request.find_task(name)
+
+
+def _describe_refusal(request: DeskRequest, task: Task, refused: Refused) -> dict[str, str]:
+    """Return a refusal's explanation, with a link to the entry that must be changed first, if there is one."""
+    problem = {"code": refused.code, "facts": refused.facts}
+    explanation = request.formatter.explain_refusal(problem, task.offer.subject)
+    if blocking := find_blocking_entry(request, task.offer, refused):
+        return {**explanation, "remedy_label": blocking.label, "remedy_url": blocking.url}
+    return explanation

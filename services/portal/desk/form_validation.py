@@ -17,6 +17,7 @@ from services.portal.desk.record_source import (
 )
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
+from thidua.contracts.units import ReportSubmitted
 from thidua.refusals import Code
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.words.fields import FieldWords
@@ -169,9 +170,16 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
     if (event := built.event) is None:
         return built
     data, parsed = dict(event.data), event.parse_data()
-    if task.is_correction and parsed.model_dump() == task.offer.data.model_dump():
-        if task.original and event.stated not in {None, task.original.stated}:
-            return FormResult(faults=(FieldError(STATED.name, *_DATE_KEPT),))
+    is_redated = (
+        task.is_correction and task.original and event.stated not in {None, task.original.stated}
+    )
+    if is_redated and not isinstance(parsed, ReportSubmitted):
+        return FormResult(faults=(FieldError(STATED.name, *_DATE_KEPT),))
+    if (
+        task.is_correction
+        and not is_redated
+        and parsed.model_dump() == task.offer.data.model_dump()
+    ):
         first = next(shape for shape in input_field_specs(task) if shape not in SOURCE_FIELDS)
         if task.original is None or event.document in {None, task.original.document}:
             return FormResult(faults=(FieldError(first.name, *_UNCHANGED),))

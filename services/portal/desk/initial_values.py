@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.desk.form_parsing import to_form_input
 from services.portal.desk.form_validation import input_field_specs
-from services.portal.desk.record_source import SOURCE_FIELDS, source_field_values
+from services.portal.desk.record_source import SOURCE_FIELDS, first_attachment, source_field_values
 from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
@@ -39,7 +39,12 @@ _PREFILLED_EVENTS: Final = frozenset({"slips-issued", "commendation-decided"})
 def initial_input(ledger: Ledger, task: Task) -> FormInput:
     """Return the initial input of a task's form. The remedy of a record starts from the record's source and date."""
     original = task.original if task.represented else None
-    source = source_field_values(original.document, original.stated) if original else {}
+    source = {}
+    if original:
+        # A source that is the event's own first file follows that file when it is replaced.
+        own_file = first_attachment(original.data.model_dump(mode="json"))
+        is_own_file = task.is_correction and original.document == own_file
+        source = source_field_values(None if is_own_file else original.document, original.stated)
     return {**_initial_event_input(ledger, task), **to_form_input(SOURCE_FIELDS, source)}
 
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Query, Response
 from fastapi.responses import HTMLResponse
 
+from services.portal.desk.blocking_entries import find_blocking_entry
 from services.portal.desk.display_names import task_title
 from services.portal.desk.remedies import (
     FINAL_RESULTS,
@@ -139,6 +140,14 @@ class _CorrectionsPage(DeskPages):
             if not is_authority or single or khac or truoc:
                 finals = []
             listed = [entry for entry in entries[:_PAGE_SIZE] if entry.position not in finals]
+            submissions = self._list_submissions(desk_request, listed, latest)
+            # The full list shows the final results itself, above the entries that they block.
+            blocking = (
+                find_blocking_entry(desk_request, option.task.offer, option.refused)
+                for submission in (submissions if single and is_authority else ())
+                for option in submission.choices
+                if option.is_blocked
+            )
             return self.render_page(
                 "remedies.html",
                 f"{ROOT}/{code}/sua-sai",
@@ -150,7 +159,8 @@ class _CorrectionsPage(DeskPages):
                 is_single=single is not None,
                 of_others=khac,
                 is_authority=is_authority,
-                submissions=self._list_submissions(desk_request, listed, latest),
+                submissions=submissions,
+                blocking=next(filter(None, blocking), None),
                 finals=self._list_submissions(
                     desk_request, timeline_entries_at_positions(read, finals).values(), latest
                 ),

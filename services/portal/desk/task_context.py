@@ -55,8 +55,8 @@ def correction_help_context(desk_request: DeskRequest, task: Task) -> dict[str, 
     }
 
 
-def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | None]:
-    """Return the cycle whose conference page or dossier page the task's form links back to."""
+def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | bool | None]:
+    """Return the cycle whose conference page or dossier page the task links back to, and whether its records page applies."""
     subject = task.offer.subject
     meeting = (
         cycle_with_open_conference(desk_request.read, subject) if is_conference_task(task) else None
@@ -65,6 +65,12 @@ def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | None]:
         # The conference page shows a secret ballot's progress even if no conference is convened.
         "meeting": meeting or (subject if task.event_name == ELECTION_DRAFTED else None),
         "awards": subject if task.event_name in SECTION_BY_EVENT else None,
+        "records_for_others": "/" in subject
+        and bool(
+            desk_request.ledger.shared_cycle_state(subject).recording.units_granted_to(
+                desk_request.code
+            )
+        ),
     }
 
 

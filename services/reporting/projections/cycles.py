@@ -287,7 +287,9 @@ def _on_pledge_milestone_withdrawn(
 def _on_report_submitted(
     entry: ProjectedEntry, data: u.ReportSubmittedV3, rows: BufferedRows
 ) -> None:
-    _record_step(entry, rows, data.unit, _report_step_name(data.kind))
+    # A recorder's correction states the date again, as a first submission does.
+    dated = entry._replace(correction=None) if entry.onbehalfof else entry
+    _record_step(dated, rows, data.unit, _report_step_name(data.kind))
 
 
 @CYCLES.on(u.ReportWithdrawn)

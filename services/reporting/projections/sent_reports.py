@@ -69,7 +69,7 @@ def _on_report_submitted(
         original := latest_active_report(rows, entry.subject, data.unit, data.kind)
     ):
         rows.delete(sent_reports, entry.subject, data.unit, data.kind, original["position"])
-        rx = original["rx"]
+        rx = rx if entry.onbehalfof else original["rx"]
     rows.put(
         sent_reports,
         cycle=entry.subject,

@@ -31,11 +31,16 @@ def judge_report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> 
     Validate a unit's report; it may replace the previous one until the unit is cross-checked.
 
     A late report is accepted but earns fewer points. A correction keeps the report's original date, so it
-    changes no points and is accepted after the cross-check too.
+    changes no points and is accepted after the cross-check too. Only a recorder's correction states the date
+    again, because the recorder may have mistyped it.
     """
     if refusal := check_publisher(context, data, data.unit):
         return refusal
-    if context.event.correction is None and (refusal := check_reports_open(context, data.unit)):
+    if context.event.correction is None:
+        refusal = check_reports_open(context, data.unit)
+    elif context.event.onbehalfof:
+        refusal = _check_restated_date(data, context)
+    if refusal:
         return refusal
     if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
         return Refused(Code.OVERLAP, {"what": Fact.OTHER_EVIDENCE, "given": twice})
@@ -141,6 +146,22 @@ def check_not_cross_checked(context: CycleContext, unit: str) -> Refused | None:
         Fact.CROSS_CHECK_WITHDRAWN_FIRST if context.supports_corrections else Fact.NOT_CROSS_CHECKED
     )
     return state_fault(Fact.CROSS_CHECKED(unit), needed(unit))
+
+
+def _check_restated_date(data: u.ReportSubmittedV3, context: CycleContext) -> Refused | None:
+    """Refuse a new date once the ranking, whose ties it can break, or cross-checked points depend on the old one."""
+    arrived = context.cycle.report_arrival_time(data.unit, data.kind, context.version)
+    if arrived is None or local_day(arrived) == context.day:
+        return None
+    rulebook = context.shared_cycle_state.rulebook
+    deadline = report_deadline(context.registry, context.shared_cycle_state, data.kind)
+    changes_points = deadline is not None and any(
+        points_for_delay(line.ladder, deadline.days_late(context.day))
+        != points_for_report_punctuality(context, data.unit, line.ladder)
+        for line in (rulebook.scoring.lines.values() if rulebook else ())
+        if line.ladder is not None and line.ladder.report == data.kind
+    )
+    return check_reports_open(context, data.unit) if changes_points else check_scoring_open(context)
 
 
 def _check_evidence_criterion(context: CycleContext, evidence: Evidence) -> Refused | None:

@@ -297,6 +297,10 @@ def _apply_scoring_event(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PL
         case u.ReportSubmittedV3(unit=unit, kind=kind) if event.correction is None:
             sent = Report(event.effective, cycle.reports.get((unit, kind)))
             return _with_report(cycle, (unit, kind), sent)
+        case u.ReportSubmittedV3(unit=unit, kind=kind) if event.onbehalfof:
+            report = cycle.reports.get((unit, kind))
+            restated = report and Report(event.effective, report.replaced)
+            return replace(cycle, reports={**cycle.reports, (unit, kind): restated})
         case u.ReportWithdrawn(unit=unit, kind=kind):
             report = cycle.reports.get((unit, kind))
             return replace(

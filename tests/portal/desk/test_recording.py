@@ -174,6 +174,49 @@ async def test_one_person_enters_last_year_in_four_confirmations_and_a_unit_disp
     assert "Kết quả đang có kiến nghị" not in await unit.get(f"/nam/{CYCLE}/xep-hang")
 
 
+async def test_each_refusal_on_the_way_to_a_corrected_report_date_links_to_the_next_step(tmp_path):
+    desk = empty_year(tmp_path)
+    clerk, unit = Clerk(desk, AUTHORITY), Clerk(desk, "SLA")
+    source = {"stated": "20/3/2020", "source_reference": PAPER}
+    await clerk.sign(f"{clerk.overview}/giao-uoc", {**source, "title": "co-bo", **every_unit("registered")})  # fmt: skip
+    report = {"stated": "1/11/2020", "units/SLA/evidence": FILE}
+    await clerk.sign(f"{clerk.overview}/bao-cao-nam", report)
+    position = len(desk.door.raw)
+    files = [("tep", (f"{code}.xlsx", workbook(code))) for code in UNITS]
+    await clerk.sign(f"{clerk.overview}/tu-cham", {"stated": "2/11/2020"}, files)
+    closing = {**source, "stated": "10/11/2020", "checker": "LCA", "close": "yes"}
+    await clerk.sign(f"{clerk.overview}/chot-diem", closing | every_unit("checked"))
+    assert "Xem để xác nhận hoặc kiến nghị" in await unit.get("/ban-lam-viec/SLA")
+    await unit.sign(f"/ban-lam-viec/SLA/kien-nghi.{position:08}", {"reason": "Gửi ngày 29/10"})
+    assert "Xem để xác nhận hoặc kiến nghị" not in await unit.get("/ban-lam-viec/SLA")
+
+    async def remedy_of_refusal(path, fields, action):
+        refusal = await clerk.errors(path, fields)
+        remedies = re.search(r'class="button" href="([^"]+)"', refusal)
+        assert remedies, refusal
+        return await clerk.link(remedies[1], action)
+
+    answer, upheld = await clerk.link(clerk.overview, "dispute-answered"), {"outcome": "upheld", "reason": "Đúng như đơn vị nêu"}  # fmt: skip
+    assert "01/11/2020" in await clerk.get(answer)
+    correction = await remedy_of_refusal(answer, upheld, "dinh-chinh")
+    assert 'type="hidden" name="source_file"' not in await clerk.get(correction)
+    fields = {"stated": "29/10/2020", "evidence": FILE, "correction": "Gõ nhầm ngày"}
+    for _ in ("scoring-closed", "cross-check-recorded"):
+        withdrawal = await remedy_of_refusal(correction, fields, "rut-lai")
+        await clerk.sign(withdrawal, {**source, "stated": "10/11/2020", "reason": "Sửa ngày nhận"})
+    await clerk.sign(correction, fields)
+    await clerk.sign(answer, upheld)
+    await clerk.sign(f"{clerk.overview}/chot-diem", closing | every_unit("checked"))
+    late, punctual = (
+        next(row.total for row in ranking.rows if row.unit == "SLA")
+        for ranking in desk.recorded_data(u.RankingConsolidated)
+    )
+    assert (str(late), str(punctual)) == ("95.5", "96.0")
+    board = (await unit.client.get(f"/v1/cycles/{CYCLE}/board")).json()["data"]
+    [row] = [row for row in board["rows"] if row["unit"] == "SLA"]
+    assert {cell["step"]: cell["state"] for cell in row["cells"]}["report"] == "done"
+
+
 async def test_a_recorder_uses_the_units_form_and_corrects_it_until_the_unit_takes_over(tmp_path):
     desk = empty_year(tmp_path)
     authority, chair, unit = (Clerk(desk, code) for code in (AUTHORITY, "LCH", "CBG"))

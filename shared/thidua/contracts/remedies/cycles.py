@@ -140,8 +140,8 @@ REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
             "Corrected while the year is open; withdrawn or submitted again until the unit is cross-checked.",
         ),
         effect=Bilingual(
-            "Bản đính chính giữ ngày nộp ban đầu, nên điểm nộp đúng hạn không đổi.",
-            "A correction keeps the original date, so the points for punctuality do not change.",
+            "Bản đính chính giữ ngày nộp ban đầu. Riêng bên nhập thay sửa được ngày nhận đã ghi, khi chưa chốt chấm điểm.",
+            "A correction keeps the original date. Only a recorder can correct the date that it stated, while scoring is open.",
         ),
     ),
     u.ReportWithdrawn: Remedy(
