@@ -168,7 +168,7 @@ def document_files(
             footer = _build_footer(archive, read.position, sandbox=sandbox)
             document = require_found(build_dossier(read, boxes, cycle, code, footer), code)
         headers = {"content-disposition": f'attachment; filename="{document.name}"'}
-        return Response(document.archive(), media_type="application/zip", headers=headers)
+        return Response(document.to_zip(), media_type="application/zip", headers=headers)
 
     return routes
 

@@ -270,7 +270,7 @@ def test_a_unit_reports_with_two_files_and_scores_itself(
     page.evaluate(on_other_draft, reference)
     page.get_by_role("button", name="Bỏ Nhầm.pdf").click()
     expect(page.locator(".files li.help")).to_contain_text("bản nháp khác còn dùng")
-    assert not desks.said(u.EvidenceDeleted)
+    assert not desks.recorded_data(u.EvidenceDeleted)
     page.evaluate(on_other_draft, "")
     page.locator("#o-evidence").set_input_files(mistake)
     with page.expect_response(lambda r: r.request.method == "DELETE" and r.ok):

@@ -382,7 +382,7 @@ class Repair:
             if isinstance(
                 data, p.PledgeSigned | p.PledgeDeclined | p.PledgeSent | p.PledgeDraftedV2
             ):
-                update["version"] = pledge.version + isinstance(data, p.PledgeDraftedV2)
+                update["version"] = pledge.pledge_version + isinstance(data, p.PledgeDraftedV2)
             if isinstance(data, b.DossierReceived) and not rewind:
                 dossier = self._state("ballots").decisions.dossiers.get(data.unit)
                 if dossier is not None and dossier.sent_on > data.received_on:
