@@ -350,7 +350,7 @@ class Repair:
             closing = (
                 ballot.closes
                 for ballot in self._state("ballots").ballots.values()
-                if ballot.running
+                if ballot.is_in_progress
             )
             self.now = max(self.now, *filter(None, closing), self.now)
         self.log.settle(self.now)
