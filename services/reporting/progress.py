@@ -342,8 +342,12 @@ def _pending_cluster_steps(
     for step in ("pledge-sent", "cluster-report"):
         # A multi-year pledge was already sent to the authority in its first year.
         is_continued = step == "pledge-sent" and "pledge-continued" in records.milestones
-        if step not in records.milestones and not is_continued:
-            schedule = schedules[step]
+        schedule = schedules[step]
+        # Without a deadline, sending the pledge is no longer expected once the year is ranked.
+        is_waived = (
+            step == "pledge-sent" and not schedule.deadline and "ranking" in records.milestones
+        )
+        if step not in records.milestones and not is_continued and not is_waived:
             yield PendingStep(step, schedule.until, [], schedule.is_overdue, schedule.is_due)
 
 

@@ -34,29 +34,35 @@ _ENDED_BY_UNITS: Final = frozenset({"mid-year", "reports"})
 """The stages that also end when no unit has anything outstanding in them."""
 
 
+_State = Literal["done", "skipped", "gap", "now", "ahead"]
+
+
 class Stage(NamedTuple):
-    """A stage of a cycle; ``gap`` marks a past stage that was left incomplete."""
+    """A stage of a cycle; ``gap`` marks a past stage that was left incomplete, and ``skipped`` one that nobody had to do."""
 
     code: str
-    state: Literal["done", "gap", "now", "ahead"]
+    state: _State
 
 
 def cycle_stages(board: Board, milestones: Collection[str], *, closed: bool = False) -> list[Stage]:
     """Return the stages of a cycle in order, given the milestones that it has reached. A closed year has no current stage."""
-    current, complete = 0, []
+    current = 0
+    past: list[_State] = []
     for index, (code, stage) in enumerate(_STAGES.items()):
         cells = [row.cell(step) for row in board.rows for step in stage.steps]
         is_settled = bool(cells) and not any(cell.state in OUTSTANDING for cell in cells)
-        has_ended = any(name in milestones for name in stage.ended_by) or (
-            is_settled and code in _ENDED_BY_UNITS
-        )
+        is_reached = any(name in milestones for name in stage.ended_by)
+        has_ended = is_reached or (is_settled and code in _ENDED_BY_UNITS)
         if has_ended:
             current = index + 1
         elif any(cell.position for cell in cells) or any(n in milestones for n in stage.begun_by):
             current = index
-        complete.append(has_ended and not any(cell.state == "missed" for cell in cells))
+        if not has_ended or any(cell.state == "missed" for cell in cells):
+            past.append("gap")
+        else:
+            past.append("done" if is_reached or any(cell.position for cell in cells) else "skipped")
     return [
-        Stage(code, "done" if complete[index] else "gap")
+        Stage(code, past[index])
         if closed or index < current
         else Stage(code, "now" if index == current else "ahead")
         for index, code in enumerate(_STAGES)

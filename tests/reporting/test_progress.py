@@ -115,3 +115,12 @@ def test_the_stages_show_where_a_year_is_and_what_was_left_out(steps, closed, st
     board = progress("2020-10-01", deadlines=deadlines, steps=done(*steps))
     stages = cycle_stages(board, {"pledge-sent"}, closed=closed)
     assert [stage.state for stage in stages] == states.split()
+
+
+def test_a_step_that_the_year_passed_over_is_neither_done_nor_next():
+    board = progress("2020-12-01", steps=done("report"), milestones={"ranking": RX})
+    assert cycle_stages(board, {"ranking"})[1] == ("mid-year", "skipped")
+    assert pending(board, "pledge-sent") == []
+    deadlines = Deadlines(pledge_sent=by(3, 30))
+    overdue = progress("2020-12-01", deadlines=deadlines, milestones={"ranking": RX})
+    assert pending(overdue, "pledge-sent") == [(True, True)]

@@ -38,6 +38,7 @@ from services.reporting.projections.pledge_queries import find_campaign_launch, 
 from services.reporting.projections.ranking import find_ranking, ranking_versions
 from services.reporting.projections.record_summary import record_summary
 from services.reporting.projections.records import read_paper_records
+from services.reporting.projections.requirements import required_documents
 from services.reporting.projections.rules import awarding_bodies_by_title, find_rulebook
 from services.reporting.projections.score_queries import (
     list_evidence_files,
@@ -324,6 +325,8 @@ def _add_award_pages(routes: APIRouter, render_cycle_page: Show) -> None:
             return {
                 "dossiers": sent,
                 "missing": _missing_documents(read, cycle, sent),
+                "unchecked": required_documents(read, cycle) is None
+                and any(not item.appraised for item in sent),
                 "owing": sorted(proposed - {item.unit for item in sent}),
                 "signatures": read_signature_findings(read, cycle),
             }

@@ -158,7 +158,7 @@ _ROWS: Final[dict[str, dict[str, tuple[str, ...]]]] = {
         "deputy": ("Cụm phó", "Deputy", "Cụm phó"),
     },
     "officer status": {
-        "carried-over": ("được bầu tại hội nghị năm trước", "carried over"),
+        "carried-over": ("do cơ quan chủ trì ghi nhận", "recorded by the authority"),
         "rotation": ("đến lượt luân phiên", "by rotation"),
         "appointment": ("được cơ quan chủ trì giao", "named by the authority"),
         "elected": ("được bầu", "elected"),

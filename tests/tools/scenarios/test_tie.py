@@ -97,7 +97,7 @@ async def test_the_ranking_names_nobody_who_decided_between_equal_units(
     log: list[tuple[int, bytes]], tmp_path: Path
 ) -> None:
     (ranking,) = await shown(log, tmp_path, f"/nam/{CYCLE}/xep-hang")
-    assert "Bằng điểm, đồng hạng: để hội nghị quyết định." in ranking
+    assert "Bằng điểm, đồng hạng: hội nghị sẽ quyết định nếu cần" in ranking
     assert "phân định theo hội nghị" not in ranking
 
 

@@ -83,7 +83,8 @@ def conference_minutes(facts: DocumentData) -> OfficialDocument | None:
         if is_live and conference.closed
         else f"{SHORT_BLANK} giờ {SHORT_BLANK} cùng ngày"
     )
-    subject = f"Hội nghị {facts.cluster_name} năm {facts.year_label}"
+    occasion = "Hội nghị tổng kết" if conference.ranking_approved else "Hội nghị"
+    subject = f"{occasion} {facts.cluster_name} năm {facts.year_label}"
     return facts.assemble_document(
         "Biên bản hội nghị",
         *facts.cluster_document_opening("BB", "BIÊN BẢN", subject, dated=True),
@@ -110,7 +111,7 @@ def conference_minutes(facts: DocumentData) -> OfficialDocument | None:
             Signature(("Chủ trì",)),
             recipients=(f"{facts.authority_name} (để báo cáo)", facts.all_members_phrase),
         ),
-        *_changes_annex(facts),
+        *_changes_annex(facts, entries.start),
     )
 
 
@@ -267,9 +268,14 @@ def _conclusion_blocks(conference: Conference, items: list[_AgendaItem]) -> list
     return blocks
 
 
-def _changes_annex(facts: DocumentData) -> list[Block]:
-    """Return an annex with the year's corrections and the results that they made outdated, apart from the signed text."""
-    changes, formatter = list_corrections(facts.read, facts.cycle), facts.formatter
+def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
+    """
+    Return an annex with the corrections *after* a log position and the results that became outdated.
+
+    Earlier corrections are left out, because the conference worked with the corrected data.
+    """
+    changes = [item for item in list_corrections(facts.read, facts.cycle) if item.position > after]
+    formatter = facts.formatter
     originals = timeline_entries_at_positions(facts.read, [change.original for change in changes])
     rows = tuple(
         (
@@ -281,7 +287,7 @@ def _changes_annex(facts: DocumentData) -> list[Block]:
     )
     columns = (Column("Ngày", 26), Column("Nội dung", 84), Column("Lý do", 50))
     blocks = [
-        *([Table("Các nội dung đã đính chính, rút lại trong năm", columns, rows)] if rows else []),
+        *([Table("Các nội dung đã đính chính, rút lại", columns, rows)] if rows else []),
         *list_with_introduction(
             Paragraph("Kết quả cần xem lại vì căn cứ đã thay đổi:"), _outdated_result_notes(facts)
         ),

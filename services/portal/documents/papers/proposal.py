@@ -19,6 +19,7 @@ from services.portal.documents.blocks import (
 )
 from services.portal.documents.papers.facts import end_with_full_stop, format_date, signature_block
 from services.reporting.projections.awards import read_awards
+from services.reporting.projections.ballot_queries import list_ballots
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.rules import awarding_bodies_by_title
@@ -76,10 +77,14 @@ def _document_data_on_proposal_date(facts: DocumentData) -> DocumentData:
 def _proposal_table(facts: DocumentData, proposed: list[Award]) -> Table:
     ranked = facts.ranking
     ranks = {line.unit: line for line in ranked.rows} if ranked else {}
+    ballots = {ballot.ballot: ballot for ballot in list_ballots(facts.read, facts.cycle)}
     rows = []
     for place, item in enumerate(proposed, 1):
         line = ranks.get(item.unit)
         votes = "–" if item.votes is None else f"{item.votes}"
+        if ballot := ballots.get(item.ballot or ""):
+            votes += f"/{ballot.base or ballot.valid}"
+            votes += f" (vòng {ballot.round})" if ballot.round > 1 else ""
         score = (facts.formatter.points(line.total), f"{line.rank}") if line else ("–", "–")
         rows.append(
             (
