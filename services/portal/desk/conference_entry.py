@@ -79,7 +79,7 @@ class ConferenceRecordForm:
         # The outgoing chair can draft next year's pledge only until its successor is elected.
         self.pledge.plan_draft()
         self.votes.plan_offices()
-        self.pledge.plan_signatures()
+        self.pledge.plan_signatures(self.attendance.absent if self.attendance else ())
         if is_submitted:
             self._record_proceedings()
 

@@ -18,6 +18,8 @@ from thidua.contracts.units import CycleOpened
 from thidua.deciding.offers import Offer
 
 if TYPE_CHECKING:
+    from collections.abc import Collection
+
     from services.portal.desk.entry_form import PaperRecordForm
     from services.portal.desk.forms import Field
 
@@ -30,7 +32,8 @@ class NextYearPledgeForm:
     Next year's pledge, as far as the signer can record it.
 
     It ``is_drafted`` if the log already has its text, or if this year's pledge covers the next. ``signers``
-    lists the members whose signature the signer can still record.
+    lists the members whose signature the signer can still record, and ``absent_signers`` those of the
+    selected ones that did not attend.
     """
 
     def __init__(self, form: PaperRecordForm) -> None:
@@ -48,6 +51,7 @@ class NextYearPledgeForm:
             for unit in pledges.units_yet_to_sign(state, self.cycle, form.plan.at)
             if form.can_act_for(unit, self.cycle)
         )
+        self.absent_signers: list[str] = []
         self.is_available = (self.is_opened or form.is_authority) and (
             bool(self.signers) if self.is_drafted else self.drafting_officer is not None
         )
@@ -106,15 +110,17 @@ class NextYearPledgeForm:
                 "pledge", result.event.parse_data(), self.drafting_officer, cycle=self.cycle
             )
 
-    def plan_signatures(self) -> None:
-        """Plan the signatures. The pledge opens for signing once next year has a chair."""
+    def plan_signatures(self, absent: Collection[str]) -> None:
+        """Plan the signatures of the selected units that are not *absent*. The pledge opens for signing once next year has a chair."""
         form = self._form
         if not (self.is_available and form.is_ticked("pledge")):
             return
         state = form.plan.ledger.folds[pledges.JUDGE.service]
         version = pledges.version_open_for_signing(state, self.cycle)
         waiting = pledges.units_yet_to_sign(state, self.cycle, form.plan.at)
-        units = [unit for unit in self._selected_signers() if unit in waiting]
+        selected = [unit for unit in self._selected_signers() if unit in waiting]
+        self.absent_signers = [unit for unit in selected if unit in absent]
+        units = [unit for unit in selected if unit not in absent]
         if version is None:
             if units and not form.errors:
                 form.add_field_error(

@@ -5,7 +5,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final, NamedTuple, get_args
 
 from services.portal.desk.entry_form import MAX_LINE
+from services.portal.desk.rulebook_summary import describe_threshold
 from thidua.contracts import ballots as b
+from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.text import display_date
 
@@ -92,6 +94,23 @@ class VoteRecordForm:
             if name.startswith(("vote/", "tie/")) and not name.startswith(shown)
             for text in texts
         ]
+
+    @property
+    def titles_without_vote(self) -> list[str]:
+        """The year's titles that the rulebook neither puts to a vote nor leaves to consensus."""
+        ledger = self._form.plan.ledger
+        frame = ledger.shared_cycle_state(self._form.cycle)
+        regulation = regulation_in_force(ledger.registry(frame.authority), frame)
+        covered = {
+            *(question.about for question in self._rulebook_questions()),
+            *self._form.year_end_state.consensus_titles,
+        }
+        titles = regulation.titles if regulation else ()
+        return [title.code for title in titles if title.code not in covered]
+
+    def threshold(self, question: Question) -> str:
+        """Return the rule on the votes that a nominee needs."""
+        return describe_threshold(question, self._form.formatter)
 
     def plan_titles(self) -> None:
         """Plan the votes on titles in the rulebook's order, and then the titles that are agreed without a vote."""
@@ -193,7 +212,12 @@ class VoteRecordForm:
         form, about, vote, rulebook = self._form, item.question.about, item.next_vote, self.rulebook
         if vote is None or rulebook is None:
             return None
-        form.prefill(f"{field}/method", "hands" if about in rulebook.by_hands else "paper")
+        previous = next((ballot for ballot in item.ballots if ballot.name == vote.previous), None)
+        # A further round keeps the secrecy of the round before it.
+        is_open = previous.mode == "roll-call" if previous else True
+        form.prefill(
+            f"{field}/method", "hands" if is_open and about in rulebook.by_hands else "paper"
+        )
         by_hands = form.raw_input(f"{field}/method") == "hands"
         if self.has_new_step and item.for_year is None:
             # The unfinished question may still free units for this title.

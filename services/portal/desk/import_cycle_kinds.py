@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import json
+import re
+from contextlib import suppress
 from decimal import Decimal
 from itertools import count
 from typing import TYPE_CHECKING, Any, Final
@@ -24,6 +26,7 @@ from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.recording import RecordingGranted
 from thidua.deciding.registry import acting_chair, cycle_date_range, regulation_in_force, roles_held
+from thidua.excel.cells import CellFaultError, day_of
 from thidua.excel.wording import comparable
 from thidua.text import display_date
 from thidua.words.codes import Word
@@ -38,6 +41,7 @@ if TYPE_CHECKING:
 
 STEPS: Final = tuple(map(Decimal, ("1", "0.5", "0.25", "0.1", "0.05", "0.01")))
 """The steps of points that are offered. The last one restricts nothing."""
+_CITED_DATE: Final = re.compile(r"\b\d{1,2}/\d{1,2}/\d{4}\b")
 _COMPUTED_SCORING: Final = ("ladder", "bands", "evidence", "target", "exempt")
 """The fields of a criterion that no office table holds, and that an unchanged criterion therefore keeps."""
 
@@ -100,10 +104,13 @@ def _is_officer(context: ImportContext) -> bool:
 
 
 def _date_setting(context: ImportContext, label: Word) -> ImportSetting:
-    """Return the setting for the document's date: today, or the first day of a year that is over."""
+    """Return the setting for the document's date: today, or in a year that is over, the first day on which its basis existed."""
     first, last = cycle_date_range(
         context.registry, context.request.ledger.shared_cycle_state(context.subject)
     )
+    for cited in _CITED_DATE.findall(_regulation_legal_basis(context)):
+        with suppress(CellFaultError):
+            first = max(first, min(day_of(cited), last))
     return ImportSetting(
         "day", label, display_date(first if last < context.today else context.today), "day"
     )
@@ -217,7 +224,22 @@ def _preview_scoring_table(
         ],
         build_events,
         [*_on_behalf_notes(context), other_rules],
+        _explain_separate_parts(reading),
     )
+
+
+def _explain_separate_parts(reading: criteria.ParsedCriteria) -> Word | None:
+    if not reading.separate_parts:
+        return None
+    parts = ", ".join(f"“{name}”" for name in reading.separate_parts)
+    vi = f"Phần {parts} không thành tiêu chí tự chấm và không tính vào tổng điểm ở trên. Các điểm này được ghi riêng cho từng đơn vị ở bước chốt điểm."
+    en = f"{parts} does not become a criterion and is not in the total above. These points are entered for each unit when scoring is closed."
+    if reading.bonus_cap:
+        figures = (reading.total, reading.bonus_cap, reading.total + reading.bonus_cap)
+        addition = "{} + {} = {}".format(*map(format_number, figures))
+        vi += f" Kể cả điểm thưởng, mỗi đơn vị được tối đa {addition} điểm."
+        en += f" With the bonus, a unit can reach {addition.replace(',', '.')} points."
+    return Word(vi, en)
 
 
 def _build_next_rulebook(

@@ -101,6 +101,8 @@ class Preview:
     settings: Sequence[ImportSetting]
     events: Callable[[Mapping[str, Any]], Iterator[ImportedEvent]]
     notes: Sequence[Word] = field(default=())
+    explanation: Word | None = None
+    """Why the figures differ from those that the user sees in the file."""
 
 
 class ImportKind(NamedTuple):

@@ -28,6 +28,7 @@ from services.portal.desk.import_form import (
 )
 from services.portal.desk.import_kinds import AWARDS, CLUSTER_SETTING, UNITS, ImportContext
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
+from services.portal.desk.rulebook_summary import summarise_rulebook
 from services.portal.importing.cells import Problem, format_number
 from services.portal.importing.parsers import read_grids
 from services.portal.importing.tables import missing_columns
@@ -202,6 +203,11 @@ class _ImportPages(DeskPages):
         self, context: ImportContext, plan: BatchPlan, preview: Preview, typed: FormInput
     ) -> Response:
         request, formatter = context.request, context.request.formatter
+        rulebook = (
+            plan.ledger.shared_cycle_state(context.subject).rulebook
+            if self.kind is SCORING
+            else None
+        )
         return render_batch_review(
             self,
             request,
@@ -211,6 +217,9 @@ class _ImportPages(DeskPages):
             typed=typed,
             next_page=self._next_page(context),
             template="import_review.html",
+            rules=summarise_rulebook(rulebook, formatter.for_cycle(context.subject))
+            if rulebook
+            else (),
             preview=preview,
         )
 

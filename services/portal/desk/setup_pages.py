@@ -51,7 +51,7 @@ class _SetupPages(DeskPages):
     """The handlers for one language."""
 
     def show_checklist(self, request: Request, code: str) -> Response:
-        """Render the steps for one cluster and year; by default, the first cluster's latest year."""
+        """Render the steps for one cluster and year; by default, the first cluster's latest year that is set up."""
         with self.read_models.open_snapshot() as read:
             desk, query = self._authority_request_context(code, read), request.query_params
             registry = desk.ledger.registry(code)
@@ -65,7 +65,10 @@ class _SetupPages(DeskPages):
                 if cluster
             ]
             frame = next((frame for frame in frames if str(frame.year) == query.get(YEAR)), None)
-            frame = frame or next((frame for frame in reversed(frames) if frame.opened), None)
+            opened = [frame for frame in reversed(frames) if frame.opened]
+            # A conference opens the next year for its pledge, while the work on its own year goes on.
+            set_up = [frame for frame in opened if regulation_in_force(registry, frame)]
+            frame = frame or next(iter(set_up or opened), None)
             choice = {CLUSTER: cluster, YEAR: frame and frame.year}
             is_recorder = frame is not None and frame.recording.units_granted_to(code)
             steps = (

@@ -61,12 +61,17 @@ _ZERO: Final = Decimal(0)
 
 
 class ParsedCriteria(NamedTuple):
-    """The criteria of a scoring table, their total, and the limit on bonus points if the table has one."""
+    """
+    The criteria of a scoring table, their total, and the limit on bonus points if the table has one.
+
+    ``separate_parts`` names the parts for bonus and penalty points, which are not criteria.
+    """
 
     criteria: tuple[CriterionV3, ...]
     total: Decimal
     bonus_cap: Decimal | None
     problems: list[Problem]
+    separate_parts: tuple[str, ...]
 
 
 @dataclass
@@ -149,6 +154,7 @@ class _CriteriaReader:
         self._source, self._items, self._problems = source, source.items, source.problems
         self._root = source.outline.root
         self._bonus: Decimal | None = None
+        self._separate_parts: list[str] = []
         self._sums: dict[Node, Decimal] = {}
 
     def read(self) -> ParsedCriteria:
@@ -159,7 +165,9 @@ class _CriteriaReader:
         if not criteria and not any(problem.is_error for problem in self._problems):
             message = ("Không thấy tiêu chí nào có điểm.", "No criterion with points was found.")
             self._problems.append(Problem(*message))
-        return ParsedCriteria(criteria, total, self._bonus, self._problems)
+        return ParsedCriteria(
+            criteria, total, self._bonus, self._problems, tuple(self._separate_parts)
+        )
 
     def _remove_bonus_and_penalties(self, parent: Node, depth: int) -> None:
         """Take out the parts for bonus and penalty points, which are awarded separately and not self-scored."""
@@ -171,6 +179,7 @@ class _CriteriaReader:
                     self._remove_bonus_and_penalties(node, depth - 1)
                 continue
             parent.children.remove(node)
+            self._separate_parts.append(item.name)
             if is_bonus:
                 parts = (self._items[child.key].points or _ZERO for child in node.children)
                 self._bonus = item.points or sum(parts, _ZERO) or None

@@ -100,6 +100,17 @@ async def test_the_authority_records_last_years_conference_corrects_it_and_sends
     mistyped = await user.post("ghi-hoi-nghi", {**fields, "day": "21/11/2030"})
     assert 'name="vote/co-bo/1/yes/LSN" value="5"' in mistyped
 
+    unseen = {name: text for name, text in fields.items() if not name.startswith("vote/co-bo/1")}
+    secret = await user.post("ghi-hoi-nghi", {**unseen, "vote/co-bo/0/method": "paper"})
+    assert re.search(r'co-bo/1/method"\s+value="(\w+)"[^>]*checked', secret)[1] == "paper"
+    only_pledge = {name: text for name, text in fields.items() if not name.startswith("vote/")}
+    without = {**only_pledge, **votes("chair", {"LSN": "6"}), "attendance/CBG": "absent"}
+    review = html.unescape(await user.post("ghi-hoi-nghi", without))
+    signers = re.findall(r'pledge-signed[^{]*"data":{"unit":"(\w+)"', review)
+    assert set(signers) == set(MEMBERS) - {"CBG"}
+    for text in ("Vắng mặt nên không ghi là đã ký", "Biểu quyết giơ tay.", "có biên bản để in"):
+        assert text in review
+
     await user.sign("ghi-hoi-nghi", fields)
     assert [item.unit for item in desk.recorded_data(b.ProposalRecorded)] == ["LCA", "LCH", "LSN"]
     assert [(item.unit, item.for_year) for item in desk.recorded_data(b.ChairElected)] == [
@@ -133,6 +144,8 @@ async def test_the_authority_records_last_years_conference_corrects_it_and_sends
         == len(desk.recorded_data(b.MinutesIssued))
         == 1
     )
+    assert "5/7 (vòng 2)" in await user.get(f"/nam/{CYCLE}/van-ban/to-trinh/ca-nam")
+    assert "Chưa biết hồ sơ đã đủ tài liệu" in await user.get(f"/nam/{CYCLE}/ho-so")
     assert 'id="form"' not in await user.get(f"/en{user.home}/nop-ho-so/{CYCLE}")
     assert 'id="form"' not in await user.get(f"/ban-lam-viec/CBG/ghi-hoi-nghi/{CYCLE}")
     assert "Bỏ phiếu" in await user.get(f"/nam/{CYCLE}/bo-phieu/phieu-2")

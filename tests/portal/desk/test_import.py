@@ -159,7 +159,11 @@ def test_a_file_without_a_table_is_explained(clerk, content):
 def test_the_authority_imports_last_years_table_and_targets_for_the_chair(clerk):
     cycle = f"{AUTHORITY}/CUM-1/{YEAR}"
     assert "chưa mở" in clerk.client.get(f"{DESK}/nhap/bang-diem/{cycle}").text
-    regulation = default_regulation("cum-so") | {"year": YEAR, "basis": "QĐ 2", "deadlines": {}}
+    regulation = default_regulation("cum-so") | {
+        "year": YEAR,
+        "basis": f"QĐ 2 ngày 15/1/{YEAR}",
+        "deadlines": {},
+    }
     regulation["titles"] = [{**title, "multiple": "1"} for title in regulation["titles"]]
     chair = {"office": "chair", "unit": "XA-A", "elected_on": f"{YEAR}-01-01", "basis": "QĐ 2"}
     clerk.sign(
@@ -176,7 +180,7 @@ def test_the_authority_imports_last_years_table_and_targets_for_the_chair(clerk)
     )
 
     grant, rulebook = clerk.prepare(f"bang-diem/{cycle}", docx(rows_of(TABLE)))
-    assert (rulebook["onbehalfof"], rulebook["stated"]) == ("XA-A", f"{YEAR}-01-01")
+    assert (rulebook["onbehalfof"], rulebook["stated"]) == ("XA-A", f"{YEAR}-01-15")
     first = rulebook["data"]["scoring"]["criteria"][0]
     assert (first["code"], first["section"], first["guidance"]) == (
         "I.1",
@@ -200,8 +204,12 @@ async def test_the_chair_signs_a_new_table_itself_and_the_other_rules_stay(tmp_p
     stopped, cycle = stopped_before(tmp_path, before_scores), f"{AUTHORITY}/BGPB/2020"
     path = f"/en/ban-lam-viec/LCH/nhap/bang-diem/{cycle}"
     async with stopped.visitor() as client:
-        preview = await client.post(path, files={"tep": ("t.docx", docx(rows_of(TABLE)))})
-        [event] = events_of((await client.post(path, data=Form(preview.text).values)).text)
+        table = [*rows_of(TABLE), ["IX", "Điểm thưởng", "5"]]
+        preview = await client.post(path, files={"tep": ("t.docx", docx(table))})
+        review = await client.post(path, data=Form(preview.text).values)
+        [event] = events_of(review.text)
+    assert " + 5 = " in preview.text
+    assert all(text in review.text for text in ("A nominee needs", "In a tie, in this order</dt>"))
     before = stopped.ledger.shared_cycle_state(cycle).rulebook
     assert "onbehalfof" not in event
     assert event["data"]["version"] == before.version + 1

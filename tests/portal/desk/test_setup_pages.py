@@ -48,6 +48,7 @@ def test_one_confirmation_opens_last_year_and_later_years_and_clusters_reuse_its
     desk.sit_down(page)
     page.goto(desk.url(f"/ban-lam-viec/{AUTHORITY}/thiet-lap"))
     page.get_by_role("link", name="Tiếp theo: Mở năm thi đua").click()
+    expect(page.locator("[name=nam]:checked")).to_have_count(0)
     page.get_by_label("năm trước, nhập").check()
     page.get_by_role("button", name="Tiếp tục").click()
     page.locator("#chair").select_option("LCA")
@@ -56,6 +57,7 @@ def test_one_confirmation_opens_last_year_and_later_years_and_clusters_reuse_its
     page.locator("#yearly_report").fill("15/11")
     page.locator("[name='quota/co-bo']").fill("1")
     sign(page)
+    expect(page.locator("main")).to_contain_text("Số lượng mỗi cụm: 1")
     page.get_by_role("link", name="Tiếp tục thiết lập").click()
     expect(page.locator(".tasks li", has_text="Mở năm thi đua")).to_contain_text("Đã xong")
 
