@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from decimal import Decimal
+from typing import TYPE_CHECKING, NamedTuple
 
 from services.units.domain import JUDGE
 from services.units.domain.event_context import CycleContext, cycle_context
@@ -13,21 +14,51 @@ from thidua.deciding.offers import NOTHING, said
 
 if TYPE_CHECKING:
     from datetime import datetime
-    from decimal import Decimal
 
     from services.units.domain import Cycle
+    from services.units.domain.state import Adjustment
     from thidua.contracts.units import CrossCheckPlanned
     from thidua.deciding.state import Folded
 
 __all__ = [
     "JUDGE",
+    "UnitPoints",
     "available_actions_in_scope",
     "cross_check_plan",
     "cross_check_teams_by_unit",
+    "is_scoring_closed",
     "needs_confirmation",
     "punctuality_point_changes",
     "scored_members",
+    "unit_points",
 ]
+
+
+class UnitPoints(NamedTuple):
+    """A unit's points so far; ``verified`` is ``None`` before its cross-check, and ``adjustments`` are keyed by name."""
+
+    self_score: Decimal
+    verified: Decimal | None
+    bonus: Decimal
+    minus: Decimal
+    adjustments: dict[str, Adjustment]
+
+
+def unit_points(state: Folded[Cycle], subject: str, unit: str) -> UnitPoints:
+    """Return the points that are recorded for a unit."""
+    cycle = state.cycle(subject)
+    return UnitPoints(
+        sum((mark.points for mark in cycle.sheets.get(unit, {}).values()), Decimal(0)),
+        sum(cycle.verified_points(unit).values(), Decimal(0)) if unit in cycle.checks else None,
+        cycle.adjusted_points(unit, "bonus"),
+        cycle.adjusted_points(unit, "minus"),
+        {name: item for (owner, name), item in cycle.adjustments.items() if owner == unit},
+    )
+
+
+def is_scoring_closed(state: Folded[Cycle], subject: str) -> bool:
+    """Return whether the cycle's scoring is closed."""
+    return state.cycle(subject).scoring_closed
 
 
 def cross_check_plan(state: Folded[Cycle], subject: str) -> CrossCheckPlanned | None:

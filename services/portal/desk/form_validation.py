@@ -141,19 +141,12 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
         else:
             event = event._replace(**attributes)
     for fault in form_faults(event.envelope()):
-        field_error = _to_field_error(fault, read, input_field_specs(task))
+        field_error = schema_field_error(fault, read, input_field_specs(task))
         if field_error.field not in invalid_fields:
             faults.append(field_error)
             invalid_fields.add(field_error.field)
     if faults:
-        # Invalid rows also invalidate their table; report only the more specific row errors.
-        error_fields = tuple(fault.field for fault in faults)
-        specific = (
-            error
-            for error in faults
-            if not any(path.startswith(f"{error.field}/") for path in error_fields)
-        )
-        return FormResult(faults=tuple(specific))
+        return FormResult(faults=most_specific_errors(faults))
     payload = json.dumps(event.envelope(), ensure_ascii=False).encode()
     if len(payload) > _MAX_PAYLOAD_BYTES:
         longest = max(typed, key=lambda name: sum(map(len, typed[name])))
@@ -161,6 +154,15 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
     # Serialise through the contract, which writes numbers in the log's canonical format.
     return FormResult(
         event._replace(data=event.parse_data().model_dump(mode="json", exclude_unset=True))
+    )
+
+
+def most_specific_errors(errors: Sequence[FieldError]) -> tuple[FieldError, ...]:
+    """Return *errors* without those of a table that is invalid only because of its rows."""
+    return tuple(
+        error
+        for error in errors
+        if not any(other.field.startswith(f"{error.field}/") for other in errors)
     )
 
 
@@ -227,7 +229,9 @@ def _blank_row_errors(task: Task, read: ParsedForm) -> Iterator[FieldError]:
                 yield FieldError(f"{shape.name}/{key}/{shape.item.parts[0].name}", *_MISSING)
 
 
-def _to_field_error(fault: FormFault, read: ParsedForm, shapes: Sequence[FieldSpec]) -> FieldError:
+def schema_field_error(
+    fault: FormFault, read: ParsedForm, shapes: Sequence[FieldSpec]
+) -> FieldError:
     """Convert a schema validation error to a readable error on a form field."""
     name = read.field_for_json_path(fault.path.removeprefix("/data"))
     if fault.given == "-":

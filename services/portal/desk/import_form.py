@@ -17,7 +17,7 @@ from pydantic import TypeAdapter
 from services.portal.importing.cells import Grid
 from services.portal.importing.tables import default_table_indexes, find_tables
 from thidua.excel.faults import SheetCode, WorkbookError
-from thidua.excel.scanning import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Area, Bounds, column_letters
+from thidua.excel.scanning import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Area, Bounds
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -32,7 +32,6 @@ SEEN_FIELD: Final = "da-xem"
 _MAX_PACKED: Final = 350_000
 _MAX_UNPACKED: Final = 3_000_000
 _MAX_GRIDS: Final = 300
-_SAMPLE_LENGTH: Final = 40
 _GRIDS: Final = TypeAdapter(tuple[Grid, ...])
 
 
@@ -76,20 +75,6 @@ class ColumnLayout(NamedTuple):
 
     number: int
     table: Table
-
-    @property
-    def column_labels(self) -> list[str]:
-        """The label of each column: its letter, and its heading or else its first value."""
-        table = self.table
-        body = range(table.first_row, len(table.grid.rows))
-        samples = (
-            heading or next(filter(None, (table.grid.cell_text(row, column) for row in body)), "")
-            for column, heading in enumerate(table.headings)
-        )
-        return [
-            f"{column_letters(column)}: {text[:_SAMPLE_LENGTH]}"
-            for column, text in enumerate(samples, 1)
-        ]
 
 
 @dataclass(frozen=True)

@@ -31,23 +31,26 @@ SOURCE_REFERENCE: Final = FieldSpec(
     FieldWords(
         "Số và ngày của văn bản gốc",
         "Number and date of the source document",
-        "Ví dụ 12/BC-SVHTTDL ngày 18/3/2025. Phải ghi nếu không có tệp.",
-        "Such as 12/BC-SVHTTDL of 18/3/2025. Required unless there is a file.",
+        "Ví dụ 12/BC-SVHTTDL ngày 18/3/2025. Cần một trong hai: ghi ô này, hoặc đính kèm tệp.",
+        "Such as 12/BC-SVHTTDL of 18/3/2025. One of the two is needed: this, or an attached file.",
     ),
-    required=False,
 )
 SOURCE_FILE: Final = FieldSpec(
     "source_file",
     "file",
-    FieldWords("Tệp văn bản gốc", "File of the source document"),
-    required=False,
+    FieldWords(
+        "Tệp văn bản gốc",
+        "File of the source document",
+        "Dùng thay cho số và ngày ở trên.",
+        "An alternative to the number and date above.",
+    ),
 )
 SOURCE_FIELDS: Final = (STATED, SOURCE_REFERENCE, SOURCE_FILE)
 REPRESENTED: Final = FieldSpec(
     "onbehalfof", "choice", FieldWords("Nhập thay cho", "On behalf of", known="unit")
 )
 _REFERENCE_LENGTH: Final = range(3, 301)
-_NO_DATE: Final = FieldError(STATED.name, "Cần ghi ngày nhận.", "Give the date received.")
+_NO_DATE: Final = FieldError(STATED.name, "Cần ghi ngày.", "Give the date.")
 _NO_SOURCE: Final = FieldError(
     SOURCE_REFERENCE.name,
     "Cần ghi số và ngày của văn bản gốc (từ 3 đến 300 ký tự), hoặc chọn tệp.",

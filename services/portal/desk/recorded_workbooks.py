@@ -2,52 +2,62 @@
 
 from __future__ import annotations
 
-import re
+from dataclasses import dataclass, field
 from functools import partial
 from hashlib import sha256
-from itertools import takewhile
-from operator import eq
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.parser_runner import PARSERS
 from services.portal.importing.grids import parse_grids
 from services.portal.importing.parsers import limits_as_workbook_errors
-from services.portal.importing.scores import read_scores
+from services.portal.importing.scores import SCORE, read_scores
+from services.portal.importing.unit_names import match_unit
 from thidua.contracts.base import format_points
-from thidua.excel._layout import normalise_words
 from thidua.excel.checking import check
 from thidua.excel.evidence import FoundFile
 from thidua.excel.faults import SheetCode, WorkbookError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Mapping, Sequence
+    from decimal import Decimal
 
     from thidua.contracts.units import RulebookAdoptedV3
     from thidua.excel.faults import Fault
-    from thidua.excel.rules import Named, Rules
+    from thidua.excel.rules import Rules
 
 _NOT_THE_TEMPLATE: Final = frozenset(
     {SheetCode.HEADING_MISSING, SheetCode.HEADING_UNKNOWN, SheetCode.FILE_NOT_XLSX}
 )
 _UNKNOWN_UNIT: Final = (
-    "Không biết tệp này của đơn vị nào. Hãy chọn tệp ở dòng của đơn vị đó.",
-    "The file does not name one unit. Choose it in the row of its unit.",
+    "Không biết tệp này của đơn vị nào. Hãy chọn đơn vị.",
+    "The file does not name one unit. Choose the unit.",
 )
 
 
 class Workbook(NamedTuple):
-    """An uploaded file; ``unit`` is set if the user chose it in a unit's row."""
+    """An uploaded file, with its unit and its column of points if the user chose them."""
 
     name: str
     content: bytes
     unit: str | None = None
+    column: int | None = None
 
 
-class ParsedWorkbook(NamedTuple):
-    """The score sheets in a workbook, as JSON values, or its errors in the page's language."""
+@dataclass(frozen=True)
+class ParsedWorkbook:
+    """
+    The score sheets in a workbook, as JSON values, or its errors in the page's language.
+
+    The other fields are set for an office's own layout: the ``unit`` that the file names, the labels of its
+    ``columns``, the label of the ``score_column``, and the bonus and minus points that it claims.
+    """
 
     sheets: list[dict[str, Any]]
     errors: list[str]
+    unit: str | None = None
+    columns: Sequence[str] = ()
+    score_column: str = ""
+    adjustments: Mapping[str, Decimal] = field(default_factory=dict)
 
 
 def read_workbook(
@@ -91,61 +101,32 @@ def _read_own_layout(
     workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
 ) -> ParsedWorkbook:
     try:
-        reading = read_scores(parse_grids(workbook.content), rulebook.scoring)
+        reading = read_scores(parse_grids(workbook.content), rulebook.scoring, workbook.column)
     except WorkbookError as error:
         return ParsedWorkbook([], [_describe_error(error.fault, english=english)])
-    if errors := [
-        problem.describe(english=english) for problem in reading.problems if problem.is_error
-    ]:
-        return ParsedWorkbook([], errors)
-    unit = (
-        workbook.unit
-        or match_unit(rules.units, [workbook.name])
-        or match_unit(rules.units, reading.titles)
-    )
+    errors = [problem.describe(english=english) for problem in reading.problems if problem.is_error]
+    # If the file's name and its title disagree, only the user knows which is right.
+    named = {match_unit(rules.units, lines) for lines in ([workbook.name], reading.titles)} - {None}
+    recognised = named.pop() if len(named) == 1 else None
+    unit = workbook.unit or recognised
     if unit is None:
-        return ParsedWorkbook([], [_UNKNOWN_UNIT[english]])
+        errors.append(_UNKNOWN_UNIT[english])
+    columns = reading.table.column_labels if reading.table else []
+    index = reading.table.columns.get(SCORE.key) if reading.table else None
     marks = [
         {"criterion": code, "points": format_points(points)}
         | ({"note": reading.notes[code]} if code in reading.notes else {})
         for code, points in reading.points.items()
     ]
     sheet = {"unit": unit, "rulebook": rulebook.version, "marks": marks}
-    return ParsedWorkbook([_cite_workbook_as_evidence(sheet, workbook, rulebook)], [])
-
-
-def match_unit(units: Sequence[Named], texts: Iterable[str]) -> str | None:
-    """Return the only unit that the texts name, in full, in short or by code; a name inside a longer match is ignored."""
-    text = " | ".join(normalise_words(item) for item in texts)
-    spans = [
-        (unit.code, match.span())
-        for unit in units
-        for name in _unit_name_variants(unit, units)
-        for match in re.finditer(rf"(?<!\w){' ?'.join(map(re.escape, name.split()))}(?!\w)", text)
-    ]
-    named = {
-        code
-        for code, (start, end) in spans
-        if not any(
-            span != (start, end) and span[0] <= start and end <= span[1] for _, span in spans
-        )
-    }
-    return named.pop() if len(named) == 1 else None
-
-
-def _unit_name_variants(unit: Named, units: Sequence[Named]) -> set[str]:
-    """Return a unit's names and code, and each name without the first words that it shares with another unit's."""
-    spellings = {normalise_words(text) for text in (unit.full, unit.name, unit.code)}
-    for field in ("name", "full"):
-        words = normalise_words(getattr(unit, field)).split()
-        others = (
-            normalise_words(getattr(other, field)).split() for other in units if other is not unit
-        )
-        shared = (sum(takewhile(bool, map(eq, words, other))) for other in others)
-        # Two words are kept, because one syllable or a number occurs in too many texts.
-        start = min(max(shared, default=0), max(len(words) - 2, 0))
-        spellings.add(" ".join(words[start:]))
-    return spellings - {""}
+    return ParsedWorkbook(
+        [] if errors else [_cite_workbook_as_evidence(sheet, workbook, rulebook)],
+        errors,
+        recognised,
+        columns,
+        dict(enumerate(columns)).get(-1 if index is None else index, ""),
+        reading.adjustments,
+    )
 
 
 def _cite_workbook_as_evidence(

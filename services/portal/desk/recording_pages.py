@@ -3,18 +3,22 @@
 from __future__ import annotations
 
 import asyncio
+from dataclasses import replace
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Query, Request, Response
 
 from services.portal.desk.batch_plan import BatchPlan
 from services.portal.desk.batch_review import render_batch_review
+from services.portal.desk.claimed_points import CLAIMS, ClaimsParameter, format_claims, parse_claims
 from services.portal.desk.closing_preview import last_ranking
 from services.portal.desk.display_names import DisplayNames, task_title
-from services.portal.desk.form_parsing import FieldError, format_input, parse_form
-from services.portal.desk.forms import FormBuilder, iter_field_labels
+from services.portal.desk.form_parsing import FieldError, format_input, parse_form, row_keys
+from services.portal.desk.form_validation import most_specific_errors, schema_field_error
+from services.portal.desk.forms import FormBuilder, RowNote, iter_field_labels
 from services.portal.desk.record_responses import response_tasks
-from services.portal.desk.recording_steps import STEPS, CloseScoringStep, OnBehalfRecorder
+from services.portal.desk.recording_review import papers_by_unit, units_still_missing
+from services.portal.desk.recording_steps import STEPS, UNITS, CloseScoringStep, OnBehalfRecorder
 from services.portal.desk.represented_tasks import can_record_on_behalf, tasks_on_behalf_of_unit
 from services.portal.desk.request_context import (
     EDIT_FIELD,
@@ -28,6 +32,7 @@ from services.portal.desk.tasks import Task
 from services.portal.desk.year_checklist import next_item, year_checklist
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
+from services.reporting.projections.board import milestone_position
 from services.reporting.projections.records import read_paper_records
 from services.reporting.projections.timeline import timeline_entries_at_positions
 from thidua.clock import format_instant
@@ -35,8 +40,9 @@ from thidua.contracts.recording import RecordConfirmed
 from thidua.deciding.offers import NOTHING, Offer
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Sequence
 
+    from services.portal.desk.claimed_points import Claims
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import LiveLedger
     from services.portal.desk.recording_steps import RecordingStep
@@ -101,9 +107,16 @@ class RecordingPages(DeskPages):
         title: str,
         suffix: str,
         typed: FormInput,
+        *,
+        board_steps: Sequence[str] = (),
+        claims: Claims | None = None,
         **context: Any,
     ) -> Response:
-        """Render the review of a batch, which leads on to the next step or back to the overview."""
+        """
+        Render the review of a batch, which leads on to the next step or back to the overview.
+
+        It names the units that will still lack one of the *board_steps*, and passes *claims* on to the next step.
+        """
         request, cycle, formatter = recorder.request, recorder.cycle, recorder.request.formatter
         ranking = last_ranking(tuple(plan.derived))
         # The conference needs a ranking, so cross-checks alone lead back to the overview.
@@ -124,7 +137,9 @@ class RecordingPages(DeskPages):
             cycle=cycle,
             ranking=ranking,
             upcoming=next_item(year_checklist(recorder), suffix) if moves_on else None,
-            **{"sheets": (), **context},
+            missing=units_still_missing(recorder, plan, board_steps),
+            query=f"?{CLAIMS}={format_claims(claims)}" if claims else "",
+            **{"files": (), "papers": (), **context},
         )
 
 
@@ -192,11 +207,20 @@ class _RecordingHandlers(RecordingPages):
             )
             return self.render_review(recorder, plan, title, "", {}, confirmed=entries)
 
-    def show_step_form(self, code: given.Code, cycle: given.Cycle, step: StepName) -> Response:
+    def show_step_form(
+        self, code: given.Code, cycle: given.Cycle, step: StepName, claims: ClaimsParameter = ""
+    ) -> Response:
         """Render the form that records one step for many units."""
         with self.read_models.open_snapshot() as read:
             form = self._load_step(code, cycle, step, read)
-            return self._render_step(form, step, form.initial_input())
+            claimed = (
+                form.claimed_input(parse_claims(claims))
+                if isinstance(form, CloseScoringStep)
+                else {}
+            )
+            return self._render_step(
+                form, step, {**form.initial_input(), **claimed}, has_claims=bool(claimed)
+            )
 
     async def submit_step(
         self, request: Request, code: given.Code, cycle: given.Cycle, step: StepName
@@ -216,24 +240,46 @@ class _RecordingHandlers(RecordingPages):
             recorder = step.recorder
             if EDIT_FIELD in typed:
                 return self._render_step(step, name, typed)
-            parsed, at = parse_form(step.fields(), typed), submission_time(recorder.request, typed)
+            specs = step.fields()
+            parsed, at = parse_form(specs, typed), submission_time(recorder.request, typed)
             if isinstance(at, FieldError):
                 return self._render_step(step, name, typed, [at])
-            if parsed.faults:
-                return self._render_step(step, name, typed, parsed.faults)
             plan = BatchPlan(recorder.request, at)
             step.add_events(plan, parsed.data)
-            if recorder.errors or not (plan.events or plan.unchanged):
-                return self._render_step(step, name, typed, recorder.errors or [_NOTHING_CHOSEN])
-            title = recorder.request.formatter.t(step.title.vi, step.title.en)
-            return self.render_review(recorder, plan, title, f"/{name}", typed)
+            invalid = [
+                schema_field_error(fault, parsed, specs) for fault in recorder.invalid_values
+            ]
+            errors = [*parsed.faults, *recorder.errors, *most_specific_errors(invalid)]
+            if errors or not (plan.events or plan.unchanged):
+                return self._render_step(step, name, typed, errors or [_NOTHING_CHOSEN])
+            is_closing = isinstance(step, CloseScoringStep)
+            return self.render_review(
+                recorder,
+                plan,
+                recorder.request.formatter.t(step.title.vi, step.title.en),
+                f"/{name}",
+                typed,
+                board_steps=() if is_closing else step.board_steps,
+                papers=()
+                if is_closing
+                else papers_by_unit(recorder, plan, step.board_steps, typed),
+            )
 
     def _render_step(
-        self, step: RecordingStep, name: str, typed: FormInput, errors: Iterable[FieldError] = ()
+        self,
+        step: RecordingStep,
+        name: str,
+        typed: FormInput,
+        errors: Iterable[FieldError] = (),
+        *,
+        has_claims: bool = False,
     ) -> Response:
         request, cycle = step.recorder.request, step.recorder.cycle
         formatter = request.formatter.for_cycle(cycle)
-        messages = {error.field: error.en if formatter.english else error.vi for error in errors}
+        messages: dict[str, str] = {}
+        for error in errors:
+            # A value that cannot be parsed is also missing; the first message is the useful one.
+            messages.setdefault(error.field, formatter.t(error.vi, error.en))
         names = DisplayNames(request.ledger, request.read, formatter, cycle, request.now)
         units = {unit: formatter.name(unit) for unit in (*step.recorder.units, *names.units)}
         more = typed.get(EDIT_FIELD, ("",))[0]
@@ -247,7 +293,14 @@ class _RecordingHandlers(RecordingPages):
             more=more,
             own=names.use_cluster_terms,
         )
-        fields = builder.build_fields(step.fields())
+        notes = {
+            index: RowNote(guidance=step.row_note(unit))
+            for index, unit in enumerate(row_keys(UNITS, typed))
+        }
+        fields = [
+            replace(field, row_notes=notes) if field.name == UNITS else field
+            for field in builder.build_fields(step.fields())
+        ]
         field_labels = dict(iter_field_labels(fields))
         response = self.render(
             "recording_step.html",
@@ -258,7 +311,13 @@ class _RecordingHandlers(RecordingPages):
             # The form's script needs a signer and a subject for its uploads.
             task=Task(name, request.source, Offer(NOTHING, cycle), None),
             fields=fields,
-            has_units=bool(step.remaining_units),
+            has_units=bool(step.remaining_units) and not step.is_closed,
+            is_closed=step.is_closed,
+            closed_at=milestone_position(request.read, cycle, "scoring-closed")
+            if step.is_closed
+            else None,
+            has_claims=has_claims,
+            recorded=step.recorder.recorded_steps(step.board_steps),
             more=more,
             is_again=EDIT_FIELD in typed,
             faults=messages,

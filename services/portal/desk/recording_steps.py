@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, ClassVar, Final
 from pydantic import ValidationError
 
 from services.portal.desk.field_specs import FieldSpec, field_specs
-from services.portal.desk.form_parsing import FieldError
+from services.portal.desk.form_parsing import FieldError, format_input
 from services.portal.desk.record_source import (
     SOURCE_FIELDS,
     SOURCE_FILE,
@@ -23,13 +23,19 @@ from services.portal.desk.record_source import (
 )
 from services.reporting.projections.board import read_progress_board
 from services.reporting.projections.pledge_queries import find_pledge
-from services.units.queries import punctuality_point_changes, scored_members
+from services.units.queries import (
+    is_scoring_closed,
+    punctuality_point_changes,
+    scored_members,
+    unit_points,
+)
 from thidua.client.validation import faults_in
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.scoring import BonusApproved
 from thidua.deciding.registry import acting_chair, acting_deputy, regulation_in_force
+from thidua.excel.rules import Named
 from thidua.words.codes import Word
 from thidua.words.fields import FieldWords, field_words
 
@@ -37,14 +43,19 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
     from services.portal.desk.batch_plan import BatchFile, BatchPlan
+    from services.portal.desk.claimed_points import Claims
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.request_context import DeskRequest
+    from services.reporting.progress import Cell
+    from services.units.queries import UnitPoints
+    from thidua.client.validation import FormFault
     from thidua.contracts import EventData
 
     Values = Mapping[str, Any]
 
 UNITS: Final = "units"
-_BONUS: Final = "thuong-nhap-thay"
+_ADJUSTMENTS: Final = {"bonus": "thuong-nhap-thay", "minus": "tru-nhap-thay"}
+"""The name under which the closing step records each kind of points."""
 
 
 def _build_column_spec(
@@ -53,17 +64,31 @@ def _build_column_spec(
     return FieldSpec(name, kind, FieldWords(vi, en), required=False, ticked=ticked)
 
 
-_OWN_DATE: Final = _build_column_spec(
-    STATED.name, "day", "Ngày nhận, nếu khác", "Date received, if different"
-)
+_OWN_DATE: Final = _build_column_spec(STATED.name, "day", "Ngày, nếu khác", "Date, if different")
 _NO_OFFICER: Final = (
     "Việc này do Cụm trưởng làm, mà Cụm chưa có Cụm trưởng.",
     "The chair does this, and the cluster has no chair.",
 )
 
 
+_PLEDGE_INPUTS: Final = {name: f"pledge/{name}" for name in ("theme", "text", "targets")}
+
+
+def _with_target_hints(targets: FieldSpec) -> FieldSpec:
+    """Return the pledge's table of targets, with help on what may be left out."""
+    words = targets.words._replace(
+        help_vi="Cần ít nhất một chỉ tiêu có số liệu. Để trống ô “Mức” là “ít nhất”. Cam kết không có số liệu thì ghi vào nội dung giao ước ở trên.",
+        help_en="At least one target with a figure is needed. It is a minimum unless you choose otherwise. Write commitments without a figure in the pledge's text above.",
+    )
+    return replace(targets, words=words)
+
+
 class OnBehalfRecorder:
-    """A recorder's grant in one cycle, with the means to add records to a batch. ``errors`` collects what failed."""
+    """
+    A recorder's grant in one cycle, with the means to add records to a batch.
+
+    ``errors`` collects what failed, apart from the ``invalid_values``, whose paths are those of the parsed form.
+    """
 
     def __init__(self, request: DeskRequest, cycle: str) -> None:
         self.request, self.cycle = request, cycle
@@ -72,11 +97,36 @@ class OnBehalfRecorder:
             self.frame.recording.units_granted_to(request.code)
         )
         self.errors: list[FieldError] = []
+        self.invalid_values: list[FormFault] = []
+
+    @property
+    def has_errors(self) -> bool:
+        """Whether an event could not be added."""
+        return bool(self.errors or self.invalid_values)
 
     @cached_property
-    def _completed_steps(self) -> set[tuple[str, str]]:
+    def named_units(self) -> tuple[Named, ...]:
+        """The granted units with their current names."""
+        registry = self.request.ledger.registry(self.frame.authority)
+        names = {code: registry.units[code].names[-1] for code in self.units}
+        return tuple(
+            Named(code=code, name=name.short_vi, full=name.name_vi) for code, name in names.items()
+        )
+
+    @cached_property
+    def _completed_steps(self) -> dict[tuple[str, str], Cell]:
         rows = read_progress_board(self.request.read, self.cycle).rows
-        return {(row.unit, cell.step) for row in rows for cell in row.cells if cell.position}
+        return {(row.unit, cell.step): cell for row in rows for cell in row.cells if cell.position}
+
+    def recorded_steps(self, steps: Sequence[str]) -> list[tuple[str, Cell]]:
+        """Return the granted units that have done one of the progress board's *steps*, each with its cell."""
+        done = self._completed_steps
+        return [
+            (unit, done[unit, step])
+            for unit in self.units
+            for step in steps
+            if (unit, step) in done
+        ]
 
     def pending_units(self, step: str) -> list[str]:
         """Return the granted units that have not done a step of the progress board."""
@@ -108,41 +158,66 @@ class OnBehalfRecorder:
         source: Values,
         *,
         field: str,
+        inputs: Mapping[str, str] | None = None,
         files: Sequence[BatchFile] = (),
     ) -> bool:
         """
         Add an event with the JSON values *data* to *plan* on behalf of *unit*, and return whether it was accepted.
 
-        *source* holds the values of the source fields. An error is reported on *field*.
+        *source* holds the values of the source fields. *inputs* maps a path in *data* to the value of the form that
+        it comes from, where its errors are reported. Any other error is reported on *field*.
         """
         formatter = self.request.formatter
         attributes = paper_record_attributes(unit, source)
+        # A cluster's act concerns no unit, and a unit's row already names it.
+        is_named = "unit" in data and not field.startswith(f"{UNITS}/")
+        prefix = f"{formatter.name(data['unit'])}: " if is_named else ""
+        event, faults = self._parse_event(kind, data, inputs or {})
         if unit is None or isinstance(attributes, list):
             self.errors += (
                 attributes if isinstance(attributes, list) else [FieldError(field, *_NO_OFFICER)]
             )
             return False
-        name = formatter.name(data.get("unit", unit))
-        try:
-            given = {key: value for key, value in data.items() if value is not None}
-            event = kind.model_validate_json(json.dumps(given))
-        except ValidationError as error:
-            [fault, *_] = faults_in(error)
+        for fault in faults[:1]:
             names = tuple(part for part in fault.path.split("/") if part and not part.isdigit())
             words = field_words(kind.word(), names or ("",))
-            vi, en = f"{words.vi}: {fault.vi}", f"{words.en}: {fault.en}"
-            self.errors.append(FieldError(field, f"{name}. {vi}.", f"{name}. {en}."))
+            vi, en = f"{prefix}{words.vi}: {fault.vi}.", f"{prefix}{words.en}: {fault.en}."
+            self.errors.append(FieldError(field, vi, en))
+        if event is None:
             return False
         refused = plan.add(self.cycle, event, attributes=attributes, files=files)
         if refused is not None:
             reason = formatter.explain_refusal(
                 {"code": refused.code, "facts": refused.facts}, self.cycle
             )
-            text = f"{name}: {reason['detail']}"
+            text = f"{prefix}{reason['detail']}"
             if source_field_for_refusal(refused, None):
-                field, text = SOURCE_FILE.name, f"{text} {reason['fix']}"
+                field, text = (
+                    SOURCE_FILE.name,
+                    f"{formatter.name(data.get('unit', unit))}: {reason['detail']} {reason['fix']}",
+                )
             self.errors.append(FieldError(field, text, text))
         return refused is None
+
+    def _parse_event(
+        self, kind: type[EventData], data: Values, inputs: Mapping[str, str]
+    ) -> tuple[EventData | None, list[FormFault]]:
+        """Return the event, or its errors that belong to none of the *inputs*; the others go to ``invalid_values``."""
+        given = {key: value for key, value in data.items() if value is not None}
+        try:
+            return kind.model_validate_json(json.dumps(given)), []
+        except ValidationError as error:
+            faults = faults_in(error)
+        unplaced = []
+        for fault in faults:
+            key = next((key for key in inputs if f"{fault.path}/".startswith(f"/{key}/")), None)
+            if key is None:
+                unplaced.append(fault)
+            else:
+                self.invalid_values.append(
+                    replace(fault, path=fault.path.replace(key, inputs[key], 1))
+                )
+        return None, unplaced
 
 
 class RecordingStep(ABC):
@@ -150,9 +225,19 @@ class RecordingStep(ABC):
 
     title: ClassVar[Word]
     board_steps: ClassVar[tuple[str, ...]]
+    date_words: ClassVar[FieldWords] = STATED.words
 
     def __init__(self, recorder: OnBehalfRecorder) -> None:
         self.recorder = recorder
+
+    @property
+    def is_closed(self) -> bool:
+        """Whether the step accepts nothing more, even from units that have not done it."""
+        return False
+
+    def row_note(self, unit: str) -> str:  # noqa: ARG002 - for subclasses
+        """Return the text under a unit's name."""
+        return ""
 
     @property
     def remaining_units(self) -> list[str]:
@@ -164,7 +249,11 @@ class RecordingStep(ABC):
         """Return the specifications of the form's fields."""
         words = FieldWords("Các đơn vị", "Units", known="unit")
         row = FieldSpec(UNITS, "group", words, parts=self.row_fields())
-        return (*SOURCE_FIELDS, *self.shared_fields(), FieldSpec(UNITS, "keyed", words, item=row))
+        source = (
+            replace(spec, words=self.date_words) if spec is STATED else spec
+            for spec in SOURCE_FIELDS
+        )
+        return (*source, *self.shared_fields(), FieldSpec(UNITS, "keyed", words, item=row))
 
     def initial_input(self) -> FormInput:
         """Return the form's initial input."""
@@ -199,6 +288,12 @@ class PledgeStep(RecordingStep):
 
     title = Word("Đăng ký thi đua và ký giao ước", "Registrations and the pledge")
     board_steps = ("registration", "pledge")
+    date_words = FieldWords(
+        "Ngày đăng ký, ký giao ước",
+        "Date of registering and signing",
+        "Ví dụ 20/3/2025. Đúng hạn hay quá hạn được tính theo ngày này.",
+        "Such as 20/3/2025. It decides lateness.",
+    )
 
     @cached_property
     def _pledge_version(self) -> int:
@@ -218,9 +313,9 @@ class PledgeStep(RecordingStep):
         if self._pledge_version:
             return fields
         parts = [
-            spec
+            _with_target_hints(spec) if spec.name == "targets" else spec
             for spec in field_specs(p.PledgeDraftedV2)
-            if spec.name in {"theme", "text", "targets"}
+            if spec.name in _PLEDGE_INPUTS
         ]
         text = FieldSpec(
             "pledge", "group", FieldWords("Bản giao ước", "The pledge"), parts=tuple(parts)
@@ -259,21 +354,29 @@ class PledgeStep(RecordingStep):
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         for unit, row in self.selected_unit_rows(values, "registered", "registration").items():
             data = {"unit": unit, "aims": [{"title": row.get("title")}]}
-            recorder.add_event_on_behalf(plan, unit, u.ParticipationRegistered, data, row, field=f"{UNITS}/{unit}/registered")  # fmt: skip
+            recorder.add_event_on_behalf(plan, unit, u.ParticipationRegistered, data, row, field=f"{UNITS}/{unit}/registered", inputs={"aims/0/title": "title"})  # fmt: skip
         signers, version = (
             self.selected_unit_rows(values, "signed", "pledge"),
             self._pledge_version or 1,
         )
         if signers and not self._pledge_version:
-            draft = {"version": version, **values.get("pledge", {})}
-            if not recorder.add_event_on_behalf(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/targets" if draft.get("theme") and draft.get("text") else "pledge/theme"):  # fmt: skip
+            pledge = values.get("pledge", {})
+            targets = [{"sense": "at-least", **target} for target in pledge.get("targets", ())]
+            draft = {"version": version, **pledge, "targets": targets or None}
+            if not recorder.add_event_on_behalf(plan, chair, p.PledgeDraftedV2, draft, values, field="pledge/theme", inputs=_PLEDGE_INPUTS):  # fmt: skip
                 return
         for unit, row in signers.items():
             signed = {"unit": unit, "version": version, "signer_role": values.get("signer_role")}
             recorder.add_event_on_behalf(
-                plan, unit, p.PledgeSigned, signed, row, field=f"{UNITS}/{unit}/signed"
+                plan,
+                unit,
+                p.PledgeSigned,
+                signed,
+                row,
+                field=f"{UNITS}/{unit}/signed",
+                inputs={"signer_role": "signer_role"},
             )
-        if values.get("sent") and not recorder.errors:
+        if values.get("sent") and not recorder.has_errors:
             source = {**values, STATED.name: values["sent"]}
             recorder.add_event_on_behalf(
                 plan, chair, p.PledgeSent, {"version": version}, source, field="sent"
@@ -327,6 +430,35 @@ class CloseScoringStep(RecordingStep):
 
     title = Word("Chấm chéo và chốt điểm", "Cross-checks and the close of scoring")
     board_steps = ("cross-check",)
+    date_words = FieldWords(
+        "Ngày chấm chéo, chốt điểm",
+        "Date of checking and closing",
+        "Ví dụ 25/11/2025.",
+        "Such as 25/11/2025.",
+    )
+
+    @property
+    def is_closed(self) -> bool:
+        """Whether scoring is closed."""
+        return is_scoring_closed(self.recorder.request.ledger.folds["units"], self.recorder.cycle)
+
+    def _recorded_points(self, unit: str) -> UnitPoints:
+        return unit_points(self.recorder.request.ledger.folds["units"], self.recorder.cycle, unit)
+
+    def row_note(self, unit: str) -> str:
+        """Return the points that are recorded for a unit."""
+        formatter, points = self.recorder.request.formatter, self._recorded_points(unit)
+        figures = {
+            formatter.t("tự chấm", "self-score"): points.self_score,
+            formatter.t("chấm chéo", "verified"): points.verified,
+            formatter.t("đã ghi thưởng", "recorded bonus"): points.bonus or None,
+            formatter.t("đã ghi trừ", "recorded minus"): points.minus or None,
+        }
+        return " · ".join(
+            f"{label} {formatter.points(str(value))}"
+            for label, value in figures.items()
+            if value is not None
+        )
 
     @property
     def remaining_units(self) -> list[str]:
@@ -364,27 +496,60 @@ class CloseScoringStep(RecordingStep):
         )
 
     def initial_input(self) -> FormInput:
-        """Return the initial input, with the deputy as the checker of the chair."""
-        return {**super().initial_input(), "checker": (self.recorder.officers({})[1] or "",)}
+        """Return the initial input, with the deputy as the checker of the chair, and the points that this step recorded."""
+        typed = {**super().initial_input(), "checker": (self.recorder.officers({})[1] or "",)}
+        for unit in self.remaining_units:
+            recorded = self._recorded_points(unit).adjustments
+            for kind, name in _ADJUSTMENTS.items():
+                if adjustment := recorded.get(name):
+                    typed |= _adjustment_input(unit, kind, adjustment.points, adjustment.reason)
+        return typed
+
+    def claimed_input(self, claims: Claims) -> FormInput:
+        """Return the input for the points that units claim, unless they already have bonus or minus points."""
+        typed: dict[str, tuple[str, ...]] = {}
+        for (unit, kind), points in claims.items():
+            if unit in self.remaining_units and not self._recorded_points(unit).adjustments:
+                typed |= _adjustment_input(unit, kind, points, "Theo bảng tự chấm điểm của đơn vị")
+        return typed
 
     def add_events(self, plan: BatchPlan, values: Values) -> None:
         """Add the plan if there is none, the cross-checks, the adjustments and the close."""
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
-        if plan.ledger.cross_check_plan_and_teams(recorder.cycle)[0] is None and not self._add_plan(
-            plan, values
-        ):
-            return
+        if plan.ledger.cross_check_plan_and_teams(recorder.cycle)[0] is None:
+            self._add_plan(plan, values)
         for unit in self.selected_unit_rows(values, "checked", "cross-check"):
             self._add_cross_check(plan, unit, values)
         for unit, row in values.get(UNITS, {}).items():
-            for kind, name in (("bonus", _BONUS), ("minus", "tru-nhap-thay")):
-                if Decimal(row.get(kind, 0)):
-                    data = {"unit": unit, "adjustment": name, "kind": kind, "points": row[kind], "reason": row.get("reason")}  # fmt: skip
-                    recorder.add_event_on_behalf(plan, chair, u.PointsAdjusted, data, values, field=f"{UNITS}/{unit}/{kind}")  # fmt: skip
-        if chair and not recorder.errors:
+            self._add_adjustments(plan, unit, row, values)
+        if chair and not recorder.has_errors:
             self._approve_chair_bonus(plan, chair, values)
-        if values.get("close") and not recorder.errors:
+        if values.get("close") and not recorder.has_errors:
             recorder.add_event_on_behalf(plan, chair, u.ScoringClosed, {}, values, field="close")
+
+    def _add_adjustments(self, plan: BatchPlan, unit: str, row: Values, values: Values) -> None:
+        """Add the points in a unit's row that differ from the recorded ones, and withdraw those that were cleared."""
+        recorder, (chair, _) = self.recorder, self.recorder.officers(values)
+        recorded = self._recorded_points(unit).adjustments
+        is_same_reason = row.get("reason") in {None, *(item.reason for item in recorded.values())}
+        for kind, name in _ADJUSTMENTS.items():
+            points, earlier = Decimal(row.get(kind, 0)), recorded.get(name)
+            field, item = f"{UNITS}/{unit}/{kind}", {"unit": unit, "adjustment": name}
+            if points and not (earlier and earlier.points == points and is_same_reason):
+                data = {**item, "kind": kind, "points": row[kind], "reason": row.get("reason")}
+                inputs = {"points": field, "reason": f"{UNITS}/{unit}/reason"}
+                recorder.add_event_on_behalf(
+                    plan, chair, u.PointsAdjusted, data, values, field=field, inputs=inputs
+                )
+            elif earlier and not points:
+                data = {
+                    "event": u.PointsAdjusted.word(),
+                    "item": item,
+                    "reason": "Bỏ khi chốt điểm",
+                }
+                recorder.add_event_on_behalf(
+                    plan, chair, u.CycleEventWithdrawn, data, values, field=field
+                )
 
     def _approve_chair_bonus(self, plan: BatchPlan, chair: str, values: Values) -> None:
         """Add the approval that the chair's own bonus needs before scoring can close, if the signer is the authority."""
@@ -393,9 +558,12 @@ class CloseScoringStep(RecordingStep):
         is_needed = points and frame.rulebook and frame.rulebook.scoring.own_bonus_approval
         if is_needed and self.recorder.request.code == frame.authority:
             # A refusal, such as for a bonus that is approved already, needs no message: closing reports what is missing.
-            plan.add(frame.subject, BonusApproved(unit=chair, adjustment=_BONUS, points=points))
+            plan.add(
+                frame.subject,
+                BonusApproved(unit=chair, adjustment=_ADJUSTMENTS["bonus"], points=points),
+            )
 
-    def _add_plan(self, plan: BatchPlan, values: Values) -> bool:
+    def _add_plan(self, plan: BatchPlan, values: Values) -> None:
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         scored = scored_members(
             plan.ledger.folds["units"],
@@ -412,7 +580,7 @@ class CloseScoringStep(RecordingStep):
                 "Choose a unit other than the chair.",
             )
             recorder.errors.append(FieldError("checker", *message))
-            return False
+            return
         teams = [
             {"team": f"doan-{number}", "lead": lead, "members": [lead], "checks": units}
             for number, (lead, units) in enumerate(checks.items(), 1)
@@ -420,7 +588,7 @@ class CloseScoringStep(RecordingStep):
         ]
         day = values.get(STATED.name)
         data = {"teams": teams, "starts": day, "ends": day}
-        return recorder.add_event_on_behalf(
+        recorder.add_event_on_behalf(
             plan, chair, u.CrossCheckPlanned, data, values, field="checker"
         )
 
@@ -444,6 +612,14 @@ class CloseScoringStep(RecordingStep):
         ]
         data = {"unit": unit, "team": team.team, "findings": findings}
         recorder.add_event_on_behalf(plan, checker, u.CrossCheckRecordedV3, data, values, field=f"{UNITS}/{unit}/checked")  # fmt: skip
+
+
+def _adjustment_input(unit: str, kind: str, points: Decimal, reason: str) -> FormInput:
+    row = f"{UNITS}/{unit}"
+    return {
+        f"{row}/{kind}": (format_input("number", f"{points.normalize():f}"),),
+        f"{row}/reason": (reason,),
+    }
 
 
 STEPS: Final[dict[str, type[RecordingStep]]] = {

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from contextlib import suppress
+from decimal import Decimal
 from textwrap import shorten
 from typing import TYPE_CHECKING, Final, NamedTuple
 
@@ -20,11 +22,11 @@ from thidua.words.codes import Word
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
-    from decimal import Decimal
 
     from services.portal.importing.cells import Grid
     from services.portal.importing.criteria import CriterionRow
     from services.portal.importing.numbering import Node
+    from services.portal.importing.tables import Table
     from thidua.contracts.rulebook import ScoringTableV3
 
 SCORE: Final = ColumnSpec(
@@ -48,44 +50,55 @@ _NAME_KEY_LENGTH: Final = 200
 
 
 class ParsedScores(NamedTuple):
-    """Points and notes by criterion code. ``titles`` are the texts above the table, which usually name the unit."""
+    """
+    Points and notes by criterion code, and the ``table`` that they were read from.
+
+    ``titles`` are the lines above the table, which usually name the unit. ``adjustments`` holds the ``bonus``
+    and ``minus`` points that the unit claims, which are not part of a score sheet.
+    """
 
     points: dict[str, Decimal]
     notes: dict[str, str]
+    adjustments: dict[str, Decimal]
     titles: list[str]
+    table: Table | None
     problems: list[Problem]
 
 
-def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ParsedScores:
+def read_scores(
+    grids: Iterable[Grid], scoring: ScoringTableV3, column: int | None = None
+) -> ParsedScores:
     """
-    Read the points of each criterion, found by its name or else by its number.
+    Read the points of each criterion, found by its name or else by its number; *column* overrides their column.
 
     Headings and totals are skipped, and a criterion that the workbook leaves blank is absent from the result.
     """
-    found = find_tables(grids, FIELDS)
-    if not found:
-        return ParsedScores(
-            {}, {}, [], [Problem("Tệp không có bảng nào.", "The file has no table.")]
-        )
-    tables = [found[index] for index in default_table_indexes(found, FIELDS, one_sheet=True)]
-    titles = [text for table in tables for text in table.titles]
+    tables = _find_score_tables(grids, column)
+    if not tables:
+        problem = Problem("Tệp không có bảng nào.", "The file has no table.")
+        return ParsedScores({}, {}, {}, [], None, [problem])
+    titles = [
+        " ".join(row)
+        for table in tables
+        for row in (*table.grid.rows[: table.header or 0], [table.grid.caption or table.grid.name])
+    ]
     # The numbers alone identify the criteria.
     needed = [SCORE] if CODE.key in tables[0].columns else FIELDS
     if missing := missing_columns(tables[0], needed):
-        return ParsedScores({}, {}, titles, missing)
+        return ParsedScores({}, {}, {}, titles, tables[0], missing)
     source = CriteriaOutline(tables)
-    reading = ParsedScores({}, {}, titles, source.problems)
+    reading = ParsedScores({}, {}, {}, titles, tables[0], source.problems)
     by_name = defaultdict(list)
     for criterion in scoring.criteria:
         by_name[_name_key(criterion.name_vi)].append(criterion.code)
-    extras = {
-        other
-        for node in source.outline.root.walk()
-        if any(
-            part.match(normalise_words(source.items[node.key].name)) for part in (BONUS, PENALTY)
-        )
-        for other in (node, *node.walk())
-    }
+    extras: set[Node] = set()
+    for node in source.outline.root.walk():
+        name = normalise_words(source.items[node.key].name)
+        kind = "bonus" if BONUS.match(name) else "minus" if PENALTY.match(name) else None
+        if kind and node not in extras:
+            extras |= {node, *node.walk()}
+            if points := _claimed_points(source, node):
+                reading.adjustments[kind] = reading.adjustments.get(kind, 0) + points
     levels: set[Node] = set()
     for node in source.outline.root.walk():
         item = source.items[node.key]
@@ -105,6 +118,25 @@ def read_scores(grids: Iterable[Grid], scoring: ScoringTableV3) -> ParsedScores:
                     )
                 )
     return reading
+
+
+def _find_score_tables(grids: Iterable[Grid], column: int | None) -> list[Table]:
+    found = find_tables(grids, FIELDS)
+    if not any(SCORE.key in table.columns and table.header is not None for table in found):
+        found = [
+            table if SCORE.key in table.columns else table.with_only_numeric_column(SCORE)
+            for table in found
+        ]
+    tables = [found[index] for index in default_table_indexes(found, FIELDS, one_sheet=True)]
+    return tables if column is None else [table.with_column(SCORE, column) for table in tables]
+
+
+def _claimed_points(source: CriteriaOutline, node: Node) -> Decimal:
+    """Return the points of a bonus or minus section: those in its own row, or else the sum of the rows below."""
+    with suppress(CellError):
+        if points := source.items[node.key].row.cell(SCORE.key).parse_number():
+            return abs(points)
+    return sum((_claimed_points(source, child) for child in node.children), Decimal(0))
 
 
 def _name_key(name: str) -> str:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from services.portal.importing.cells import Cell, Problem
 from thidua.excel._layout import is_note_row, is_signature_row, is_total_row, normalise_words
 from thidua.excel.faults import quoted
+from thidua.excel.scanning import column_letters
 from thidua.words.codes import Word
 
 if TYPE_CHECKING:
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 _MAX_HEADER_ROW: Final = 30
 _MAX_HEADER_HEIGHT: Final = 3
 _MAX_HEADING_LENGTH: Final = 120
+_SAMPLE_LENGTH: Final = 40
 _EXACT: Final = 1000
 _IN_BRACKETS: Final = re.compile(r"\([^)]*\)")
 _COLUMN_NUMBER: Final = re.compile(r"\(?-?([A-Z]|\d{1,2})\)?(?:\s*=.*)?")
@@ -113,6 +115,34 @@ class Table:
         """The texts that introduce the table, nearest first, ending with the sheet's name."""
         above = [text for row in self.grid.rows[: self.header or 0] for text in row if text]
         return [*reversed(above), self.grid.caption or self.grid.name]
+
+    @property
+    def column_labels(self) -> list[str]:
+        """The label of each column: its letter, and its heading or else its first value."""
+        body = range(self.first_row, len(self.grid.rows))
+        samples = (
+            heading or next(filter(None, (self.grid.cell_text(row, column) for row in body)), "")
+            for column, heading in enumerate(self.headings)
+        )
+        return [
+            f"{column_letters(column)}: {text[:_SAMPLE_LENGTH]}"
+            for column, text in enumerate(samples, 1)
+        ]
+
+    def with_column(self, field: ColumnSpec, column: int) -> Table:
+        """Return this table with *column* assigned to *field* alone."""
+        others = {key: other for key, other in self.columns.items() if other != column}
+        return replace(self, columns={**others, field.key: column})
+
+    def with_only_numeric_column(self, field: ColumnSpec) -> Table:
+        """Return this table with *field* in its only unassigned column of numbers, or unchanged if that is ambiguous."""
+        candidates = [
+            column
+            for column, texts in _unassigned_columns(self).items()
+            if _most_match(_NUMBER, texts)
+            and not _is_unlike(normalise_words(self.headings[column]), field)
+        ]
+        return self.with_column(field, candidates[0]) if len(candidates) == 1 else self
 
     def rows(self, problems: list[Problem]) -> Iterator[Row]:
         """Yield the rows of data and of totals, and add a warning to *problems* for every other row with text."""
@@ -248,7 +278,7 @@ def _heading_match_score(texts: Sequence[str], field: ColumnSpec) -> int:
     whole, last = (
         normalise_words(_IN_BRACKETS.sub(" ", text)) for text in (" ".join(texts), texts[-1])
     )
-    if any(f" {phrase} " in f" {whole} " for phrase in field.unlike.split(", ") if phrase):
+    if _is_unlike(whole, field):
         return 0
     phrases = field.headings.split(", ")
     for rank, phrase in enumerate(phrases):
@@ -257,6 +287,10 @@ def _heading_match_score(texts: Sequence[str], field: ColumnSpec) -> int:
     # One short word inside a longer heading says too little.
     contained = (phrase for phrase in phrases if " " in phrase and f" {phrase} " in f" {whole} ")
     return max((len(phrase) + 50 * whole.startswith(phrase) for phrase in contained), default=0)
+
+
+def _is_unlike(heading: str, field: ColumnSpec) -> bool:
+    return any(f" {phrase} " in f" {heading} " for phrase in field.unlike.split(", ") if phrase)
 
 
 def _is_column_number_row(grid: Grid, row: int) -> bool:
@@ -268,27 +302,32 @@ def _is_column_number_row(grid: Grid, row: int) -> bool:
     return len(labels) == len(texts) > 1 and labels[letters:] == counted
 
 
-def _with_guessed_columns(table: Table, fields: Sequence[ColumnSpec]) -> Mapping[str, int]:
-    """Add the row numbers and the main text column if no heading names them; without a header, also the figures."""
-    columns, body = dict(table.columns), table.grid.rows[table.first_row :]
-    free = {
+def _unassigned_columns(table: Table) -> dict[int, list[str]]:
+    """Return the texts of each column that is not empty and belongs to no field."""
+    body = table.grid.rows[table.first_row :]
+    return {
         column: texts
         for column in range(len(table.headings))
-        if column not in columns.values()
+        if column not in table.columns.values()
         and (texts := [row[column] for row in body if column < len(row) and row[column]])
     }
 
-    def most_cells_match(pattern: re.Pattern[str], column: int) -> bool:
-        return sum(bool(pattern.fullmatch(text)) for text in free[column]) * 2 > len(free[column])
 
+def _most_match(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
+    return sum(bool(pattern.fullmatch(text)) for text in texts) * 2 > len(texts)
+
+
+def _with_guessed_columns(table: Table, fields: Sequence[ColumnSpec]) -> Mapping[str, int]:
+    """Add the row numbers and the main text column if no heading names them; without a header, also the figures."""
+    columns, free = dict(table.columns), _unassigned_columns(table)
     first = min(free, default=None)
     if first is not None and NUMBER.key not in columns:
         is_leftmost = all(first < column for column in columns.values())
-        if is_leftmost and most_cells_match(_ROW_NUMBER, first):
+        if is_leftmost and _most_match(_ROW_NUMBER, free[first]):
             columns[NUMBER.key] = first
             del free[first]
     main = next(field for field in fields if field.required)
-    prose = [column for column in free if not most_cells_match(_NUMBER, column)]
+    prose = [column for column in free if not _most_match(_NUMBER, free[column])]
     if main.key not in columns and prose:
         columns[main.key] = max(prose, key=lambda column: (len(free[column]), -column))
     figures = [column for column in free if column not in prose]

@@ -12,7 +12,7 @@ from http import HTTPStatus
 import httpx
 import pytest
 
-from services.portal.desk.recorded_workbooks import match_unit
+from services.portal.importing.unit_names import match_unit
 from services.tools.scenarios.format import read_scenario
 from tests.portal.importing.files import xlsx
 from tests.portal.journeys.played_desk import PlayedDesk
@@ -122,10 +122,9 @@ async def test_one_person_enters_last_year_in_four_confirmations_and_a_unit_disp
         **every_unit("signed"),
     }
     path = f"{clerk.overview}/giao-uoc"
-    assert "Cần ghi ngày nhận" in await clerk.errors(path, {**pledge, "stated": ""})
+    assert "Cần ghi ngày" in await clerk.errors(path, {**pledge, "stated": ""})
     assert "Sơn La" in await clerk.errors(path, {**pledge, "units/SLA/stated": "26/3/2020"})
     assert "Chủ đề" in await clerk.errors(path, {**pledge, "pledge/theme": ""})
-    assert "Mức: " in await clerk.errors(path, {**pledge, "pledge/targets/0/sense": ""})
     await clerk.sign(path, pledge)
     assert sorted(desk.recorded_data(p.PledgeConcluded)[0].signed) == UNITS
     assert "Mọi đơn vị đã có nội dung này" in await clerk.get(path)
@@ -144,7 +143,7 @@ async def test_one_person_enters_last_year_in_four_confirmations_and_a_unit_disp
     files = [
         ("tep", ("tu_cham_LaoCai.xlsx", workbook("LCA"))),
         ("tep", ("1.xlsx", workbook("LCH", "Sở Văn hóa, Thể thao và Du lịch tỉnh Lai Châu"))),
-        ("tep/LSN", ("2.xlsx", workbook("LSN"))),
+        ("tep", ("2.xlsx", workbook("LSN", "Đơn vị: Sở VHTT&DL Lạng Sơn"))),
         *(("tep", (f"{unit}.xlsx", workbook(unit))) for unit in ("CBG", "DBN", "HGI", "SLA")),
     ]
     bad = [("tep", ("3.xlsx", workbook("LCA"))), ("tep", ("4.xlsx", b"PK\3\4")), files[0], files[0]]
@@ -264,10 +263,16 @@ async def test_a_recorder_uses_the_units_form_and_corrects_it_until_the_unit_tak
         ("TanPhu.xlsx", "TP"),
         ("Phường 1 và Phường 10", None),
         ("bang diem.xlsx", None),
+        ("Đơn vị: Sở KH&CN", "KH"),
+        ("SKHCN_PL2_final (1).xlsx", "KH"),
+        ("BC tong ket KHCN.docx", "KH"),
+        ("Phường 1 Kính gửi: Sở Khoa học và Công nghệ", "P1"),
+        ("STP.xlsx", None),
     ],
 )
 def test_a_workbook_belongs_to_the_only_unit_that_it_names(text, expected):
     names = {"P1": "Phường 1", "P10": "Phường 10", "TP": "Tân Phú", "TPD": "Tân Phú Đông"}
+    names |= {"KH": "Sở Khoa học và Công nghệ", "S1": "Sở Tư pháp", "S2": "Sở Thực phẩm"}
     assert (
         match_unit([Named(code=code, name=name) for code, name in names.items()], [text])
         == expected

@@ -97,7 +97,7 @@ class User:
         self.sign(screen)
 
     def cite(self, day, reference):
-        self.fill("Ngày nhận văn bản", f"{day}/{YEAR}")
+        self.fill(self.page.locator("#o-stated"), f"{day}/{YEAR}")
         self.fill("Số và ngày của văn bản gốc", f"{reference} ngày {day}/{YEAR}")
 
     def look(self, screen, *, audit=False):
@@ -154,7 +154,6 @@ def record_until_ranking(user):
     user.cite("20/3", "Giao ước")
     for name, text in {"name_vi": "Lượt khách tăng", "measure": "%", "value": "8"}.items():
         user.fill(page.locator(f'[name="pledge/targets/0/{name}"]'), text)
-    user.choose(page.locator('[name="pledge/targets/0/sense"]'), "ít nhất")
     user.submit("pledge")
 
     user.click("Tiếp theo: Báo cáo năm")

@@ -1,0 +1,86 @@
+"""What the review of a recording step shows of its batch: each unit's papers, and the units that still lack one."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from services.portal.desk.form_parsing import file_names
+from services.portal.importing.unit_names import match_unit
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from services.portal.desk.batch_plan import BatchPlan
+    from services.portal.desk.form_parsing import FormInput
+    from services.portal.desk.recording_steps import OnBehalfRecorder
+
+_EVENT_BY_STEP: Final = {
+    "registration": u.ParticipationRegistered.TYPE,
+    "pledge": p.PledgeSigned.TYPE,
+    "half-year-report": u.ReportSubmittedV3.TYPE,
+    "report": u.ReportSubmittedV3.TYPE,
+    "self-score": u.ScoreSheetSubmittedV3.TYPE,
+    "cross-check": u.CrossCheckRecordedV3.TYPE,
+}
+
+
+class UnitPapers(NamedTuple):
+    """
+    The steps of the progress board that a batch records for a unit from the same papers.
+
+    ``sources`` are the names of its files, or the paper's number and date. ``misnamed`` holds each file whose name
+    is another unit's, with that unit.
+    """
+
+    unit: str
+    steps: list[str]
+    stated: str
+    sources: tuple[str, ...]
+    misnamed: dict[str, str]
+
+
+def papers_by_unit(
+    recorder: OnBehalfRecorder, plan: BatchPlan, steps: Sequence[str], typed: FormInput
+) -> list[UnitPapers]:
+    """Return what *plan* records for each unit, with the original names of the files in the form input *typed*."""
+    names = file_names(typed)
+    rows: dict[tuple[str, str, tuple[str, ...]], UnitPapers] = {}
+    for step in steps:
+        for event in plan.events:
+            envelope, data = event.envelope, event.envelope["data"]
+            if envelope["type"] != _EVENT_BY_STEP[step]:
+                continue
+            files = tuple(names.get(file["sha256"], "") for file in data.get("evidence", ()))
+            sources = files or (names.get(envelope["document"], envelope["document"]),)
+            key = (data["unit"], envelope["stated"], sources)
+            misnamed = dict(_misnamed_files(recorder, data["unit"], files))
+            rows.setdefault(key, UnitPapers(key[0], [], key[1], sources, misnamed)).steps.append(
+                step
+            )
+    return [row for unit in recorder.units for row in rows.values() if row.unit == unit]
+
+
+def _misnamed_files(
+    recorder: OnBehalfRecorder, unit: str, files: Sequence[str]
+) -> Iterator[tuple[str, str]]:
+    for name in files:
+        if (named := match_unit(recorder.named_units, [name])) and named != unit:
+            yield name, named
+
+
+def units_still_missing(
+    recorder: OnBehalfRecorder, plan: BatchPlan, steps: Sequence[str]
+) -> list[str]:
+    """Return the granted units that will lack one of the progress board's *steps* after *plan* is signed."""
+    planned = {
+        (event.envelope["type"], event.envelope["data"].get("unit")) for event in plan.events
+    }
+    missing = {
+        unit
+        for step in steps
+        for unit in recorder.pending_units(step)
+        if (_EVENT_BY_STEP[step], unit) not in planned
+    }
+    return [unit for unit in recorder.units if unit in missing]
