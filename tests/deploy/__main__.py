@@ -16,6 +16,7 @@ from services.tools.scenarios.format import read_scenario
 from tests.deploy.first_event import prove_first_event
 from tests.deploy.fresh_clone import prove_fresh_clone
 from tests.deploy.from_serve import prove_from_serve
+from tests.deploy.large_uploads import prove_large_uploads
 from tests.deploy.manual import BACKUP, LOST, TLS, TRIMMING, run_manual
 from tests.deploy.named_faults import prove_named_faults
 from tests.deploy.proof import (
@@ -54,6 +55,7 @@ PROOFS: Final = {
     "from-serve": prove_from_serve,
     "upgrade": prove_upgrade,
     "named-faults": prove_named_faults,
+    "large-uploads": prove_large_uploads,
 }
 PARTS: Final = ("year", *PROOFS)
 SCREEN: Final = ("exec", "--no-TTY", "archive", "thidua", "status", "--inside")

@@ -64,6 +64,7 @@ class Stack:
     project: str = f"thidua-test-{os.getpid()}"
     ports: dict[str, int] = field(default_factory=lambda: {name: free_port() for name in PORTS})
     tls: bool = True
+    access: str = ""
 
     @property
     def image(self) -> str:
@@ -181,6 +182,7 @@ class Stack:
             "THIDUA_AUTHORITY_NAME": f'"{self.setup.authority.name_vi}"',
             "THIDUA_AUTHORITY_NAME_EN": f'"{self.setup.authority.name_en or ""}"',
             "THIDUA_FOUNDED_AT": self.founded_at,
+            "THIDUA_ACCESS": self.access,
             "THIDUA_SECRETS": str(self.folder / "secrets"),
             "THIDUA_BACKUPS": str(self.folder / "backups"),
             "THIDUA_BACKUP_KEYS": str(self.folder / "backup-keys"),
