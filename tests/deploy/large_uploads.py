@@ -38,7 +38,7 @@ CYCLE: Final = f"{AUTHORITY}/BGPB/2020"
 FORM_PAGE: Final = "/en/nop-excel"
 IMPORT_PAGE: Final = f"/en/ban-lam-viec/{AUTHORITY}/nhap/don-vi"
 WRONG_SCORE: Final = "Điểm tự chấm"
-PREVIEW: Final = "Sở Văn hóa"
+PREVIEW: Final = "New units"
 TOO_LARGE: Final = "is too large"
 TOO_COMPLEX: Final = "needs too much memory or time"
 BUSY: Final = "busy reading other files"
@@ -93,6 +93,7 @@ def send_large_uploads(stack: Stack, steps: Steps, root: Publisher) -> None:
 
 def _send_to_portal(site: httpx.Client, steps: Steps) -> None:
     forms = dict(large_forms())
+    require(WRONG_SCORE not in site.get(FORM_PAGE).text, "the empty page looks like a result")
     for name, content in forms.items():
         # Only these two may reach the parser's limits, depending on the machine's speed.
         limit = (TOO_COMPLEX,) if "00,000" in name else ()
