@@ -3,10 +3,18 @@
 from __future__ import annotations
 
 import gzip
+import json
+import os
 import secrets
+import shutil
 import sqlite3
+import subprocess
+import sys
 from base64 import b64encode, urlsafe_b64encode
 from contextlib import closing
+from dataclasses import replace
+from itertools import groupby
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 import httpx
@@ -20,15 +28,24 @@ from services.tools.scenarios.secret_ballots import (
     voting_questions_by_topic,
     with_secret_ballots,
 )
+from tests.ballots.clients.people import CommandResult, Person
+from tests.ballots.clients.town import done
 from tests.conftest import SEED
 from tests.system.searching import TRACES, Seen, receiving, seen_in
+from tests.tools.backup.houses import create_installation
 from thidua.audit.secret_ballots import archives_in, hold_archives
+from thidua.client._access import read_token_digest
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient
+from thidua.contracts import secret_ballots as s
+from thidua.contracts import units as u
+from thidua.tlog.policy import write_policy
 from thidua.voting.verifying import verify_archive
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
+
+    from services.tools.scenarios.format import Line
 
 pytestmark = [pytest.mark.system, pytest.mark.timeout(900)]
 
@@ -36,6 +53,9 @@ TRACING: Final = {"THIDUA_OTLP_ENDPOINT": "{}", "OTEL_BSP_SCHEDULE_DELAY": "200"
 """What tells a process to send its traces to an address."""
 CYCLE = "BVHTTDL/BGPB/2020"
 BALLOTS = ("phieu-1", "phieu-2", "phieu-3", "phieu-4")
+AT_THE_COMMAND_LINE = ("CBG", "phieu-4")
+"""The unit that registers and votes with the real commands, and the ballot in which it does."""
+READ_TOKEN = "thidua-read-auditor"
 
 
 class Recorded:
@@ -51,11 +71,36 @@ class Recorded:
         return number
 
 
+class RemoteUser(Person):
+    """A user whose commands run as processes, without the system's environment."""
+
+    def run(self, *words: str, keyboard: str = "") -> CommandResult:
+        environment = {name: text for name, text in os.environ.items() if "THIDUA_" not in name}
+        result = subprocess.run(
+            [Path(sys.executable).with_name("thidua"), *words],
+            cwd=self.folder,
+            env=environment | {"XDG_CONFIG_HOME": str(self.folder)},
+            input=keyboard,
+            capture_output=True,
+            text=True,
+            check=False,
+        )
+        return CommandResult(result.returncode, result.stdout, result.stderr)
+
+
+def is_done_by_command(line: Line) -> bool:
+    is_voters = line.type in (s.CredentialRegistered.TYPE, s.SecretVoteCast.TYPE)
+    return is_voters and (line.publisher, line.data["ballot"]) == AT_THE_COMMAND_LINE
+
+
 class SecretYear:
     """The year played by desks whose secrets a test may know."""
 
-    def __init__(self, box: Sandbox, traces: str) -> None:
+    def __init__(self, box: Sandbox, traces: str, homes: Path) -> None:
         self.box = box
+        self.homes = homes
+        self.policy = write_policy(create_installation(box, homes / "operator").policy)
+        self.archive_url = box.system.url("reporting") + "/archive"
         self.traces = traces
         self.chance = Recorded()
         self.desk = SimulatedVotingClients(
@@ -63,13 +108,71 @@ class SecretYear:
         )
 
     def play(self) -> None:
-        door = DoorClient(self.box.system.url("door"))
-        try:
-            player = self.box.create_player(door)
-            player.words = self.desk.event_data_for_line
-            player.play()
-        finally:
-            door.close()
+        with closing(DoorClient(self.box.system.url("door"))) as door:
+            self.player = self.box.create_player(door)
+            self.player.words = self.desk.event_data_for_line
+            for by_command, group in groupby(self.box.scenario.lines, is_done_by_command):
+                lines = tuple(group)
+                if by_command:
+                    self.vote_by_command(*lines)
+                else:
+                    self.play_lines(*lines)
+            last = self.box.scenario.lines[-1]
+            token = {
+                "digest": read_token_digest(READ_TOKEN),
+                "name": "Thanh tra",
+                "purpose": "auditor",
+            }
+            issued = {"publisher": "BVHTTDL", "subject": "BVHTTDL", "type": u.ReadTokenIssued.TYPE}
+            self.play_lines(last.model_copy(update={**issued, "data": token}))
+
+    def play_lines(self, *lines: Line) -> None:
+        numbers = tuple(range(len(lines)))
+        self.player.scenario = replace(self.box.scenario, lines=lines, numbers=numbers)
+        self.player.play()
+
+    def vote_by_command(self, line: Line) -> None:
+        """Register a credential or cast a vote, as the line says, with `thidua ballot`."""
+        voter, ballot = self.member(line.publisher), line.data["ballot"]
+        # The player signs with the same key in between, which an outbox reports as a second writer.
+        shutil.rmtree(voter.folder / "outbox", ignore_errors=True)
+        if line.type == s.CredentialRegistered.TYPE:
+            done(voter.secretly("ballot", "credential", CYCLE, ballot))
+        else:
+            (voter.folder / "choices.json").write_text(json.dumps(line.data["marks"]))
+            options = ("--choices", "choices.json", "--yes", "--json")
+            cast = done(voter.secretly("ballot", "cast", CYCLE, ballot, *options))
+            self.tracker = cast.document["tracker"]
+        publisher = self.player._publishers[line.publisher]
+        publisher.heads["ballots"] = self.player.door.head(publisher.kid, "ballots")
+
+    def user(self, name: str, **settings: str) -> Person:
+        """Return a command-line user who has the policy and reaches the system only over HTTP."""
+        home = self.homes / name
+        home.mkdir(exist_ok=True)
+        (home / "policy.txt").write_text(self.policy)
+        settings |= {
+            "origin": self.box.founding.origin,
+            "url": self.box.system.url("door"),
+            "archive": self.archive_url,
+            "policy": "policy.txt",
+            "custody": "custody",
+            "outbox": "outbox",
+        }
+        text = "".join(f'{name} = "{value}"\n' for name, value in settings.items())
+        (home / "thidua.toml").write_text(text)
+        return RemoteUser(home)
+
+    def member(self, unit: str) -> Person:
+        key_file = str(self.box.system.folder / "keys" / f"{unit}.pem")
+        person = self.user(unit, source=f"/units/{unit}", kid=f"{unit}/1", key_file=key_file)
+        (person.folder / "passphrase").write_text("bốn từ dễ nhớ\n")
+        return person
+
+    def auditor(self, token: str) -> Person:
+        person = self.user(token, read_token_file="token")
+        (person.folder / "token").write_text(token)
+        return person
 
     def searched(self) -> dict[str, Seen]:
         """What the system has kept by now, by place."""
@@ -99,7 +202,7 @@ def secret_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[SecretYear
             environment.setenv(name, value.format(traces))
         environment.setenv("THIDUA_ACCESS", "members")
         with sandbox(scenario, folder) as box:
-            year = SecretYear(box, traces)
+            year = SecretYear(box, traces, tmp_path_factory.mktemp("homes"))
             year.play()
             yield year
 
@@ -160,6 +263,29 @@ def test_every_process_answers_members_only(
     assert httpx.get(url, headers=session, timeout=60).status_code == 200
 
 
+def test_a_trustee_reads_the_election_with_its_key(secret_year: SecretYear) -> None:
+    fingerprint = secret_year.desk._verified_election(CYCLE, BALLOTS[0]).fingerprint
+    trustee = secret_year.member(list(secret_year.box.scenario.setup.publishers)[-1])
+    # Its share is with the simulated client, so the command can only show the election and compare.
+    result = trustee.run("trustee", "confirm", CYCLE, BALLOTS[0], "--fingerprint", "another")
+    assert (result.code, fingerprint in result.out) == (4, True), result
+
+
+def test_an_auditor_finds_a_vote_with_a_read_token_and_others_are_told_what_they_need(
+    secret_year: SecretYear,
+) -> None:
+    check = ("ballot", "check", CYCLE, AT_THE_COMMAND_LINE[1], secret_year.tracker)
+    done(secret_year.auditor(READ_TOKEN).run(*check))
+    mistyped = secret_year.auditor("thidua-read-mistyped")
+    for person, command, advice in (
+        (secret_year.user("anonymous"), check, "THIDUA_READ_TOKEN_FILE"),
+        (mistyped, check, "valid key or read token"),
+        (mistyped, ("evidence", "status", "0" * 64), "READ_TOKEN_INVALID"),
+    ):
+        result = person.run(*command)
+        assert (result.code != 0, advice in result.err) == (True, True), result
+
+
 def test_anonymous_visitors_see_the_decided_awards_and_no_link_to_anything_else(
     secret_year: SecretYear,
 ) -> None:
@@ -193,7 +319,8 @@ def test_no_byte_of_redis_database_archive_logs_or_traces_holds_a_choice_or_a_se
     drawn = secret_year.chance.drawn - proofs
     assert len(drawn) > 200
     numbers, texts = secret_year.held()
-    assert (len(numbers), len(texts)) == (4 + 8 + 10 + 4 * 7, 5 + 4 * 7)
+    simulated = 4 * 7 - 1
+    assert (len(numbers), len(texts)) == (4 + 8 + 10 + simulated, 5 + simulated)
     for name, seen in places.items():
         assert not seen.choices, name
         assert not drawn & seen.numbers, name

@@ -97,6 +97,12 @@ class UnsetError(RejectError):
 
     def diagnostics(self) -> str:
         """Return a hint that lists the flag, environment variable and file that can supply the setting."""
+        if self.name == "read_token_file":
+            # Few commands have a flag for it.
+            return (
+                f'Dùng biến THIDUA_READ_TOKEN_FILE, hoặc read_token_file = "…" trong {PROJECT_FILE}. / '
+                "Set it with the environment variable or the file."
+            )
         flag = self.name.replace("_", "-")
         return (
             f'Dùng --{flag}, biến THIDUA_{self.name.upper()}, hoặc {self.name} = "…" trong {PROJECT_FILE}. / '

@@ -145,9 +145,12 @@ class EvidenceClient:
         """Return whether the store at *url* has a file with this hash that passed the malware scan."""
         try:
             proof = proof or ClientProof()
-            response = httpx.head(
-                f"{url}/v1/evidence/{sha256}", timeout=30.0, verify=proof.verify, auth=proof.auth
-            )
+            with httpx.Client(timeout=30.0, verify=proof.verify, auth=proof.auth) as http:
+                response = http.head(f"{url}/v1/evidence/{sha256}")
+                if response.status_code == HTTPStatus.UNAUTHORIZED:
+                    # The response to HEAD has no body, so ask for the reason on a route with the same policy.
+                    denial = _problem_document(http.get(f"{url}/v1/evidence"))
+                    raise NotTakenError(response.status_code, denial)
         except httpx.HTTPError as error:
             raise DoorUnreachableError(url, str(error) or type(error).__name__) from error
         if response.status_code not in (200, 404):

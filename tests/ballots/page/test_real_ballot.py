@@ -1,8 +1,9 @@
-"""The seed year's conference votes on the flag by secret ballot; one unit does all of its part in Chromium."""
+"""The seed year's conference votes on the flag by secret ballot, in a members-only installation; one unit does all of its part in Chromium."""
 
 from __future__ import annotations
 
 import re
+from contextlib import ExitStack
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from secrets import randbelow
@@ -17,6 +18,7 @@ from services.tools.scenarios.sandbox import Sandbox
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots.secret.phieu_kin import draft
 from tests.conftest import SEED
+from tests.portal.desk.test_invitation_pages import PASSPHRASE, issue, join
 from tests.shared.browser.actions import screenshot
 from tests.shared.browser.threads import browser_sandbox
 from thidua.client.door_client import DoorClient
@@ -31,12 +33,14 @@ from thidua.voting.election import read_election
 from thidua.voting.tally import tally_in
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
     from services.tools.scenarios.player import ScenarioPlayer
     from thidua.contracts import EventData
 
-pytestmark = pytest.mark.page
+# The browser logs each 401 response as an error.
+pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 
 CYCLE: Final = "BVHTTDL/BGPB/2020"
 NAME: Final = "phieu-kin"
@@ -72,6 +76,10 @@ class Conference:
         found = [recorded_event(entry) for entry in recorded]
         return [event for event in found if isinstance(event.data, kind)]
 
+    def read(self, url: str) -> str:
+        """Return a page as a member receives it."""
+        return httpx.get(url, headers={"thidua-access": self.box.root_publisher.session()}).text
+
     @property
     def page(self) -> str:
         """The page of the ballot."""
@@ -83,7 +91,9 @@ def conference(tmp_path_factory: pytest.TempPathFactory) -> Any:
     whole = read_scenario(SEED)
     until = next(at for at, line in enumerate(whole.lines) if line.type == OPENED)
     scenario = replace(whole, lines=whole.lines[:until], numbers=whole.numbers[:until])
-    with browser_sandbox(scenario, tmp_path_factory.mktemp("page")) as box:
+    with ExitStack() as stack:
+        stack.enter_context(pytest.MonkeyPatch.context()).setenv("THIDUA_ACCESS", "members")
+        box = stack.enter_context(browser_sandbox(scenario, tmp_path_factory.mktemp("page")))
         door = DoorClient(box.system.url("door"))
         player = box.create_player(door)
         player.play()
@@ -151,8 +161,39 @@ def test_a_unit_registers_votes_and_votes_again_in_the_browser_and_is_counted(
     )
 
 
+def test_an_invitee_can_read_only_once_its_key_is_confirmed(
+    conference: Conference, new_page: Callable[[], Page]
+) -> None:
+    inviter, invitee, site = new_page(), new_page(), conference.box.site
+    inviter.goto(f"{site}/ban-lam-viec/BVHTTDL/moi")
+    sign_in(inviter, conference.box.system.folder / "keys" / "BVHTTDL.pem")
+    expect(inviter.locator("#invite")).to_be_visible()
+    expect(inviter.locator("#ready")).to_be_hidden()
+    inviter.get_by_label("Cao Bằng").check()
+    join(invitee, *issue(inviter, 1))
+    expect(invitee.locator("#waiting")).to_be_visible()
+    assert invitee.request.get(f"{site}/v1/units").status == 401
+    wait_until(lambda: "heard" in conference.read(inviter.url), "the request for confirmation")
+    inviter.reload()
+    expect(inviter.locator("#ready")).to_be_hidden()
+    inviter.locator("[name=heard]").fill(invitee.locator("#check-code").inner_text())
+    inviter.get_by_role("button", name="Ký xác nhận").click()
+    invitee.locator("#next").click()
+    expect(invitee.get_by_role("link", name="Đăng xuất")).to_be_visible()
+    assert invitee.url.endswith("/ban-lam-viec/CBG")
+
+
+def sign_in(page: Page, key: Path) -> None:
+    page.locator("#file-key").set_input_files(key)
+    page.locator("#file-words").fill(PASSPHRASE)
+    page.locator("#file [type=submit]").click()
+
+
 def registered(page: Page, conference: Conference, key: Path) -> str:
     page.goto(conference.page.partition("?")[0])
+    page.wait_for_url("**/dang-nhap?*")
+    expect(page.locator("#ready")).to_be_hidden()
+    sign_in(page, key)
     expect(page.locator("#list")).to_be_visible()
     page.locator("#running a").first.click()
     expect(page.locator("#register")).to_be_visible()
@@ -184,9 +225,9 @@ def cast(page: Page, conference: Conference, code: str, key: Path, marked: list[
     expect(page.locator("#done")).to_be_visible()
     link = page.evaluate("document.querySelector('#receipt a').href")
     # The pages follow the log; the door has answered before.
-    wait_until(lambda: "đã ghi nhận" in httpx.get(link).text, "the receipt's page knows the vote")
+    wait_until(lambda: "đã ghi nhận" in conference.read(link), "the receipt's page knows the vote")
     link = page.evaluate("document.querySelector('#receipt a[download]').href")
-    signed = parse_receipt(httpx.get(link).text)
+    signed = parse_receipt(conference.read(link))
     assert signed.receipt.tracker == page.locator("#tracker").inner_text()
     return page.locator("#tracker").inner_text()
 
@@ -219,7 +260,7 @@ def shown_as_checked(conference: Conference, figure: str) -> None:
     page = f"{conference.box.site}/nam/{CYCLE}/bo-phieu/{NAME}"
     words = f"tìm thấy trong hòm: {figure}"
     for path in (page, f"{page}/bien-ban"):
-        wait_until(lambda path=path: words in plain(httpx.get(path).text), f"{words} on {path}")
+        wait_until(lambda path=path: words in plain(conference.read(path)), f"{words} on {path}")
 
 
 def plain(markup: str) -> str:
