@@ -35,6 +35,7 @@ def large_pdfs() -> Iterator[tuple[str, bytes]]:
     """Yield PDFs with six valid signatures."""
     for pages in (30, 300, 3_000):
         yield f"PDF, {pages:,} pages, 6 signatures", _signed(pages, 6)
+    yield "PDF, 50 MB, 6 signatures", _signed(30, 6, 50_000_000)
 
 
 def _word_table(rows: int) -> bytes:
@@ -48,10 +49,10 @@ def _word_table(rows: int) -> bytes:
     return target.getvalue()
 
 
-def _signed(pages: int, signatures: int) -> bytes:
+def _signed(pages: int, signatures: int, content_bytes: int = 0) -> bytes:
     from tests.door.evidence.signed_files import plain, stamped  # noqa: PLC0415 - slow to import
 
-    content = plain(pages)
+    content = plain(pages, content_bytes)
     for number in range(signatures):
         content = stamped(content, f"signature{number}")
     return content

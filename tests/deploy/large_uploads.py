@@ -143,18 +143,13 @@ def _send_to_door(site: httpx.Client, stack: Stack, steps: Steps, root: Publishe
         require(response.is_success, f"{response.status_code}: {response.text}")
         return list(response.json()["signatures"])
 
-    pdfs = dict(large_pdfs())
-    for name, content in pdfs.items():
+    for name, content in large_pdfs():
         with steps.step(name) as notes:
             results = signatures(store(content))
             require([result["validity"] for result in results] == ["valid"] * 6, results)
             notes.append(f"{sum(result['changes'] != 'unchecked' for result in results)} compared")
     most = site.get("/v1/evidence").json()["max_file"]
-    with steps.step("a signed PDF, padded to the largest size") as notes:
-        results = signatures(store(next(iter(pdfs.values())).ljust(most, b"\n")))
-        require(bool(results), "it is reported as unsigned")
-        notes.extend({result["validity"] for result in results})
-    with steps.step("a PDF of one byte more") as notes:
+    with steps.step("a PDF of one byte over the limit") as notes:
         try:
             store(pdf(most + 1))
         except NotTakenError as error:

@@ -37,10 +37,10 @@ def _signer() -> signers.SimpleSigner:
 
 
 @cache
-def plain(pages: int = 1) -> bytes:
-    """Return an unsigned PDF."""
+def plain(pages: int = 1, content_bytes: int = 0) -> bytes:
+    """Return an unsigned PDF; *content_bytes* enlarges the pages' content, as scanned images would."""
     writer, output = PdfFileWriter(), io.BytesIO()
-    text = writer.add_object(generic.StreamObject(stream_data=b"BT ET"))
+    text = writer.add_object(generic.StreamObject(stream_data=b"BT ET".ljust(content_bytes)))
     size = generic.ArrayObject(map(generic.NumberObject, (0, 0, 595, 842)))
     for _ in range(pages):
         writer.insert_page(PageObject(contents=text, media_box=size))
