@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-from services.archive.store import Archive
+    from services.archive.store import Archive
 
 BEGINS = 1_577_836_800_000
 HOUR = 3_600_000
