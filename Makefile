@@ -33,7 +33,7 @@ help:
 	@echo
 	@echo "make test           the everyday tests (ARGS goes to pytest: ARGS='tests/units -k ranking')"
 	@echo "make test-system    crashes, backups, PostgreSQL, other Redis versions and independent verifiers"
-	@echo "make test-browser   the desk and the voting page in Chromium"
+	@echo "make test-browser   the desk, the voting page and the offline verifier in Chromium"
 	@echo "make test-long      the long forms of the property, fuzz, publisher and crash tests (ARGS selects test files)"
 	@echo "make test-deploy    the Compose stack; needs a Docker engine (ARGS=--short)"
 	@echo "make check          lint, type checks and import rules"
@@ -121,7 +121,8 @@ $(ESLINT)/.installed: $(wildcard requirements/eslint/*)
 	@touch $@
 
 check-scripts: $(ESLINT)/.installed
-	@$(ESLINT)/node_modules/.bin/eslint --config $(ESLINT)/eslint.config.mjs --max-warnings 0 "services/**/*.js" "shared/thidua/browser/*.js"
+	@$(ESLINT)/node_modules/.bin/eslint --config $(ESLINT)/eslint.config.mjs --max-warnings 0 "services/**/*.js" "shared/thidua/browser/*.js" \
+	  "shared/verifiers/page/*.mjs" "shared/verifiers/core/*.mjs"
 
 fix: $(STAMP)
 	@$(BIN)/ruff check --fix-only .
@@ -153,6 +154,7 @@ golden: $(STAMP)
 	@$(BIN)/python -m tests.shared.stubs
 	@$(BIN)/python -m tests.door.event_examples
 	@$(BIN)/python -m tests.door.openapi_document
+	@node shared/verifiers/build.mjs
 
 papers: $(STAMP)
 	@$(BIN)/python -m tests.papers $(ARGS)

@@ -1,0 +1,192 @@
+// The review of what rests on the operator's word, as far as it needs no decision rules.
+
+import { rootsAtSizes } from "./archive.mjs";
+import { toBase64url } from "./bytes.mjs";
+import { CLOCK_TOLERANCE_MS, formatTime, isoTime } from "./caveats.mjs";
+import { WEEK } from "./log.mjs";
+
+export const signedTime = (event) => Date.parse(String(event.time).toUpperCase());
+
+export class OperatorReview {
+  restores = [];
+  summary = { authority: null, firstArrival: null, lastArrival: null, refused: 0 };
+  names = new Map();
+  latestMs = 0;
+  wrongClockMs = null;
+  seen = new Map();
+  rootKids = new Set();
+  isHandedOver = false;
+  rootUses = new Map();
+  addedKeys = new Map();
+  ownersWithKey = new Set();
+  invitationsByOthers = new Set();
+
+  constructor(log, caveats) {
+    Object.assign(this, { log, caveats });
+  }
+
+  // Review an authentic entry. `isConfirmed` is true if its publisher countersigned the arrival time.
+  observe(entry, isConfirmed) {
+    const { position, rxMs, jws, event } = entry;
+    if (!jws) this.reportSchemaRefusal(entry);
+    // A sandbox lets the publisher choose the arrival time.
+    else if (!this.log.sandbox && !isConfirmed && !event.source.startsWith("/services/")) this.reviewArrival(entry);
+    // After a correction, a service that could not go back keeps the wrong time.
+    if (this.wrongClockMs === null || Math.abs(rxMs - this.wrongClockMs) > WEEK) this.latestMs = Math.max(this.latestMs, rxMs);
+    if (jws && event.seen) {
+      const id = `${event.seen.size} ${event.seen.root}`;
+      if (!this.seen.has(id)) this.seen.set(id, { size: event.seen.size, root: event.seen.root, position });
+    }
+    if (entry.refused) this.summary.refused += 1;
+    else {
+      this.countKeyUse(entry);
+      this.apply(entry);
+    }
+    this.summary.firstArrival ??= rxMs;
+    this.summary.lastArrival = this.latestMs;
+  }
+
+  nameOf(source) {
+    return this.names.get(source) ?? source.split("/").at(-1);
+  }
+
+  // `thidua verify` accepts a conflict that decides no deadline. Without the rules, any conflict might decide one.
+  reviewArrival({ position, rxMs, event, kid }) {
+    const signedMs = signedTime(event);
+    if (signedMs - rxMs <= CLOCK_TOLERANCE_MS) return;
+    const caveat = { check: "V10", position, subject: event.subject };
+    const vi = `${this.nameOf(event.source)} ký nội dung này lúc ${formatTime(signedMs)}, nhưng sổ ghi đã nhận từ ${formatTime(rxMs)}`;
+    const en = `${event.type} by ${kid} was signed at ${isoTime(signedMs)} but is dated ${isoTime(rxMs)}`;
+    if (rxMs >= this.latestMs - CLOCK_TOLERANCE_MS) {
+      this.caveats.add({ ...caveat, kind: "arrival-differs", vi: `${vi}. Có thể do đồng hồ của một bên chạy sai.`, en });
+      return;
+    }
+    this.caveats.add({
+      ...caveat,
+      kind: "arrival-conflict",
+      severity: "inconclusive",
+      vi: `${vi}, trong khi trước đó sổ đã có mục nhận lúc ${formatTime(this.latestMs)}. Có dấu hiệu ghi lùi thời điểm nhận; cần kiểm tra đầy đủ để biết có ảnh hưởng đến việc xét đúng hạn hay không.`,
+      en: `${en} and follows an entry of ${isoTime(this.latestMs)}; only thidua verify can tell whether this decides a deadline`,
+    });
+  }
+
+  reportSchemaRefusal({ position, rxMs, service, event, kid }) {
+    const stake = service === "ballots" ? " Nội dung này có thể là một phiếu biểu quyết." : "";
+    this.caveats.add({
+      kind: "schema-refusal",
+      check: "V12",
+      position,
+      subject: String(event.subject).slice(0, 80),
+      vi: `Máy chủ từ chối một nội dung của ${this.nameOf(this.log.keys.get(kid).owner)} lúc ${formatTime(rxMs)} với lý do sai mẫu. Sổ không lưu nội dung đó nên không xét lại được.${stake} Đề nghị đối chiếu với biên nhận của bên gửi.`,
+      en: `an event of ${kid} was refused as malformed; the log does not have its bytes`,
+    });
+  }
+
+  countKeyUse({ position, by, event, kid }) {
+    if (this.addedKeys.has(kid)) this.addedKeys.get(kid).events += 1;
+    if (!this.rootKids.has(kid)) this.isHandedOver ||= event.source === this.log.root.source && position > 1;
+    else if (!by.startsWith("genesis/") && !this.isHandover(event)) {
+      if (!this.rootUses.has(kid)) this.rootUses.set(kid, { position, events: 0 });
+      this.rootUses.get(kid).events += 1;
+    }
+  }
+
+  // Return whether the root key only gives the authority its first keys, or gives itself up.
+  isHandover({ type, data }) {
+    if (/\.(key-registered|invitation-issued)\./.test(type)) return data.owner === this.log.root.source && !this.isHandedOver;
+    return type.includes(".key-revoked.") && this.rootKids.has(data.kid);
+  }
+
+  // Return whether the owner signed the event with a key that is not itself in question.
+  isSignedByOwner({ event, kid }, owner) {
+    return this.rootKids.has(kid) ? this.isHandover(event) : event.source === owner && !this.addedKeys.has(kid);
+  }
+
+  addKey(position, kid, owner, isByOwner) {
+    // A revoked key counts too: whoever can add a key can revoke the old one first.
+    if (this.ownersWithKey.has(owner) && !isByOwner) this.addedKeys.set(kid, { position, owner, events: 0 });
+    if (!owner.startsWith("/services/")) this.ownersWithKey.add(owner);
+  }
+
+  apply(entry) {
+    const { position, rxMs, event } = entry;
+    const { data } = event;
+    switch (/^thidua\.units\.([a-z-]+)\./.exec(event.type)?.[1]) {
+      case "log-opened":
+        this.rootKids.add(data.root_kid);
+        break;
+      case "authority-established":
+        this.names.set(`/authorities/${data.authority}`, data.name_vi);
+        this.summary.authority ??= data.name_vi;
+        break;
+      case "unit-registered":
+        this.names.set(`/units/${data.unit}`, data.name_vi);
+        break;
+      case "key-registered":
+        this.addKey(position, data.kid, data.owner, this.isSignedByOwner(entry, data.owner));
+        break;
+      case "invitation-issued":
+        if (!this.isSignedByOwner(entry, data.owner)) this.invitationsByOthers.add(data.kid);
+        break;
+      case "invitation-accepted":
+        if (!data.pending) this.addKey(position, data.kid, event.source, !this.invitationsByOthers.has(data.invitation));
+        break;
+      case "key-rotated":
+        if (this.rootKids.has(data.kid)) this.rootKids.add(data.new_kid);
+        if (this.addedKeys.has(data.kid)) this.addedKeys.set(data.new_kid, { position, owner: event.source, events: 0 });
+        break;
+      case "log-restored":
+        this.restores.push({ position, rxMs, kept: data.position });
+        this.caveats.add({
+          kind: "restore",
+          check: "V05",
+          position,
+          vi: `Lúc ${formatTime(rxMs)}, sổ được khôi phục về mục số ${data.position}; các nội dung đã nhận sau mục đó có thể bị mất.`,
+          en: `the log was restored to entry ${data.position}; later entries may have been lost`,
+        });
+        break;
+      case "clock-corrected":
+        if (!this.log.sandbox) [this.latestMs, this.wrongClockMs] = [signedTime(event), rxMs];
+        this.caveats.add({
+          kind: "clock-corrected",
+          check: "V10",
+          position,
+          vi: `Đồng hồ của sổ được chỉnh lùi từ ${formatTime(rxMs)} về ${formatTime(signedTime(event))}.`,
+          en: `the log's clock was set back from ${isoTime(rxMs)} to ${event.time}`,
+        });
+        break;
+      default:
+    }
+  }
+
+  // Check V11 and return the number of checkpoints that publishers named. A declared restore explains a lost one.
+  async checkSeenCheckpoints(leaves) {
+    const seen = [...this.seen.values()].sort((a, b) => a.size - b.size);
+    const sizes = seen.filter(({ size, position }) => Number.isInteger(size) && size < position).map(({ size }) => size);
+    const roots = await rootsAtSizes(leaves, sizes);
+    const other = seen.find(({ size, root, position }) => size >= position || !roots.has(size) || toBase64url(roots.get(size)) !== root);
+    if (other) {
+      const isExplained = this.restores.some(({ kept }) => kept < other.size);
+      this.caveats.add({
+        kind: "other-history",
+        check: "V11",
+        severity: isExplained ? "warning" : "failure",
+        position: other.position,
+        vi: `Bên gửi đã thấy một bản sổ gồm ${other.size} mục, khác với sổ này.${isExplained ? " Nguyên nhân có thể là lần khôi phục đã ghi trong sổ." : ""}`,
+        en: `a publisher saw a checkpoint of ${other.size} entries that is not part of this log`,
+      });
+    }
+    return seen.length;
+  }
+
+  finish() {
+    for (const [kid, { position, events }] of this.rootUses) {
+      const vi = `Khóa gốc, vốn được tạo trên máy chủ, đã ký ${events} nội dung kể từ mục này. Ai giữ khóa gốc thì ký được thay cơ quan chủ trì; đề nghị cơ quan chủ trì xác nhận.`;
+      this.caveats.add({ kind: "root-key", check: "V07", position, vi, en: `the root key ${kid} signed ${events} events from here on` });
+    }
+    for (const [kid, { position, owner, events }] of this.addedKeys) {
+      const vi = `${this.nameOf(owner)} đã có khóa ký, nhưng được nơi khác đăng ký thêm khóa ${kid}; khóa này đã ký ${events} nội dung. Đề nghị đơn vị xác nhận đó là khóa của mình.`;
+      this.caveats.add({ kind: "added-key", check: "V07", position, vi, en: `${owner} already had a key, but somebody else added ${kid}, which signed ${events} events` });
+    }
+  }
+}
