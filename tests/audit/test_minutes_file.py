@@ -54,8 +54,8 @@ async def test_the_file_from_a_copy_is_the_published_one_to_the_byte(
     assert f"{path}\tSHA-256 {sha256(raw).hexdigest()}" in result.stdout
     assert raw == await published(sealed_year, tmp_path)
     file = read_word(raw)
-    assert file.foot[0].endswith(f"số liệu đến vị trí {sealed_year.size}.")
-    assert "THỬ NGHIỆM" in file.foot[2]
+    assert f"Số liệu đến vị trí {sealed_year.size};" in file.word.core_properties.comments
+    assert "THỬ NGHIỆM" in file.foot[1]
 
 
 async def test_at_an_earlier_position_it_is_the_one_published_then(

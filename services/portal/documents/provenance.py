@@ -1,7 +1,8 @@
-"""The origin of a document's figures, printed in its footer so that readers can verify them against the log."""
+"""The origin of a document's figures, with which an auditor verifies them against the log."""
 
 from __future__ import annotations
 
+import io
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -10,7 +11,9 @@ from thidua.tlog.notes import Checkpoint, unsigned
 if TYPE_CHECKING:
     from thidua.tlog.tiles import TileFolder
 
-SANDBOX_MARK: Final = "THỬ NGHIỆM – SỔ THỬ / SANDBOX, không có giá trị"
+SANDBOX_MARK: Final = "THỬ NGHIỆM – SỔ THỬ, không có giá trị"
+_MAX_PROPERTY_LENGTH: Final = 255
+"""The longest text that an office file's property can hold."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -19,7 +22,8 @@ class Provenance:
     The provenance of a generated document: log position, checkpoint and whether the log is a sandbox.
 
     ``checkpoint`` covers exactly ``position`` entries, so the document is reproducible after the log grows.
-    It is ``None`` until all those entries are sealed.
+    It is ``None`` until all those entries are sealed. Positions and hashes mean nothing to those who sign a
+    document, so the printed page has them only as a QR code.
     """
 
     position: int
@@ -27,19 +31,32 @@ class Provenance:
     sandbox: bool
 
     @property
-    def checkpoint_footer_line(self) -> str:
-        """The footer line that quotes the checkpoint."""
+    def footer(self) -> str:
+        """The sentence at the foot of a document."""
         if self.checkpoint is None:
-            return "Mã xác nhận của sổ: vị trí này chưa có."
-        return f"Mã xác nhận của sổ {self.checkpoint.origin}: {self.checkpoint.short}"
+            return "Lập từ Sổ thi đua."
+        return "Lập từ Sổ thi đua; mã QR dùng để đối chiếu với sổ."
 
-    def footer_lines(self, source: str) -> tuple[str, str]:
-        """Return the footer lines of every page: the source of the figures and the checkpoint."""
-        prefix = f"{source}; " if source else ""
-        return (
-            f"Lập từ sổ thi đua: {prefix}số liệu đến vị trí {self.position}.",
-            self.checkpoint_footer_line,
-        )
+    def details(self, source: str) -> str:
+        """Return the log position, the entries named by *source* and the checkpoint, for a file's properties."""
+        entries = f"Số liệu đến vị trí {self.position}{'; ' if source else ''}{source}."
+        checkpoint = "vị trí này chưa có"
+        if self.checkpoint is not None:
+            checkpoint = f"{self.checkpoint.short} ({self.checkpoint.origin})"
+        return f"{entries} Mã xác nhận của sổ: {checkpoint}."[:_MAX_PROPERTY_LENGTH]
+
+    def qr_image(self) -> io.BytesIO | None:
+        """Return the checkpoint as a QR code in PNG format, or ``None`` if there is no checkpoint yet."""
+        if self.checkpoint is None:
+            return None
+        import segno  # noqa: PLC0415 - keeps the QR library out of startup
+
+        image = io.BytesIO()
+        code = segno.make(self.checkpoint.text, error="m")
+        # Uncompressed, because deflate output differs between zlib builds.
+        code.save(image, kind="png", scale=6, border=2, compresslevel=0)
+        image.seek(0)
+        return image
 
     @property
     def sandbox_warning(self) -> str | None:

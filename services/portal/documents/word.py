@@ -15,7 +15,7 @@ from services.portal.documents.packing import strip_timestamps, xml_safe
 from services.portal.documents.word_template import WIDTH, blank_document, create_xml_element
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Sequence
 
     from docx.document import Document as Word
     from docx.section import Section
@@ -25,6 +25,7 @@ if TYPE_CHECKING:
     from services.portal.documents.provenance import Provenance
 
 _LETTERHEAD_WIDTHS: Final = (Mm(64), WIDTH - Mm(64))
+_QR_SIDE: Final = Mm(16)
 _CENTRE: Final = WD_ALIGN_PARAGRAPH.CENTER
 _LEFT: Final = WD_ALIGN_PARAGRAPH.LEFT
 _RED: Final = RGBColor(0x8B, 0x1A, 0x1A)
@@ -45,9 +46,8 @@ class _WordWriter:
         self._word: Word = Document(io.BytesIO(blank_document()))
         about = self._word.core_properties
         about.title, about.created, about.modified = xml_safe(paper.title), paper.made, paper.made
-        self._add_header_and_footer(
-            self._word.sections[0], footing.footer_lines(paper.source), footing.sandbox_warning
-        )
+        about.comments = xml_safe(footing.details(paper.source))
+        self._add_header_and_footer(self._word.sections[0], footing)
 
     def append_block(self, block: a.Block) -> None:
         """Append *block* to the document."""
@@ -207,16 +207,19 @@ class _WordWriter:
         _add_formatted_text(self._word.add_paragraph(), "", size=6)
 
     @staticmethod
-    def _add_header_and_footer(section: Section, foot: Iterable[str], mark: str | None) -> None:
+    def _add_header_and_footer(section: Section, footing: Provenance) -> None:
         _add_computed_field(section.header.paragraphs[0], "PAGE")
         section.first_page_header.is_linked_to_previous = False
-        for each in (section.footer, section.first_page_footer):
-            lines = [*foot, mark] if mark else foot
-            for place, text in enumerate(lines):
-                line = each.add_paragraph(style="Footer") if place else each.paragraphs[0]
-                _add_formatted_text(line, text, size=10, bold=text is mark, red=text is mark)
-            # Without this space, a long footer would touch the body text.
-            each.paragraphs[0].paragraph_format.space_before = Pt(6)
+        for footer in (section.footer, section.first_page_footer):
+            line = footer.paragraphs[0]
+            _add_formatted_text(line, footing.footer, size=9, italic=True)
+            # Without this space, the footer would touch the body text.
+            line.paragraph_format.space_before = Pt(6)
+            if footing.sandbox_warning:
+                mark = footer.add_paragraph(style="Footer")
+                _add_formatted_text(mark, footing.sandbox_warning, size=10, bold=True, red=True)
+        if (image := footing.qr_image()) is not None:
+            section.first_page_footer.paragraphs[0].add_run().add_picture(image, _QR_SIDE)
 
 
 def _add_formatted_text(

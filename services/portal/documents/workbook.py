@@ -24,6 +24,7 @@ if TYPE_CHECKING:
 
 _LETTERHEAD_WIDTHS: Final = (64, 96)
 """The column widths in millimetres of a sheet without a table: issuer on the left, state motto on the right."""
+_QR_SCALE: Final = 0.25
 _A4: Final = 9
 _MARGINS: Final = {"left": 1.18, "right": 0.79, "top": 0.79, "bottom": 0.79}
 """The page margins in inches: 30 and 20 mm, as the decree requires."""
@@ -44,13 +45,14 @@ def to_workbook(paper: a.OfficialDocument, footing: Provenance) -> bytes:
     book = xlsxwriter.Workbook(buffer, {"in_memory": True})
     # Drop the time zone, because the library writes every timestamp as if it were UTC.
     created = paper.made.replace(tzinfo=None)
-    book.set_properties({"title": xml_safe(paper.title), "created": created})
+    details = xml_safe(footing.details(paper.source))
+    book.set_properties({"title": xml_safe(paper.title), "created": created, "comments": details})
     with_table = None
     for number, blocks in enumerate(_split_into_sheets(paper.blocks), 1):
         sheet = _SheetWriter(book, f"Trang {number}", blocks, footing.sandbox_warning)
         for block in blocks:
             sheet.append_block(block)
-        sheet.finish_sheet(footing.footer_lines(paper.source))
+        sheet.finish_sheet(footing)
         if sheet.has_table:
             with_table = with_table or sheet
     if with_table:
@@ -139,10 +141,13 @@ class _SheetWriter:
             self._write_paragraph(a.RECIPIENTS, font_size=12, bold=True, italic=True)
             self._write_paragraphs(recipients, font_size=11)
 
-    def finish_sheet(self, foot: Iterable[str]) -> None:
+    def finish_sheet(self, footing: Provenance) -> None:
         """Add the footer lines and configure the print layout."""
         self._end_row(_GAP)
-        self._write_paragraphs(foot, font_size=10, align="center")
+        if (image := footing.qr_image()) is not None:
+            options = {"image_data": image, "x_scale": _QR_SCALE, "y_scale": _QR_SCALE}
+            self._sheet.insert_image(self._row, 0, "qr.png", options)
+        self._write_paragraph(footing.footer, font_size=9, italic=True, align="center")
         if self._mark:
             self._write_paragraph(
                 self._mark, font_size=10, bold=True, font_color=_RED, align="center"

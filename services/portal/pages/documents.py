@@ -62,12 +62,12 @@ def document_pages(
     label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
 
     def render_document_page(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
-        checkpoint = archive.checkpoint()
         with read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             paper = require_found(
                 build_document(read, boxes, DOCUMENT_KINDS[kind], cycle, about), f"{kind}/{about}"
             )
+            footer = _build_footer(archive, read.position, sandbox=renderer.sandbox)
             return renderer.render_page(
                 "paper.html",
                 language,
@@ -79,8 +79,8 @@ def document_pages(
                 endings=file_extensions(DOCUMENT_KINDS[kind]),
                 about=about,
                 paper=paper,
-                under=_build_footer(archive, read.position, sandbox=renderer.sandbox),
-                qr=qr_code(checkpoint.text, label) if checkpoint else None,
+                provenance=footer,
+                qr=qr_code(footer.checkpoint.text, label) if footer.checkpoint else None,
             )
 
     @routes.get(f"/nam/{_YEAR}/van-ban")

@@ -129,7 +129,7 @@ def test_equal_content_gives_equal_bytes_whatever_the_clock_says(
 def test_the_file_says_when_its_figures_were_made_and_nobodys_name() -> None:
     about = read_word(made()).word.core_properties
     assert (about.created, about.modified) == (MADE, MADE)
-    assert (about.author, about.last_modified_by, about.comments) == ("", "", "")
+    assert (about.author, about.last_modified_by) == ("", "")
 
 
 def told(file: WordFile) -> list[str]:
@@ -144,7 +144,6 @@ def told(file: WordFile) -> list[str]:
 def test_no_text_that_anybody_wrote_breaks_the_file(text: str) -> None:
     file = read_word(made(text))
     assert f"- {xml_safe(text.rstrip().removesuffix('.'))}." in file.text
-    assert xml_safe(text) in file.foot[0]
     assert file.tables[1][1][1] == xml_safe(text)
 
 

@@ -96,9 +96,10 @@ def test_equal_content_gives_equal_bytes_whatever_the_clock_says(
 def test_an_annex_is_a_sheet_of_its_own_and_every_sheet_says_where_its_figures_come_from() -> None:
     book = opened(made(sandbox=True))
     assert book.sheetnames == ["Trang 1", "Trang 2"]
+    assert book.properties.description.startswith("Số liệu đến vị trí 7; Sở.")
     for sheet in book:
         texts = [cell for row in sheet.values for cell in row]
-        assert "Lập từ sổ thi đua: Sở; số liệu đến vị trí 7." in texts
+        assert "Lập từ Sổ thi đua." in texts
         assert SANDBOX_MARK in texts
         assert SANDBOX_MARK in sheet.oddFooter.center.text
 

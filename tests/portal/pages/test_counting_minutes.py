@@ -45,7 +45,7 @@ async def shown(client: httpx.AsyncClient, ballot: str, language: str = "") -> P
     assert answer.status_code == 200, answer.text
     page = Page.read(answer.text)
     assert page.faults == []
-    assert "BẢN NHÁP / DRAFT" in page.text
+    assert "BẢN NHÁP – chưa ký" in page.text
     assert "/static/paper.css" in page.links
     return page
 

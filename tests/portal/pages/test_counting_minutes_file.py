@@ -172,7 +172,7 @@ async def test_the_page_leads_to_the_file_of_the_moment_it_shows(site: FastAPI) 
     assert answer.headers["content-disposition"] == (
         'attachment; filename="bien-ban-kiem-phieu-BGPB-2020-phieu-1-150.docx"'
     )
-    assert "số liệu đến vị trí 150." in read_word(answer.content).foot[0]
+    assert "Số liệu đến vị trí 150;" in read_word(answer.content).word.core_properties.comments
 
 
 @pytest.mark.parametrize(
@@ -201,25 +201,28 @@ async def test_made_of_the_same_entries_it_is_the_same_file_however_far_the_log_
         later = await asked(site, f"{FILE.format('phieu-1')}?as_of={position}")
         assert first.status_code == 200
         assert first.content == again.content == later.content
-        [foot] = {tuple(read_word(each.content).foot) for each in (first, later)}
+        file = read_word(first.content)
         files = SealedLog(sites.folder / str(position)).tile_folder()
         short = unsigned(ORIGIN, position, files.root()).short
-        assert foot[1] == f"Mã xác nhận của sổ {ORIGIN}: {short}"
+        assert file.word.core_properties.comments.endswith(f"của sổ: {short} ({ORIGIN}).")
+        assert file.foot[0] == "Lập từ Sổ thi đua; mã QR dùng để đối chiếu với sổ."
+        assert "<w:drawing>" in file.word.sections[0].first_page_footer._element.xml
 
 
 async def test_a_position_that_is_not_sealed_is_said_to_be_none(sites: Sites) -> None:
     log = year_2020()
     for name, sealed in (("none", 0), ("some", 150)):
         file = await opened(sites.of(log, name, sealed=sealed), "phieu-1")
-        assert file.foot[1] == "Mã xác nhận của sổ: vị trí này chưa có."
+        assert file.word.core_properties.comments.endswith("của sổ: vị trí này chưa có.")
+        assert file.foot[0] == "Lập từ Sổ thi đua."
 
 
 async def test_only_the_file_of_a_log_that_plays_says_so_and_under_every_sheet(
     site: FastAPI, sites: Sites
 ) -> None:
-    assert "THỬ NGHIỆM" in (await opened(site, "phieu-1")).foot[2]
+    assert "THỬ NGHIỆM" in (await opened(site, "phieu-1")).foot[1]
     real = sites.of(year_2020(), "real", sandbox=False)
-    assert len((await opened(real, "phieu-1")).foot) == 2
+    assert len((await opened(real, "phieu-1")).foot) == 1
 
 
 def roll_call(marks: dict[str, b.Answer], reason: str | None = None) -> Entries:
