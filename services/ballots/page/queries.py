@@ -79,6 +79,8 @@ def find_setup(fold: Folded[Cycle], clock: datetime, subject: str, name: str) ->
             unit: _active_signing_keys(fold.registry(registry.home_authority(unit)), unit)
             for unit in units
         },
+        authority=_authority_name(fold, registry),
+        cluster=_cluster_and_year(registry, subject),
     )
 
 
@@ -86,7 +88,12 @@ def find_running_ballots(fold: Folded[Cycle]) -> list[RunningBallot]:
     """Return the secret ballots that accept registrations or votes, ignoring closed years."""
     return [
         RunningBallot(
-            subject, name, _question_labels(registry, subject, election.draft.about), state
+            subject,
+            name,
+            _question_labels(registry, subject, election.draft.about),
+            state,
+            _authority_name(fold, registry),
+            _cluster_and_year(registry, subject),
         )
         for subject in fold.active()
         if not fold.cycle(subject).frame.closed
@@ -140,6 +147,16 @@ def _question_labels(registry: Registry, subject: str, about: str) -> tuple[str,
     titles = regulation.titles if regulation else ()
     names = ((title.name_vi, title.name_en) for title in titles if title.code == about)
     return next(names, (about, about))
+
+
+def _authority_name(fold: Folded[Cycle], registry: Registry) -> str:
+    return fold.registry(fold.founder).authorities.get(registry.authority, registry.authority)
+
+
+def _cluster_and_year(registry: Registry, subject: str) -> str:
+    frame = Frame(subject)
+    year = registry.terms(frame.cluster, frame.year).year(frame.year)
+    return f"{registry.clusters[frame.cluster]}, năm {year}"
 
 
 def _unit_name(registry: Registry, unit: str, day: date) -> str:

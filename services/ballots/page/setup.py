@@ -30,12 +30,14 @@ class Voter:
 
 @dataclass(frozen=True, slots=True)
 class RunningBallot:
-    """A secret ballot that currently accepts registrations or votes."""
+    """A secret ballot that currently accepts registrations or votes, with the names of its authority and cluster."""
 
     subject: str
     ballot: str
     matter: tuple[str, str]
     state: Literal["registering", "open"]
+    authority: str
+    cluster: str
 
     def to_json_dict(self) -> dict[str, Any]:
         """Return the JSON object that the voting page reads."""
@@ -44,6 +46,8 @@ class RunningBallot:
             "ballot": self.ballot,
             "matter": {"vi": self.matter[0], "en": self.matter[1]},
             "state": self.state,
+            "authority": self.authority,
+            "cluster": self.cluster,
         }
 
 
@@ -98,6 +102,10 @@ class BallotSetup:
     roll: Sequence[Voter]
     keys: Mapping[str, Sequence[Key]]
     """The active signing keys of each unit on the voter roll."""
+    authority: str
+    """The authority's name."""
+    cluster: str
+    """The cluster's name with the year."""
 
     def to_json_dict(self, *, origin: str, sandbox: bool, door_url: str) -> dict[str, Any]:
         """Return the JSON object that the voting page reads."""
@@ -106,6 +114,8 @@ class BallotSetup:
             "origin": origin,
             "sandbox": sandbox,
             "subject": self.subject,
+            "authority": self.authority,
+            "cluster": self.cluster,
             "ballot": self.ballot,
             "matter": {"vi": self.matter[0], "en": self.matter[1]},
             "state": self.state,

@@ -192,6 +192,8 @@ def desk(
         fingerprint=held.election.fingerprint,
         roll=roll,
         keys=registered,
+        authority="Bộ Văn hóa, Thể thao và Du lịch",
+        cluster="Cụm Biên giới phía Bắc, năm 2020",
     )
     document = replace(setup, **changed).to_json_dict(origin=ORIGIN, sandbox=False, door_url="")
     return Desk(held, keys, document)

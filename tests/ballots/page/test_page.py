@@ -359,14 +359,18 @@ def test_without_a_ballot_in_the_address_the_running_ones_are_listed(
         page.goto(everywhere)
         expect(page.locator("#list")).to_be_visible()
         assert "Hiện không có cuộc bỏ phiếu kín nào" in page.locator("#none").inner_text()
-        names = ("subject", "ballot", "matter", "state")
+        names = ("subject", "ballot", "matter", "state", "authority", "cluster")
         house.running.append({name: house.setup[name] for name in names})
         page.goto(everywhere)
         expect(page.locator("#list")).to_be_visible()
-        assert "đang nhận phiếu" in page.locator("#running").inner_text()
+        assert (
+            "năm 2020 (Bộ Văn hóa, Thể thao và Du lịch): đang nhận phiếu"
+            in page.locator("#running").inner_text()
+        )
         legible(page, tmp_path / "0-cac-cuoc.png")
         page.locator("#running a").first.click()
         expect(page.locator("#choose")).to_be_visible()
+        expect(page.locator("header")).to_contain_text("Bộ Văn hóa, Thể thao và Du lịch")
         house.running[0]["state"] = "counting"
         page.goto(everywhere)
         expect(page.locator("#refused")).to_be_visible()

@@ -19,15 +19,15 @@ export function listing(document) {
 }
 
 function link(value, path) {
-  const read = members(value, path, ["subject", "ballot", "matter", "state"]);
+  const read = members(value, path, ["subject", "ballot", "matter", "state", "authority", "cluster"]);
   const matter = members(read.matter, `${path}/matter`, ["vi", "en"]);
-  for (const name of ["subject", "ballot"]) string(read[name], `${path}/${name}`);
+  for (const name of ["subject", "ballot", "authority", "cluster"]) string(read[name], `${path}/${name}`);
   for (const name of ["vi", "en"]) string(matter[name], `${path}/matter/${name}`);
   const state = STATES[oneOf(read.state, `${path}/state`, Object.keys(STATES))];
   const address = `/bo-phieu?${new URLSearchParams({ nam: read.subject, phieu: read.ballot })}`;
   return [
     made("a", { href: address }, ...both(matter.vi, matter.en)),
-    ` ${read.subject}, ${read.ballot}: `,
+    ` ${read.cluster} (${read.authority}): `,
     ...both(...state),
   ];
 }

@@ -47,7 +47,8 @@ const fetchBox = (tracker) => fetchJson(`/bo-phieu/hom.json${location.search}&${
 
 function showHeader(setup) {
   at("name").replaceChildren(...both(setup.matter.vi, setup.matter.en));
-  tell(at("cycle"), `Năm thi đua ${setup.subject.split("/").at(-1)}`, "emulation year");
+  at("authority").textContent = setup.authority;
+  at("cycle").textContent = setup.cluster;
   // The link to the ledger works only if the door and the pages share this origin.
   at("ledger").hidden = setup.door !== "";
   at("ledger").href = `/nam/${setup.subject}/bo-phieu/${setup.ballot}`;
