@@ -40,7 +40,7 @@ FINAL_RESULTS: Final = {
     "ballot-opened": Bilingual("Hủy cuộc bỏ phiếu", "Annul the ballot"),
 }
 """The event types that lead to final results, with the usual name of their withdrawal."""
-_COMPUTED_FIELDS: Final = frozenset({"reward"})
+_COMPUTED_FIELDS: Final = frozenset({"reward", "rulebook"})
 _WITHDRAWALS: Final = {
     (service_of(kind.TYPE), kind.SCOPE): kind for kind in Withdrawal.__subclasses__()
 }

@@ -99,7 +99,7 @@ def test_a_unit_signs_the_pledge_and_is_told_what_comes_next(
     desks: Desks, page: Page, errors: list[str], tmp_path: Path
 ) -> None:
     desks.sit_down(page, "LCA")
-    expect(page.locator("#key a").first).to_contain_text("LCA/1")
+    expect(page.locator("#key a").first).to_have_text("Khóa đang mở: số 1")
     screenshot(page, tmp_path / "1-duties.png")
     click_on(page, "Ký giao ước")
     assert "cam kết" in page.locator("#noi-dung").inner_text()

@@ -90,7 +90,7 @@ def registers(
         page.locator("#stored-kid").select_option(key)
         page.locator("#stored-words").fill(WORDS)
         page.locator("#stored [type=submit]").first.click()
-        expect(page.locator("#own-key")).to_contain_text(key)
+        expect(page.locator("#own-key")).to_contain_text("Khóa đang mở")
     page.locator("#confirm [type=submit]").first.click()
     expect(page.locator("#outcome")).to_have_text(re.compile(r"[✓.]"))
     return page.locator("#outcome").inner_text()

@@ -55,7 +55,7 @@ class Somebody:
     def at_the_desk(self) -> None:
         """Look at what is to be done."""
         self.page.goto(f"{self.site}{DESK}")
-        expect(self.page.locator("#key a").first).to_contain_text("SLA/")
+        expect(self.page.locator("#key a").first).to_contain_text("Khóa đang mở:")
 
     def control(self, words: str, within: str = "main") -> Locator:
         """Locate the first visible link or button that starts with *words*."""

@@ -1,4 +1,4 @@
-/** Key ids derived from the names that people type. */
+/** Conversion between key ids and the names that people type and read. */
 
 const LONGEST = 40;
 
@@ -13,4 +13,11 @@ export function freeKid(code, name, usedKids) {
   let kid = first;
   for (let number = 2; usedKids.includes(kid); number += 1) kid = `${first}-${number}`;
   return kid;
+}
+
+/** Return a key's name for display, without its owner's code: "số 1" for `SOH/1`, and "van thu" for `SOH/van-thu`. */
+export function keyLabel(kid) {
+  const name = kid.slice(kid.indexOf("/") + 1);
+  if (!/^\d+$/.test(name)) return name.replaceAll("-", " ");
+  return `${document.documentElement.lang === "en" ? "no." : "số"} ${name}`;
 }

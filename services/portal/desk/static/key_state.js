@@ -1,5 +1,6 @@
 /** The key status on every desk page: the unlocked key and its owner, or a form to unlock one in place. */
 
+import { keyLabel } from "./key_names.js";
 import { attendOpening, offerKeys } from "./key_opening.js";
 import { maySign, watchKey } from "./keys.js";
 import { needsSignIn, signIn, signOut } from "./signed_in.js";
@@ -57,7 +58,7 @@ export function tellKey(changed = () => {}) {
     if (key !== null) signIn();
     const mine = key !== null && ofHere(key);
     const link = element("a", { href: mine ? keys : `${keys}?ve=${encodeURIComponent(location.pathname + location.search)}` });
-    link.textContent = key === null ? closed : mine ? `${open}: ${key.kid}` : `${other}: ${key.kid}`;
+    link.textContent = key === null ? closed : mine ? `${open}: ${keyLabel(key.kid)}` : other;
     const does = [];
     if (key !== null) does.push(button(close, signOut));
     if (!mine && !ask) does.push(button(unlock, askKey));
@@ -65,7 +66,8 @@ export function tellKey(changed = () => {}) {
     const hadFocus = [shown, opening].some((one) => one.contains(document.activeElement));
     shown.replaceChildren(link, mine ? " ✓ " : " ", ...does);
     shown.className = mine ? "open" : "";
-    offerKeys(kept.filter(ofHere), ({ kid }) => kid);
+    // Keys of different offices can have the same name, so a page without an office lists their ids.
+    offerKeys(kept.filter(ofHere), ({ kid }) => (code === "" ? kid : keyLabel(kid)));
     opening.hidden = mine || !ask;
     if (hadFocus && !opening.contains(document.activeElement)) link.focus();
     changed(mine ? key : null);
