@@ -88,7 +88,7 @@ def add_pages(
         include_page_router(cycle_pages(read_models, renderer, language), prefix)
         include_page_router(document_pages(read_models, archive, boxes, renderer, language), prefix)
         include_page_router(excel_pages(read_models, renderer, language), prefix)
-        include_page_router(search_pages(read_models, renderer, language), prefix)
+        include_page_router(search_pages(read_models, boxes, renderer, language), prefix)
         include_page_router(open_data_pages(read_models, renderer, language), prefix)
 
 

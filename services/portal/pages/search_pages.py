@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.portal.documents.papers import DOCUMENT_KINDS
+from services.portal.documents.papers import DOCUMENT_KINDS, available_documents
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.cycles import all_cycles
 from services.reporting.projections.search_queries import (
@@ -19,13 +19,16 @@ from services.reporting.projections.search_queries import (
     find_units,
     has_search_index,
 )
-from services.reporting.projections.units import clusters
+from services.reporting.projections.units import clusters, memberships
 from services.reporting.search_tokens import contains_phrase, parse_query, tokenise
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts import wire_names
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.documents.papers import DocumentKind
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
@@ -37,6 +40,9 @@ if TYPE_CHECKING:
 PATH: Final = "/tim"
 MAX_QUERY_LENGTH: Final = 200
 PAGE_SIZE: Final = 25
+_MAX_UNITS_WITH_DOCUMENTS: Final = 3
+"""A query that matches more units than this is not about one of them, so their documents are not listed."""
+_YEARS_WITH_DOCUMENTS: Final = 2
 _EXCERPT_WORDS: Final = 40
 _WORDS_BEFORE_MATCH: Final = 8
 _CATEGORIES: Final = {
@@ -53,6 +59,14 @@ class FoundDocument(NamedTuple):
     cycles: list[str]
 
 
+class UnitDocuments(NamedTuple):
+    """The kinds of document that a cycle has about one unit."""
+
+    unit: str
+    cycle: str
+    kinds: list[DocumentKind]
+
+
 @dataclass(frozen=True, slots=True)
 class SearchResults:
     """Everything that matches a query. Only the entries are limited to one page."""
@@ -61,7 +75,14 @@ class SearchResults:
     units: list[str]
     clusters: list[Row]
     documents: list[FoundDocument]
+    unit_documents: list[UnitDocuments]
     entries: FoundEntries
+
+    @property
+    def document_kinds(self) -> int:
+        """The number of different kinds of document that were found."""
+        about_units = {kind.code for found in self.unit_documents for kind in found.kinds}
+        return len(about_units | {found.kind.code for found in self.documents})
 
     def excerpt(self, text: str) -> list[tuple[str, bool]]:
         """Return the words of *text* around its best match, each with whether it is in the query."""
@@ -78,7 +99,9 @@ class SearchResults:
         return [("…", False)] * (start > 0) + shown + [("…", False)] * (end < len(words))
 
 
-def search_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def search_pages(
+    read_models: ReadModelProvider, boxes: BallotArchiveCache, renderer: Renderer, language: str
+) -> APIRouter:
     """Return the route of the search page for one language."""
     routes = APIRouter(route_class=PageRoute)
 
@@ -103,7 +126,7 @@ def search_pages(read_models: ReadModelProvider, renderer: Renderer, language: s
                 page_size=PAGE_SIZE,
                 max_length=MAX_QUERY_LENGTH,
                 is_ready=is_ready,
-                results=_search(read, query, category, page) if query and is_ready else None,
+                results=_search(read, boxes, query, category, page) if query and is_ready else None,
             )
         if is_too_long:
             response.status_code = HTTPStatus.BAD_REQUEST
@@ -112,7 +135,9 @@ def search_pages(read_models: ReadModelProvider, renderer: Renderer, language: s
     return routes
 
 
-def _search(read: ReadSnapshot, query: SearchQuery, category: str, page: int) -> SearchResults:
+def _search(
+    read: ReadSnapshot, boxes: BallotArchiveCache, query: SearchQuery, category: str, page: int
+) -> SearchResults:
     entries = find_entries(
         read,
         query,
@@ -121,14 +146,34 @@ def _search(read: ReadSnapshot, query: SearchQuery, category: str, page: int) ->
         limit=PAGE_SIZE,
     )
     if category:
-        return SearchResults(query, [], [], [], entries)
+        return SearchResults(query, [], [], [], [], entries)
+    units = find_units(read, query)
+    named = units if len(units) <= _MAX_UNITS_WITH_DOCUMENTS else []
     return SearchResults(
         query,
-        find_units(read, query),
+        units,
         find_clusters(read, query),
         _find_documents(read, query),
+        [found for unit in named for found in _documents_about_unit(read, boxes, unit)],
         entries,
     )
+
+
+def _documents_about_unit(
+    read: ReadSnapshot, boxes: BallotArchiveCache, unit: str
+) -> Iterator[UnitDocuments]:
+    """Yield the documents about a unit in its latest years, newest first."""
+    joined = {(row["authority"], row["cluster"]) for row in read.rows(memberships, unit=unit)}
+    cycles = [
+        cycle
+        for authority, cluster in sorted(joined)
+        for cycle in all_cycles(read, authority=authority, cluster=cluster)
+        if cycle.opened
+    ]
+    for cycle in sorted(cycles, key=lambda cycle: -cycle.year)[:_YEARS_WITH_DOCUMENTS]:
+        available = available_documents(read, boxes, cycle.cycle)
+        if kinds := [kind for kind, subjects in available if unit in subjects]:
+            yield UnitDocuments(unit, cycle.cycle, kinds)
 
 
 def _find_documents(read: ReadSnapshot, query: SearchQuery) -> list[FoundDocument]:

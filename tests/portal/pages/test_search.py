@@ -34,6 +34,7 @@ async def test_a_unit_is_found_with_and_without_tone_marks(
     assert page.faults == []
     assert "/don-vi/LCA" in page.links
     assert "/don-vi/SLA" not in page.links
+    assert "/nam/BVHTTDL/BGPB/2020/van-ban/bao-cao-thanh-tich/LCA" in page.links
 
 
 async def test_papers_and_events_are_found_too(client: httpx.AsyncClient) -> None:
