@@ -33,11 +33,12 @@ class WordFile:
 
 
 def read_word(raw: bytes) -> WordFile:
-    """The file; fails when the package is damaged or a part of it is no XML."""
+    """The file; fails when the package is damaged or a part other than a picture is not XML."""
     with zipfile.ZipFile(io.BytesIO(raw)) as package:
         assert package.testzip() is None
         for name in package.namelist():
-            ET.fromstring(package.read(name))
+            if not name.endswith(".png"):
+                ET.fromstring(package.read(name))
     word = Document(io.BytesIO(raw))
     section = word.sections[0]
     feet = [
