@@ -50,6 +50,7 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/{unit_code(0, 1)}/hoi-nghi/{_CYCLE}",
     f"{ROOT}/hoi-nghi/{_CYCLE}",
     f"{ROOT}/{AUTHORITY}/cung-luc/cycle-opened.2026",
+    f"{ROOT}/{AUTHORITY}/cung-luc/officer-recognised.2024",
     f"/nam/{_CYCLE}/nhap-thay",
     *(
         f"{ROOT}/{AUTHORITY}/nhap-thay/{_CYCLE}/{step}"
@@ -76,10 +77,10 @@ class UncoveredPagesError(Exception):
 
 
 @dataclass(frozen=True, slots=True)
-class Cost:
-    """A page's least CPU time in several runs, which excludes the noise of other processes, and its size with gzip."""
+class FoundPage:
+    """A page and its size with gzip."""
 
-    milliseconds: float
+    url: str
     kilobytes: float
 
 
@@ -98,7 +99,7 @@ def _is_page(route: str) -> bool:
 
 
 class _Crawler:
-    """A reader who follows links and measures the first page of each kind."""
+    """A reader who follows links and finds the first page of each kind."""
 
     def __init__(self, site: FastAPI) -> None:
         self._patterns = {route: compile_path(route)[0] for route in _get_routes(site.routes)}
@@ -124,15 +125,15 @@ class _Crawler:
                 name = name.replace("{code}", _ROLES[value])
         return route, f"{name}?{query}" if query and url in _START_PAGES else name
 
-    async def measure(self) -> dict[str, Cost]:
-        """Return the cost of each kind of page."""
-        costs: dict[str, Cost] = {}
+    async def crawl(self) -> dict[str, FoundPage]:
+        """Return the first page of each kind."""
+        pages: dict[str, FoundPage] = {}
         waiting, seen = deque((*_START_PAGES, *_UNLINKED_PAGES)), set()
         while waiting:
             url = waiting.popleft()
             kind = None if url in seen else self._kind_of(url)
             seen.add(url)
-            if kind is None or kind[1] in costs:
+            if kind is None or kind[1] in pages:
                 continue
             # The first request compiles the templates and is not measured.
             response = await self._client.get(url)
@@ -150,39 +151,47 @@ class _Crawler:
                 and not response.is_redirect
             ):
                 continue
-            costs[kind[1]] = Cost(
-                min([await self._cpu_ms(url) for _ in range(_RUNS)]),
-                len(gzip.compress(response.content, 6)) / 1000,
-            )
+            pages[kind[1]] = FoundPage(url, len(gzip.compress(response.content, 6)) / 1000)
             waiting += (urljoin(url, html.unescape(link)) for link in _LINK.findall(response.text))
-        return costs
+        return pages
 
-    async def _cpu_ms(self, url: str) -> float:
+    async def cpu_ms(self, url: str) -> float:
+        """Return the CPU time of one request."""
         before = time.process_time()
         await self._client.get(url)
         return 1000 * (time.process_time() - before)
 
 
-def _measure_province(folder: Path, clusters: int) -> tuple[dict[str, Cost], set[str]]:
+def _open_province(folder: Path, clusters: int) -> _Crawler:
     engine, archive = build_province(folder / str(clusters), clusters)
     site = FastAPI(docs_url=None, redoc_url=None, openapi_url=None)
     add_site(site, engine, SealedLog(archive), sandbox=True)
     site.state.ledger.latest_snapshot()
+    return _Crawler(site)
+
+
+async def _compare(report: Report, folder: Path, few: int, many: int) -> set[str]:
+    """Add each page's cost to *report*, and return the page routes that were not reached."""
+    small, large = _open_province(folder, few), _open_province(folder, many)
+    small_pages, large_pages = await small.crawl(), await large.crawl()
     gc.collect()
-    crawler = _Crawler(site)
-    return asyncio.run(crawler.measure()), crawler.uncovered
+    for name, page in sorted(large_pages.items()):
+        small_times, large_times = [], []
+        # The two sizes take turns, because the machine's speed drifts; the least time excludes other noise.
+        for _ in range(_RUNS):
+            large_times.append(await large.cpu_ms(page.url))
+            if name in small_pages:
+                small_times.append(await small.cpu_ms(small_pages[name].url))
+        report.add(f"{name}, {many} clusters", "ms CPU", [min(large_times)], at_most=MOST_MS)
+        if small_times:
+            ratio = min(large_times) / min(small_times)
+            report.add(f"… compared with {few} clusters", "times", [ratio], at_most=MOST_RATIO)
+        report.add("… compressed", "kB", [page.kilobytes], at_most=MOST_KB)
+    return large.uncovered
 
 
 def pages_measured(report: Report, folder: Path, few: int, many: int) -> None:
     """Add each page's cost to *report*; raise :class:`UncoveredPagesError` if a page route was not reached."""
-    small, _ = _measure_province(folder, few)
-    large, uncovered = _measure_province(folder, many)
-    for name, cost in sorted(large.items()):
-        report.add(f"{name}, {many} clusters", "ms CPU", [cost.milliseconds], at_most=MOST_MS)
-        if name in small:
-            ratio = cost.milliseconds / small[name].milliseconds
-            report.add(f"… compared with {few} clusters", "times", [ratio], at_most=MOST_RATIO)
-        report.add("… compressed", "kB", [cost.kilobytes], at_most=MOST_KB)
-    if uncovered:
+    if uncovered := asyncio.run(_compare(report, folder, few, many)):
         print(report.table())
         raise UncoveredPagesError(uncovered)
