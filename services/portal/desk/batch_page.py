@@ -10,12 +10,20 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.desk.batch_plan import BatchPlan
 from services.portal.desk.batch_review import event_title, render_batch_review
-from services.portal.desk.batches import add_tasks, find_batch, tasks_that_would_be_accepted
+from services.portal.desk.batches import (
+    add_tasks,
+    find_batch,
+    selects_by_exclusion,
+    tasks_outside_clusters,
+    tasks_that_would_be_accepted,
+)
 from services.portal.desk.display_names import task_title
+from services.portal.desk.field_specs import FieldSpec
 from services.portal.desk.form_parsing import FieldError, format_input
 from services.portal.desk.form_validation import input_field_specs
 from services.portal.desk.forms import FormBuilder, iter_field_labels
 from services.portal.desk.initial_values import initial_input
+from services.portal.desk.pickers import registry_search_urls
 from services.portal.desk.request_context import (
     EDIT_FIELD,
     ROOT,
@@ -27,6 +35,7 @@ from services.portal.desk.request_context import (
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from thidua.clock import format_instant
+from thidua.words.fields import FieldWords
 
 if TYPE_CHECKING:
     from collections.abc import Collection
@@ -40,6 +49,18 @@ if TYPE_CHECKING:
 
 PATH: Final = "/{code}/cung-luc/{group}"
 SELECTION_FIELD: Final = "viec"
+_EXCLUSION: Final = FieldSpec(
+    "tru-cum",
+    "picks",
+    FieldWords(
+        "Áp dụng cho mọi cụm đang chờ, trừ",
+        "For all waiting clusters, except",
+        "Trang sau liệt kê đầy đủ các việc để xem lại trước khi ký.",
+        "The next page lists every item for review before you sign.",
+        known="cluster",
+    ),
+    required=False,
+)
 GroupName = Annotated[str, Path(pattern=r"^[a-z-]{3,50}\.[0-9]{4}$")]
 
 
@@ -60,7 +81,9 @@ class _BatchPages(DeskPages):
         """Render the shared fields and the list of tasks to select from."""
         with self.read_models.open_snapshot() as read:
             context = self.build_request_context(code, read)
-            selected = _find_batch(context, group)
+            by_exclusion = selects_by_exclusion(context.ledger, code, group)
+            # A form that lists no tasks only needs to know that there are several.
+            selected = _find_batch(context, group, limit=2 if by_exclusion else None)
             picked = tasks_that_would_be_accepted(context.ledger, selected, context.now)
             return self._render_form(
                 context, selected, initial_input(context.ledger, selected.tasks[0]), picked
@@ -74,7 +97,10 @@ class _BatchPages(DeskPages):
     def _handle_submission(self, code: str, name: str, typed: FormInput) -> Response:
         with self.read_models.open_snapshot() as read:
             context = self.build_request_context(code, read)
-            group, picked = _find_batch(context, name), typed.get(SELECTION_FIELD, ())
+            group, picked = _find_batch(context, name), set(typed.get(SELECTION_FIELD, ()))
+            if selects_by_exclusion(context.ledger, code, name):
+                excluded = typed.get(_EXCLUSION.name, ())
+                picked = set(tasks_outside_clusters(context.ledger, group, excluded, context.now))
             at = submission_time(context, typed)
             if isinstance(at, FieldError):
                 return self._render_form(context, group, typed, picked, (at,))
@@ -120,7 +146,11 @@ class _BatchPages(DeskPages):
             errors,
             names.hidden_fields,
             own=names.use_cluster_terms,
+            search_urls={
+                "cluster": registry_search_urls(context.formatter.root, context.code)["cluster"]
+            },
         )
+        by_exclusion = selects_by_exclusion(context.ledger, context.code, group.name)
         fields = builder.build_fields(input_field_specs(group.tasks[0]))
         field_labels = dict(iter_field_labels(fields))
         response = self.render_page(
@@ -141,8 +171,9 @@ class _BatchPages(DeskPages):
                     else task_title(task, context.display_names(task)).partition(": ")[2],
                     task.name in picked,
                 )
-                for task in group.tasks
+                for task in (() if by_exclusion else group.tasks)
             ],
+            exclusion=builder.build_field(_EXCLUSION, _EXCLUSION.name) if by_exclusion else None,
             now=context.now,
             fields=fields,
             faults=errors,
@@ -156,8 +187,8 @@ class _BatchPages(DeskPages):
         return response
 
 
-def _find_batch(context: DeskRequest, name: str) -> Batch:
+def _find_batch(context: DeskRequest, name: str, limit: int | None = None) -> Batch:
     group: Batch = require_found(
-        find_batch(context.ledger, context.source, context.now, name), name
+        find_batch(context.ledger, context.source, context.now, name, limit), name
     )
     return group

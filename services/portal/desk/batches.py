@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from itertools import compress, islice
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.desk.dry_run import try_event
+from services.portal.desk.dry_run import try_in_order
 from services.portal.desk.form_validation import validate_form
-from services.portal.desk.tasks import tasks_of_type
+from services.portal.desk.forms import MAX_LISTED_OPTIONS
+from services.portal.desk.tasks import available_tasks
 from thidua.clock import local_day
-from thidua.contracts.ballots import AwardDecided, OfficerRecognised
-from thidua.contracts.units import CycleOpened
-from thidua.deciding.duties import subjects_of
+from thidua.contracts.ballots import AwardDecided
+from thidua.deciding.duties import YEARS
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
@@ -21,14 +22,9 @@ if TYPE_CHECKING:
     from services.portal.desk.form_parsing import FieldError, FormInput
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
-    from thidua.contracts import EventData
     from thidua.deciding import Refused
 
-_BATCHABLE_EVENTS: Final[dict[str, type[EventData]]] = {
-    "award-decided": AwardDecided,
-    "officer-recognised": OfficerRecognised,
-    "cycle-opened": CycleOpened,
-}
+_BATCHABLE_EVENTS: Final = frozenset({"award-decided", "officer-recognised", "cycle-opened"})
 """The event types whose input fields all describe a single document that covers the whole batch."""
 
 
@@ -65,34 +61,53 @@ def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
     )
 
 
-def find_batch(ledger: Ledger, source: str, at: datetime, name: str) -> Batch | None:
-    """Return the batch with this name that *source* can submit, or ``None`` if there is none."""
-    word, _, year = name.partition(".")
-    event = _BATCHABLE_EVENTS.get(word)
-    if event is None:
+def find_batch(
+    ledger: Ledger, source: str, at: datetime, name: str, limit: int | None = None
+) -> Batch | None:
+    """Return the batch with this name that *source* can submit, or ``None``; *limit* cuts its list of tasks short."""
+    event, _, year = name.partition(".")
+    authority = source.removeprefix("/authorities/")
+    if event not in _BATCHABLE_EVENTS or not -YEARS <= int(year) - local_day(at).year <= YEARS:
         return None
-    subjects = subjects_of(next(iter(ledger.folds.values())), source, local_day(at))
-    # A cycle that is not open yet has no events, so its registry lists the task that opens it.
-    scopes = [
-        subject
-        for subject in subjects
-        if ("/" not in subject if event is CycleOpened else subject.endswith(f"/{year}"))
-    ]
-    batches = find_batches(tasks_of_type(ledger, source, at, event, scopes))
-    return next((batch for batch in batches if batch.name == name), None)
+    cycles = (f"{authority}/{cluster}/{year}" for cluster in ledger.registry(authority).clusters)
+    tasks = (
+        task
+        for cycle in cycles
+        for task in available_tasks(ledger, source, at, cycle, event)
+        if task.event_name == event
+    )
+    return next(iter(find_batches(islice(tasks, limit))), None)
+
+
+def selects_by_exclusion(ledger: Ledger, authority: str, name: str) -> bool:
+    """Return whether the user names the clusters to leave out of a batch, because it is too long to tick through."""
+    has_many_clusters = len(ledger.registry(authority).clusters) > MAX_LISTED_OPTIONS
+    # An award decision names each unit, so the user must compare it with the full list.
+    return has_many_clusters and not name.startswith(AwardDecided.word())
+
+
+def tasks_outside_clusters(
+    ledger: Ledger, group: Batch, excluded: Collection[str], at: datetime
+) -> frozenset[str]:
+    """Return the names of a batch's acceptable tasks, except those of the *excluded* clusters."""
+    kept = tuple(task for task in group.tasks if task.offer.subject.split("/")[1] not in excluded)
+    return tasks_that_would_be_accepted(ledger, group._replace(tasks=kept), at)
 
 
 def tasks_that_would_be_accepted(ledger: Ledger, group: Batch, at: datetime) -> frozenset[str]:
-    """Return the names of the tasks in a batch whose events would be accepted if submitted in the batch's order."""
-    if isinstance(group.tasks[0].offer.data, CycleOpened):
-        # Each task was judged on its own, and opening one cluster's year does not affect another's.
-        return frozenset(task.name for task in group.tasks)
-    accepted = set()
+    """
+    Return the names of the tasks in a batch whose events would be accepted if submitted in the batch's order.
+
+    Each task was accepted on its own, so only an earlier task of the same cycle can be in its way.
+    """
+    by_cycle: dict[str, list[Task]] = {}
     for task in group.tasks:
-        tried = try_event(ledger, task.source, task.offer.subject, task.offer.data, at)
-        if tried.refused is None:
-            accepted.add(task.name)
-            ledger = tried.ledger
+        by_cycle.setdefault(task.offer.subject, []).append(task)
+    accepted = set()
+    for cycle, tasks in by_cycle.items():
+        events = [task.offer.data for task in tasks]
+        results = try_in_order(ledger, tasks[0].source, cycle, events, at) if tasks[1:] else [True]
+        accepted |= {task.name for task in compress(tasks, results)}
     return frozenset(accepted)
 
 

@@ -12,6 +12,7 @@ from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.name_order import name_key
 from services.reporting.projections.board import reached_milestones, read_progress_boards
 from services.reporting.projections.cycles import Cycle, cycles
+from services.reporting.projections.timeline import subjects_after_position
 from services.reporting.projections.units import clusters
 from services.reporting.stages import cycle_stages
 from thidua.clock import local_day
@@ -22,6 +23,7 @@ if TYPE_CHECKING:
 
     from services.portal.desk.request_context import DeskRequest
     from services.reporting.progress import Board
+    from thidua.deciding.registry import Registry
 
 StateFilter = Literal["", "can-xu-ly", "qua-han", "dang-thuc-hien", "chua-mo", "da-ket-thuc"]
 _PAGE_SIZE: Final = 15
@@ -65,38 +67,49 @@ class Overview:
     One page of the clusters of a year that match a filter.
 
     ``waiting_by_year`` gives the number of clusters that wait for the authority in each year that can be
-    selected. ``work`` sums the selected year's work by kind.
+    selected. ``work`` sums the selected year's work by kind, and ``dossiers`` counts those that wait in any year.
     """
 
     year: int
     clusters: int
     waiting_by_year: Mapping[int, int]
     work: Mapping[str, int]
+    dossiers: int
     page: ListPage[ClusterProgress]
 
 
 class OverdueCache:
     """
-    A cache of the latest answer to which cycles have something overdue.
+    A cache of which cycles have something overdue, because finding out needs each cycle's progress board.
 
-    The answer needs the progress board of every cycle, and changes only with the log position and the day.
+    A new entry invalidates the cycles of its cluster. A registry entry or a new day invalidates all of them.
     """
 
     def __init__(self) -> None:
-        self._latest: tuple[object, list[bool]] = (None, [])
+        self._latest: tuple[object, int, Mapping[str, bool]] = (None, 0, {})
 
     def overdue_rows(self, request: DeskRequest, rows: Sequence[ClusterRow]) -> list[ClusterRow]:
         """Return the rows in which a unit or the chair has something overdue."""
-        read, subjects = request.read, [row.cycle for row in rows]
-        key = (read.generation, read.position, read.is_earlier, local_day(request.now), subjects)
-        cached_key, flags = self._latest
-        if key != cached_key:
-            flags = [
-                _has_overdue_step(board)
-                for board in read_progress_boards(read, subjects, request.now)
-            ]
-            self._latest = key, flags
-        return [row for row, is_overdue in zip(rows, flags, strict=True) if is_overdue]
+        read = request.read
+        key = (read.generation, read.is_earlier, local_day(request.now))
+        cached_key, position, cached = self._latest
+        flags: dict[str, bool] = {}
+        if key == cached_key and position <= read.position:
+            changed = {_cluster_of(subject) for subject in subjects_after_position(read, position)}
+            if "" not in changed:
+                flags = {
+                    name: flag for name, flag in cached.items() if _cluster_of(name) not in changed
+                }
+        if missing := [row.cycle for row in rows if row.cycle not in flags]:
+            boards = read_progress_boards(read, missing, request.now)
+            flags.update(zip(missing, map(_has_overdue_step, boards), strict=True))
+        self._latest = key, read.position, flags
+        return [row for row in rows if flags[row.cycle]]
+
+
+def _cluster_of(subject: str) -> str:
+    """Return a cycle's ``<authority>/<cluster>``, or an empty string for a registry."""
+    return subject.rpartition("/")[0]
 
 
 def _has_overdue_step(board: Board) -> bool:
@@ -117,7 +130,7 @@ def cluster_overview(
         read, [cycle for cycle in known if cycle.year >= today.year - YEARS]
     )
     waiting = Counter(cycle.year for cycle in known if cycle.cycle in work)
-    year = year or _default_year(known, waiting, today.year)
+    year = year or _default_year(request.ledger.registry(request.code), known, today)
     rows = _cluster_rows(request, year, known, work)
     waiting[year] = sum(bool(row.work) for row in rows)
     selected = [row for row in rows if _matches_state_filter(row, state)]
@@ -130,15 +143,22 @@ def cluster_overview(
     for row in rows:
         total.update(row.work)
     by_year = {number: waiting[number] for number in years}
-    return Overview(year, len(rows), by_year, total, page)
+    dossiers = sum(counts["receive"] + counts["appraise"] for counts in work.values())
+    return Overview(year, len(rows), by_year, total, dossiers, page)
 
 
-def _default_year(known: Sequence[Cycle], waiting: Mapping[int, int], this_year: int) -> int:
-    """Return the earliest year in which work waits, such as last year's dossiers, or else the latest that has begun."""
-    begun = {cycle.year for cycle in known if cycle.opened and cycle.year <= this_year}
-    if all(cycle.closed for cycle in known if cycle.year in begun):
-        return this_year
-    return min((year for year in begun if waiting.get(year)), default=max(begun))
+def _default_year(registry: Registry, known: Sequence[Cycle], today: date) -> int:
+    """Return the latest year that has begun, or the calendar year if all of those are closed."""
+    begun = [
+        cycle
+        for cycle in known
+        if cycle.opened
+        and (cycle.year, registry.organised(cycle.cluster, cycle.year).first_month)
+        <= (today.year, today.month)
+    ]
+    if all(cycle.closed for cycle in begun):
+        return today.year
+    return max(cycle.year for cycle in begun)
 
 
 def _cluster_rows(

@@ -42,7 +42,7 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 PATH: Final = "ho-so"
-_MAX_SHOWN: Final = 50
+_MAX_SHOWN: Final = 25
 """The number of dossiers in one review; the others move up as these are decided."""
 _QUALIFY_ALL: Final = ("du-dieu-kien",)
 

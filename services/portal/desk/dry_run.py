@@ -19,6 +19,7 @@ from thidua.deciding.state import touched
 from thidua.signing.base64url import encode_base64url
 
 if TYPE_CHECKING:
+    from collections.abc import Sequence
     from datetime import datetime
 
     from services.portal.desk.ledger import Ledger
@@ -93,6 +94,25 @@ def run_event(ledger: Ledger, event: Event) -> DryRunResult:
             msg = f"the judges owe more than {MAX_DERIVED_EVENTS} events after {data.TYPE}"
             raise RuntimeError(msg)
     return DryRunResult(after, tuple(events[1:]))
+
+
+def try_in_order(
+    ledger: Ledger, source: str, subject: str, events: Sequence[EventData], at: datetime
+) -> list[bool]:
+    """
+    Return whether each of several events of one service would be accepted after the accepted ones before it.
+
+    Unlike :func:`try_event`, this copies no state and ignores timers and the other services' reactions.
+    """
+    service = service_of(events[0].TYPE) or ""
+    fold, results = ledger.folds[service].branch(), []
+    for index, data in enumerate(events):
+        event = _unsigned_event(source, subject, data, at, f"tried {index}")
+        judgement = fold.judge.judge(event, fold.view(), at)
+        results.append(not isinstance(judgement, Refused))
+        if not isinstance(judgement, Refused):
+            fold.apply_all([event, *_derived_events(service, judgement.follows, at, event.hash)])
+    return results
 
 
 def _apply_due_events(

@@ -39,6 +39,7 @@ from services.portal.desk.form_validation import (
 from services.portal.desk.forms import FormBuilder, iter_field_labels
 from services.portal.desk.initial_rules import initial_rules, rule_templates_for_task
 from services.portal.desk.initial_values import initial_input, preselected_input, with_unticked_rows
+from services.portal.desk.pickers import registry_search_urls
 from services.portal.desk.record_responses import find_response_task
 from services.portal.desk.record_source import STATED, source_field_for_refusal
 from services.portal.desk.remedies import find_blocking_refusal, find_correction_task
@@ -255,6 +256,9 @@ class _FormPages(DeskPages):
             more=more,
             own=names.use_cluster_terms,
             criterion_notes=names.criterion_notes,
+            search_urls={}
+            if names.cycle
+            else registry_search_urls(desk_request.formatter.root, task.offer.subject),
         )
         fields = writer.build_fields(input_field_specs(task))
         field_labels = dict(iter_field_labels(fields))

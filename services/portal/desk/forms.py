@@ -23,6 +23,8 @@ SPARE_ROWS: Final = 3
 """The number of blank rows added to a table, so that the form works without JavaScript."""
 MAX_RADIO_OPTIONS: Final = 7
 """The maximum number of choices shown as radio buttons; longer lists use a drop-down."""
+MAX_LISTED_OPTIONS: Final = 30
+"""The maximum number of a registry's units or clusters that a form lists; the user searches a longer list."""
 MAX_UNDIVIDED_ROWS: Final = 15
 """The maximum number of criteria shown as one table; a longer score sheet is divided into collapsible sections."""
 _FREE_TEXT_KINDS: Final = frozenset({"line", "text", "lines"})
@@ -72,6 +74,8 @@ class Field:
     """The names of files that still have to be attached to this field."""
     fault: str = ""
     options: tuple[Option, ...] = ()
+    search_url: str = ""
+    """The URL at which a picker finds further options; ``options`` then holds only the chosen ones."""
     parts: tuple[Field, ...] = ()
     heads: tuple[str, ...] = ()
     rows: tuple[tuple[str, tuple[Field, ...]], ...] = ()
@@ -162,6 +166,8 @@ class FormBuilder:
     own: Callable[[str], str] = str
     """A function that rewrites a Vietnamese label in the cluster's own terminology."""
     criterion_notes: Mapping[str, RowNote] = field(default_factory=dict)
+    search_urls: Mapping[str, str] = field(default_factory=dict)
+    """The URL that searches each kind of choice whose list can be long."""
 
     def build_fields(self, shapes: Sequence[FieldSpec], at: str = "") -> tuple[Field, ...]:
         """Build the form fields from their specifications (*shapes*), prefixing each name with the argument *at*."""
@@ -195,7 +201,7 @@ class FormBuilder:
                 is_ticked = "yes" in built.typed if any(built.typed) else shape.ticked
                 return replace(built, typed=("yes",) if is_ticked else ())
             case "choice" | "picks":
-                return replace(built, options=self._build_options(shape, built.typed))
+                return self._build_choice_field(built, shape)
             case "group" if _has_uniform_subgroups(shape):
                 return self._group_as_table(built, shape)
             case "group":
@@ -316,6 +322,14 @@ class FormBuilder:
         )
         heads = tuple(part.words.en if self.english else part.words.vi for part in parts)
         return replace(built, heads=heads, rows=rows)
+
+    def _build_choice_field(self, built: Field, shape: FieldSpec) -> Field:
+        kind = shape.words.known
+        if kind in self.search_urls and len(names := self.names(kind)) > MAX_LISTED_OPTIONS:
+            codes = filter(None, dict.fromkeys(built.typed))
+            chosen = tuple(Option(code, names.get(code, code), chosen=True) for code in codes)
+            return replace(built, options=chosen, search_url=self.search_urls[kind])
+        return replace(built, options=self._build_options(shape, built.typed))
 
     def _build_options(self, shape: FieldSpec, typed: tuple[str, ...]) -> tuple[Option, ...]:
         words = shape.words

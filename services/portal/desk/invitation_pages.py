@@ -8,11 +8,13 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 from fastapi import APIRouter, Query, Request, Response
 from fastapi.responses import JSONResponse
 
+from services.portal.desk.registry_tables import matching_units
 from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import request_address
 from services.portal.rendering.paging import PageNumber, paginate
-from services.reporting.projections.invitations import find_invitations
+from services.reporting.projections.invitations import find_invitations, invitations
+from services.reporting.projections.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
 from thidua.clock import format_instant, local_day
 from thidua.contracts.units import InvitationIssued
@@ -122,10 +124,14 @@ class _InvitationPages(DeskPages):
             is_authority = request.source.startswith("/authorities/")
             authority = code if is_authority else _home_authority(ledger, code)
             clusters = ledger.registry(authority).clusters if is_authority else {}
-            invitees = _invitees(request, cluster if cluster in clusters else "")
-            chosen = [invitee for invitee in invitees if invitee.source == f"/units/{unit}"]
-            *others, inviter = invitees
-            shown = paginate(chosen or others, page, _INVITEES_PER_PAGE)
+            sources = _invitable_sources(request, cluster if cluster in clusters else "")
+            chosen = [source for source in sources if source == f"/units/{unit}"]
+            shown = paginate(chosen or sources, page, _INVITEES_PER_PAGE)
+            listed = chosen or [*shown.items, request.source]
+            # A key that awaits confirmation is shown on every page, so that it is not overlooked.
+            pending = {item.owner for item in find_invitations(read, request.now, status="pending")}
+            waiting = [item for item in chosen or (*sources, request.source) if item in pending]
+            invitees = _load_invitees(request, {*listed, *waiting})
             return self.render_page(
                 "invite.html",
                 f"{ROOT}/{code}/moi",
@@ -136,9 +142,8 @@ class _InvitationPages(DeskPages):
                 authority=authority,
                 clusters=clusters,
                 chosen_cluster=cluster,
-                invitees=chosen or [*shown.items, inviter],
-                # A key that awaits confirmation is shown on every page, so that it is not overlooked.
-                invited=[pair for pair in enumerate(chosen or invitees, 1) if pair[1].invitations],
+                invitees=[invitees[source] for source in listed],
+                waiting=[invitees[source] for source in waiting],
                 page=shown,
                 page_address=request_address(http_request),
                 is_available=ledger.folds["units"].version() >= InvitationIssued.SINCE,
@@ -166,30 +171,34 @@ def _home_authority(ledger: Ledger, unit: str) -> str:
     )
 
 
-def _invitees(request: DeskRequest, cluster: str) -> list[Invitee]:
-    """Return an authority's units, or those of one *cluster*, and last the inviter itself."""
-    ledger, formatter, day = request.ledger, request.formatter, local_day(request.now)
-    sources = []
-    if request.source.startswith("/authorities/"):
-        registry = ledger.registry(request.code)
-        own_units = registry.directly_registered_units
-        codes = registry.members(cluster, day) if cluster else own_units
-        existing = [
-            code for code in codes if code in own_units and registry.units[code].exists(day)
-        ]
-        sources += [f"/units/{code}" for code in formatter.sort_by_name(existing)]
-        sources += [f"/authorities/{code}" for code in registry.authorities if code != request.code]
+def _invitable_sources(request: DeskRequest, cluster: str) -> list[str]:
+    """Return an authority's units, or those of one *cluster*, and then the other authorities; a unit invites none."""
+    if not request.source.startswith("/authorities/"):
+        return []
+    registry, day = request.ledger.registry(request.code), local_day(request.now)
+    own_units = registry.directly_registered_units
+    codes = registry.members(cluster, day) if cluster else own_units
+    units = matching_units((own_units[code] for code in codes if code in own_units), "")
+    return [
+        *(f"/units/{unit.code}" for unit in units if unit.exists(day)),
+        *(f"/authorities/{code}" for code in registry.authorities if code != request.code),
+    ]
+
+
+def _load_invitees(request: DeskRequest, sources: set[str]) -> dict[str, Invitee]:
+    """Return the invitees with the given event sources, with their names, keys and invitations."""
+    ledger, codes = request.ledger, {source: source.rpartition("/")[2] for source in sources}
+    get_name_lookup(request.read).load(codes.values())
     invitees = {
-        source: Invitee(source, formatter.full_name(source.rpartition("/")[2]), [], [])
-        for source in (*sources, request.source)
+        source: Invitee(source, request.formatter.full_name(code), [], [])
+        for source, code in codes.items()
     }
     root_spki = ledger.root_spki
     for authority in ledger.authorities():
         for key in ledger.registry(authority).keys.values():
             if key.owner in invitees and key.status == "active" and key.spki != root_spki:
                 invitees[key.owner].keys.append((key.kid, authority))
-    filters = {} if sources else {"owner": request.source}
-    for invitation in find_invitations(request.read, request.now, **filters):
-        if invitation.owner in invitees:
-            invitees[invitation.owner].invitations.append(invitation)
-    return list(invitees.values())
+    request.read.preload(invitations, "owner", sources)
+    for source, invitee in invitees.items():
+        invitee.invitations.extend(find_invitations(request.read, request.now, owner=source))
+    return invitees

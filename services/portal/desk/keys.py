@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse, JSONResponse
 
+from services.portal.desk.forms import MAX_LISTED_OPTIONS
 from services.portal.rendering.formatting import Formatter
 from services.reporting.name_order import name_key
 from thidua.clock import WallClock, format_instant, local_day
@@ -83,7 +84,7 @@ class _KeyPages:
                     log={"origin": ledger.log_name, "root": ledger.root_spki},
                     time=format_instant(ledger.clock) if ledger.is_sandbox else None,
                     # Only the page that creates a key lists the owners; the others fetch them.
-                    owners=self._possible_key_owners(ledger, formatter) if path == "/moi" else (),
+                    owners=self._listed_owners(ledger, formatter) if path == "/moi" else (),
                 )
             response.headers["content-security-policy"] = self.policy
             response.headers["cache-control"] = "no-store"
@@ -114,6 +115,11 @@ class _KeyPages:
             ]
         body = {"keys": keys, "owners": [owner._asdict() for owner in owners]}
         return JSONResponse(body, headers={"cache-control": "no-store"})
+
+    def _listed_owners(self, ledger: Ledger, formatter: Formatter) -> list[KeyOwner] | None:
+        """Return the possible owners, or ``None`` if there are so many that the user searches for one."""
+        units = sum(len(ledger.registry(code).units) for code in ledger.authorities())
+        return None if units > MAX_LISTED_OPTIONS else self._possible_key_owners(ledger, formatter)
 
     def _possible_key_owners(self, ledger: Ledger, formatter: Formatter) -> list[KeyOwner]:
         """Return the authorities, followed by the existing units sorted by name."""

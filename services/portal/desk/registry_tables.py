@@ -36,14 +36,14 @@ class UnitRow(NamedTuple):
     keys: list[Key]
 
 
-def _matches_search(search: str, *texts: str) -> bool:
+def matches_search(search: str, *texts: str) -> bool:
     """Return whether the texts contain every word of *search*, ignoring case and diacritics."""
     folded = " ".join(map(_folded, texts))
     return all(word in folded for word in _folded(search).split())
 
 
 def _unit_matches(search: str, unit: Unit) -> bool:
-    return _matches_search(search, unit.code, unit.names[-1].name_vi, unit.names[-1].short_vi)
+    return matches_search(search, unit.code, unit.names[-1].name_vi, unit.names[-1].short_vi)
 
 
 def cluster_members(registries: Iterable[Registry], day: date, search: str) -> list[ClusterMembers]:
@@ -56,7 +56,7 @@ def cluster_members(registries: Iterable[Registry], day: date, search: str) -> l
                 members[membership.cluster].append(membership.unit)
         for cluster, name in registry.clusters.items():
             units = [registry.units[code] for code in dict.fromkeys(members[cluster])]
-            if search and not _matches_search(search, cluster, name):
+            if search and not matches_search(search, cluster, name):
                 units = [unit for unit in units if _unit_matches(search, unit)]
                 if not units:
                     continue

@@ -76,7 +76,8 @@ class DeskRequest:
         """Return the available tasks among which a task with this name would be."""
         if name.count(".") > 1:
             return tasks_for_same_unit(self.ledger, self.source, name, self.now)
-        return self.tasks(self.now, cached_task_scope(name))
+        event = name.partition(".")[0]
+        return available_tasks(self.ledger, self.source, self.now, cached_task_scope(name), event)
 
     def find_task(self, name: str) -> Task | None:
         """Return the available task with this name, or ``None`` if there is none."""

@@ -5,20 +5,19 @@ from __future__ import annotations
 import hashlib
 from dataclasses import dataclass, replace
 from datetime import timedelta
-from functools import cache
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.replanning import with_replanning_actions
 from services.portal.desk.secret_drafts import split_by_question
 from services.units import queries as units
-from thidua.contracts import service_of
-from thidua.contracts.units import ClusterOrganised
+from thidua.clock import local_day
+from thidua.contracts.units import ClusterOrganised, CrossCheckPlanned
 from thidua.deciding import duties
 from thidua.deciding.offers import offers
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Iterator, Mapping
     from datetime import date, datetime
 
     from services.portal.desk.ledger import Ledger
@@ -116,40 +115,34 @@ def publisher_source_uri(ledger: Ledger, code: str) -> str | None:
 
 
 def available_tasks(
-    ledger: Ledger, source: str, at: datetime, scope: str | None = None
+    ledger: Ledger, source: str, at: datetime, scope: str | None = None, event: str | None = None
 ) -> tuple[Task, ...]:
     """
     Return the tasks available to *source* at a given time, required tasks first and ordered by deadline.
 
     With a *scope*, the judges are asked only about that cycle or registry. A registry's tasks on one cluster
     belong to that cluster's cycle. Always pass a scope for an authority, which may have hundreds of cycles.
+    With the short name of an *event* type, the judges may skip all other types.
     """
-    if scope is None:
-        actions: Sequence[Offer] = duties.everything(ledger.folds.values(), source, at)
-    else:
-        actions = [
-            offer
-            for fold in ledger.folds.values()
-            for offer in offers(_rules_limited_to_scope(fold.judge), fold.view(), scope, source, at)
-        ]
+    # Replanning is offered beside the cycle's other actions, so they are needed to find it.
+    wanted = None if event == CrossCheckPlanned.word() else event
+
+    def is_wanted(offer: Offer) -> bool:
+        word = offer.data.word()
+        return word not in NON_TASK_EVENTS and wanted in {None, word}
+
+    folds = ledger.folds.values()
+    scopes = [scope] if scope else duties.subjects_of(next(iter(folds)), source, local_day(at))
+    judges = [
+        (fold, _limit_candidates(fold.judge, is_wanted, scoped=bool(scope))) for fold in folds
+    ]
+    actions = [
+        offer
+        for subject in scopes
+        for fold, judge in judges
+        for offer in offers(judge, fold.view(), subject, source, at)
+    ]
     return _actions_to_tasks(ledger, source, with_replanning_actions(ledger, source, actions, at))
-
-
-def tasks_of_type(
-    ledger: Ledger, source: str, at: datetime, event: type[EventData], scopes: Iterable[str]
-) -> tuple[Task, ...]:
-    """Return the tasks of one event type in several cycles or registries, without judging any other action."""
-    fold, word = ledger.folds[service_of(event.TYPE) or ""], event.word()
-
-    def candidate_actions(
-        view: View[Any], scope: str, source: str, at: datetime
-    ) -> Iterator[Offer]:
-        every = fold.judge.offers(view, scope, source, at)
-        return (offer for offer in every if offer.data.word() == word)
-
-    judge = replace(fold.judge, offers=candidate_actions)
-    actions = (offer for scope in scopes for offer in offers(judge, fold.view(), scope, source, at))
-    return _actions_to_tasks(ledger, source, actions)
 
 
 def _actions_to_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:
@@ -179,21 +172,19 @@ def cached_task_scope(name: str) -> str | None:
     return _SCOPE_BY_NAME.get(name)
 
 
-@cache
-def _rules_limited_to_scope(judge: Judge[Any]) -> Judge[Any]:
-    """Return the judge with only those candidate actions that can become tasks of one scope."""
-    candidates = (
-        units.available_actions_in_scope if judge.service == units.JUDGE.service else judge.offers
-    )
+def _limit_candidates(
+    judge: Judge[Any], is_wanted: Callable[[Offer], bool], *, scoped: bool
+) -> Judge[Any]:
+    """Return the judge with only the wanted candidate actions; *scoped* lists a cluster's actions with its cycle."""
+    is_by_cycle = scoped and judge.service == units.JUDGE.service
+    candidates = units.available_actions_in_scope if is_by_cycle else judge.offers
 
-    def task_candidates(view: View[Any], scope: str, source: str, at: datetime) -> Iterator[Offer]:
-        return (
-            offer
-            for offer in candidates(view, scope, source, at)
-            if offer.data.word() not in NON_TASK_EVENTS
-        )
+    def wanted_candidates(
+        view: View[Any], scope: str, source: str, at: datetime
+    ) -> Iterator[Offer]:
+        return filter(is_wanted, candidates(view, scope, source, at))
 
-    return replace(judge, offers=task_candidates)
+    return replace(judge, offers=wanted_candidates)
 
 
 def newly_available_tasks(before: Iterable[Task], after: Iterable[Task]) -> tuple[Task, ...]:

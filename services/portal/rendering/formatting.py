@@ -136,8 +136,12 @@ class Formatter:
 
     def title_or_office_name(self, code: str) -> str:
         """Return the name of a title or office."""
-        titles, _ = self._current_cycle_names
-        return titles.get(code) or self.label("office", code)
+        return self._title_names.get(code) or self.label("office", code)
+
+    @cached_property
+    def _title_names(self) -> dict[str, str]:
+        read, cycle = self._read, self._record_subject or ""
+        return title_names(read, cycle, english=self.english) if read and "/" in cycle else {}
 
     def display_name(self, code: str) -> str | None:
         """Return the display name for the identifier of a ballot, title, office or unit; ``None`` if it is none of these."""

@@ -281,6 +281,15 @@ def log_position_at_time(read: ReadSnapshot, moment: datetime) -> int:
     return read.position if first is None else int(first) - 1
 
 
+def subjects_after_position(read: ReadSnapshot, position: int) -> set[str]:
+    """Return the subjects of the events that were recorded after a log position."""
+    columns = read.table(timeline).c
+    query = select(columns.subject).where(
+        columns.position > position, columns.outcome == "recorded"
+    )
+    return set(read.connection.execute(query).scalars())
+
+
 def recorded_event_types(read: ReadSnapshot) -> list[str]:
     """Return the event types that have been recorded at least once."""
     table = read.table(timeline)

@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass
 from datetime import date
 from functools import cached_property
+from operator import itemgetter
 from typing import TYPE_CHECKING, Any, Final
 
 from services.reporting.name_order import name_key
@@ -121,11 +122,16 @@ class UnitNameLookup:
         for row in self._read.preload(unit_names, "unit", missing):
             self._units[row["unit"]].append(row)
 
+    def _load_all(self) -> None:
+        columns = ("unit", "valid_from", "name_vi", "short_vi", "name_en")
+        self._units = {}
+        for row in sorted(self._read.values(unit_names, *columns), key=itemgetter(1)):
+            self._units.setdefault(row[0], []).append(dict(zip(columns, row, strict=True)))
+
     def _load_around(self, code: str) -> None:
         self._loads += 1
         if self._loads > _MAX_PARTIAL_LOADS:
-            self.load(unit for (unit,) in self._read.values(units, "unit"))
-            self._units.setdefault(code, [])
+            self._load_all()
             return
         joined = {row["cluster"] for row in self._read.rows(memberships, unit=code)}
         peers = self._read.preload(memberships, "cluster", joined)

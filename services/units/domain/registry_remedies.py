@@ -92,10 +92,7 @@ def check_published_rankings_unaffected(
     before = context.registry
     after = evolve_registry(before, context.event)
     if isinstance(item, u.RegulationIssuedV3):
-        frames = (
-            _empty_cycle_state(before, cluster, item.year) for cluster in sorted(before.clusters)
-        )
-        changed = (frame for frame in frames if _rules_differ(before, after, frame))
+        changed = _cycles_with_changed_rules(before, after, item.year)
         ranked = (frame for frame in changed if view.cycle(frame.subject).scoring_closed)
     else:
         frames = (
@@ -108,6 +105,18 @@ def check_published_rankings_unaffected(
     if frame is None:
         return None
     return state_fault(Fact.RANKING_OF(frame.subject), Fact.SCORING_REOPENED_FIRST)
+
+
+def _cycles_with_changed_rules(before: Registry, after: Registry, year: int) -> Iterator[Frame]:
+    """Yield the cycles of *year* whose rules for the ranking differ between two registries."""
+    groups = (*before.group_regulations.values(), *after.group_regulations.values())
+    grouped = {cluster for rules in groups if rules.year == year for cluster in rules.clusters}
+    # All other clusters have the general regulation, so one comparison serves for them.
+    is_general_changed = _rules_differ(before, after, _empty_cycle_state(before, "", year))
+    for cluster in sorted(before.clusters):
+        frame = _empty_cycle_state(before, cluster, year)
+        if _rules_differ(before, after, frame) if cluster in grouped else is_general_changed:
+            yield frame
 
 
 def _rules_differ(before: Registry, after: Registry, frame: Frame) -> bool:

@@ -125,7 +125,8 @@ async def test_a_unit_reaches_the_correction_of_its_score_and_the_units_that_it_
     year = stopped_before(tmp_path_factory.mktemp("seed"), checking)
     home = await seed_screen(tmp_path_factory, checking, f"{DESK}/{year.line.publisher}")
     [choices] = home.links("Sửa Tự chấm điểm")
-    assert (await seed_screen(tmp_path_factory, checking, choices)).links("Đính chính")
+    [correction] = (await seed_screen(tmp_path_factory, checking, choices)).links("Đính chính")
+    assert "bản số" not in (await seed_screen(tmp_path_factory, checking, correction)).text
     forms = home.links("Chấm chéo")
     assert forms
     assert all("/cross-check-recorded." in form for form in forms)
@@ -196,6 +197,43 @@ def test_the_authority_sees_one_row_per_cluster_and_filters_those_that_wait(two_
     assert len(waiting.tree.xpath("//tbody/tr")) == 1
     assert waiting.links("1 hồ sơ chờ tiếp nhận") == [f"{home}/ho-so/{DEPARTMENT}/C000/2024"]
     assert "Không có cụm nào" in screen(two_clusters, f"{home}?nam=2024&loc=da-ket-thuc").text
+
+
+def test_the_authority_starts_at_the_latest_year_that_has_begun_and_is_led_to_earlier_work(
+    tmp_path,
+):
+    home = f"{DESK}/{DEPARTMENT}"
+    with PlayedDesk(tmp_path, province_scenario(1), before("recording-granted")) as desk:
+        assert "Năm học 2024–2025: 1 cụm" in screen(desk, home).text
+        desk.comes(datetime(2025, 9, 5, 9, tzinfo=LOCAL))
+        page = screen(desk, home)
+        assert page.tree.xpath("//select[@id='nam']/option[@selected]/@value") == ["2025"]
+        assert page.links("Năm học 2024–2025: 1 cụm cần xử lý") == ["?nam=2024&loc=can-xu-ly"]
+        assert page.links("Hồ sơ chờ xử lý")
+
+
+def test_the_overdue_filter_follows_events_of_the_cluster_and_of_the_registry(tmp_path):
+    path, at = f"{DESK}/{AUTHORITY}?loc=qua-han", datetime(2020, 4, 1, 9, tzinfo=LOCAL)
+    seed = read_scenario(SEED)
+    lines = tuple(line for line in seed.lines if not cbg_registers(line))
+    with PlayedDesk(tmp_path, replace(seed, lines=lines), lambda line: line.time > at) as desk:
+        desk.comes(at)
+
+        def is_listed():
+            return "Không có cụm nào" not in screen(desk, path).text
+
+        assert is_listed()
+        desk.decides(
+            u.ExceptionGranted(unit="CBG", rule="registration", reason="Mưa lũ kéo dài"), CYCLE, at
+        )
+        registered = u.ParticipationRegistered(unit="CBG", aims=(u.Aim(title="co-bo"),))
+        desk.decides(registered, CYCLE, at, by="CBG")
+        assert not is_listed()
+        since = {"valid_from": date(2020, 1, 1), "basis": "QĐ 1"}
+        names = {"name_vi": "Sở A", "short_vi": "Sở A", "kind": "other", "province": "AA"}
+        desk.decides(u.UnitRegisteredV2(unit="AA", **names, **since), AUTHORITY, at)
+        desk.decides(u.MembershipStarted(cluster="BGPB", unit="AA", **since), AUTHORITY, at)
+        assert is_listed()
 
 
 def test_every_task_names_its_cluster_and_year(two_clusters):

@@ -4,6 +4,7 @@ import { draftOf, idOf, keepDraft, moveDraft, postDraft, withoutControlFields } 
 import { attendFiles, hasUnsent, showFiles, waitForUploads } from "./files.js";
 import { attendHanding } from "./handing.js";
 import { now, tellKey } from "./key_state.js";
+import "./picker.js";
 import "./record_source.js";
 import "./stored_files.js";
 

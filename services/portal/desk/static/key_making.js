@@ -5,6 +5,7 @@ import { checkCode, lineOf, possession } from "./key_line.js";
 import { freeKid, slugOf } from "./key_names.js";
 import { at, onSubmit, origin, registered, root, showFieldError, tell, words } from "./key_parts.js";
 import { keepCopy, keyState } from "./keys.js";
+import "./picker.js";
 import { sealKeyFile } from "./pkcs8.js";
 import { makeKey, openKey } from "./signing.js";
 
@@ -15,7 +16,12 @@ const code = () => form.elements.owner.value.split("/")[2] ?? "";
 const last = JSON.parse(localStorage.getItem("thidua/desk") ?? "null");
 if (last !== null) {
   const own = owners.find(({ source }) => source.endsWith(`/${last.code}`));
-  if (own) form.elements.owner.value = own.source;
+  const select = form.elements.owner;
+  if (own && select.value === "") {
+    // A picker lists only the matches of its search.
+    if (![...select.options].some(({ value }) => value === own.source)) select.append(new Option(own.name, own.source));
+    select.value = own.source;
+  }
 }
 
 /** Return the form's first error as `[control, message]`, or null. */
