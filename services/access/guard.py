@@ -1,4 +1,4 @@
-"""The ASGI middleware that enforces the policy table in a members-only installation."""
+"""The ASGI middleware that checks each request against the access rules, where only members may read the site."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _RETRY_SECONDS: Final = 5
 
 @dataclass(frozen=True, slots=True)
 class AccessConfiguration:
-    """An installation's access mode, the log's name to which sessions are bound, and the publishers' tokens."""
+    """An installation's access settings: public or members-only, the log that sessions must name, and the publishers' tokens."""
 
     members_only: bool = False
     origin: str = ""
@@ -62,7 +62,7 @@ async def problem_response(_scope: Scope, document: dict[str, Any]) -> Response:
 
 class AccessControlMiddleware:
     """
-    Middleware that checks each request's credentials against the policy table and the current registries.
+    Middleware that checks each request's credentials against the access rules and the currently registered keys.
 
     In a public installation it only makes the credentials available to the routes.
     """

@@ -1,4 +1,6 @@
-"""The table of who may request what in a members-only installation. A request that no rule covers needs a member."""
+"""
+The table of who may request what in a members-only installation. A request that no rule covers needs a member's credentials.
+"""
 
 from __future__ import annotations
 
@@ -10,7 +12,7 @@ from urllib.parse import parse_qsl
 
 
 class AccessLevel(Enum):
-    """What a request must present."""
+    """The credentials that a request must present to be allowed."""
 
     OPEN = "nothing"
     MEMBER = "a session of a registered key, or a read token"
@@ -23,7 +25,7 @@ class AccessLevel(Enum):
 
 class AccessRule(NamedTuple):
     """
-    A level for some paths, and for the given methods or else for all.
+    The access level required for some URL paths. It applies to the given HTTP methods, or to all if none is given.
 
     In a path, ``*`` matches within one segment, and a final ``/**`` matches the path and everything below it.
     A rule also covers the English page under ``/en``.
@@ -90,7 +92,7 @@ _MEMBER_PARAMETERS: Final = frozenset({"as_of", "bang"})
 
 
 def find_rule(method: str, path: str) -> AccessRule | None:
-    """Return the first rule that covers a request, or ``None``."""
+    """Return the first access rule that matches a request, or ``None``."""
     for rule in POLICY:
         if (not rule.methods or method in rule.methods.split()) and _compile_path_pattern(
             rule
@@ -100,7 +102,7 @@ def find_rule(method: str, path: str) -> AccessRule | None:
 
 
 def required_level(method: str, path: str, query: str = "") -> AccessLevel:
-    """Return what a request must present; *path* is percent-decoded, as the router sees it."""
+    """Return the access level that a request needs; *path* is percent-decoded, as the router sees it."""
     rule = find_rule(method, path)
     # A file server resolves dot segments, so they could lead from an open folder to a closed one.
     if rule is None or ".." in path.split("/"):

@@ -35,7 +35,7 @@ _SKEW_SECONDS: Final = 300
 
 @dataclass(frozen=True, slots=True)
 class KeyDirectory:
-    """The registries of all authorities, and the log's time, which is simulated in a sandbox."""
+    """The signing keys registered by all authorities, and the current time, which a sandbox (test) log simulates."""
 
     registries: Sequence[Registry]
     now: datetime
@@ -47,7 +47,11 @@ class KeyDirectory:
 
 
 class Reader(NamedTuple):
-    """An identified reader: a key's id or a read token's name. A non-member may only follow up its own event."""
+    """
+    An identified reader: a key's id or a read token's name.
+
+    A reader who is not a member may only look up the outcome of an event that it sent.
+    """
 
     name: str
     is_member: bool = True
@@ -128,7 +132,7 @@ def _identify_token_holder(
 def _verify_session_key(
     token: str, directory: KeyDirectory, origin: str, now: int
 ) -> Key | AccessDenial:
-    """Return the key that signed a current session for this log."""
+    """Verify a session token, which must be unexpired and made for this log, and return the key that signed it."""
     try:
         jws = parse_jws(token, SESSION_TYPE)
         session = Session.model_validate_json(jws.payload)

@@ -14,7 +14,7 @@ Mode: TypeAlias = Literal["public", "members"]
 
 
 class AccessSettings(Settings):
-    """Who may read. The portal, the door and the ballots service must be given the same values."""
+    """The settings that control read access. The portal, the gateway and the ballots service must share the same values."""
 
     access: Mode = "public"
     """With ``members``, anonymous visitors see only decided results and checkpoints."""

@@ -28,7 +28,12 @@ def check_statement(
     origin: str,
     now: int,
 ) -> AccessDenial | None:
-    """Deny a statement unless *key* is active and signed it for this log, and it is valid at the Unix time *now*."""
+    """
+    Check a signed statement that authorises a request, and return the reason for denying it, if any.
+
+    *key* must be active and must have signed the statement for this log. The statement must be valid at the
+    Unix time *now*.
+    """
     if key.status != "active":
         return AccessDenial(Code.KEY_EXPIRED, {"kid": jws.kid, "status": key.status})
     try:

@@ -47,13 +47,13 @@ __all__ = [
 def commendation_titles(
     state: Folded[Cycle], subject: str, commendation: str, now: datetime
 ) -> frozenset[str]:
-    """Return the codes of the titles with which *commendation* may be proposed or granted."""
+    """Return the codes of the award titles that can still be proposed or granted for an ad hoc *commendation*."""
     context = build_event_context(said("", subject, now, NOTHING), state.view(), now)
     return available_titles(context, commendation)
 
 
 class YearEndState:
-    """A cycle's year-end conference and award proposals, as the rules see them at one moment."""
+    """A read-only view of a cluster's year-end conference and award proposals at one moment."""
 
     def __init__(self, state: Folded[Cycle], subject: str, at: datetime) -> None:
         self._context = build_event_context(said("", subject, at, NOTHING), state.view(), at)
@@ -62,7 +62,7 @@ class YearEndState:
 
     @property
     def members(self) -> tuple[str, ...]:
-        """The units that can attend."""
+        """The member units that can attend the year-end conference."""
         return self._context.members
 
     @property
@@ -86,7 +86,7 @@ class YearEndState:
 
     @property
     def conference(self) -> Conference | None:
-        """The latest conference, unless it closed without considering the year's results."""
+        """The latest conference, or ``None`` if there is none or it closed without accepting the ranking or holding a vote."""
         latest = next(reversed([*self._cycle.conferences.values()]), None)
         if latest is None or latest.state != "closed" or latest.accepted:
             return latest
@@ -106,12 +106,12 @@ class YearEndState:
 
     @property
     def reported_ranking_version(self) -> int | None:
-        """The version of the ranking on which the cluster has reported to the authority."""
+        """The version of the units' ranking that the cluster sent to its supervising authority."""
         return self._cycle.decisions.reported
 
     @property
     def consensus_titles(self) -> tuple[str, ...]:
-        """The titles that are proposed by consensus."""
+        """The award titles for which the conference agrees on the candidates without a vote."""
         return self._context.cluster_organisation.by_consent
 
     @property
@@ -129,14 +129,16 @@ class YearEndState:
 
     @property
     def proposals_against_ranking(self) -> tuple[Divergence, ...]:
-        """The proposals against the ranking, which the minutes must list."""
+        """The award proposals that passed over a better-ranked unit. The conference's minutes must list them."""
         return tuple(
             Divergence(title=title, proposed=unit, passed_over=other)
             for title, unit, other in sorted(find_divergences(self._cycle))
         )
 
     def agenda_item(self, question: Question) -> AgendaItem:
-        """Return the votes taken on *question* and the step that may follow."""
+        """
+        Return the ballots held so far on an award title or office (*question*), and the vote or tie decision that may follow.
+        """
         return agenda_item(self._context, question, self._next)
 
     def candidates(self, title: str) -> tuple[Candidate, ...]:
@@ -144,7 +146,7 @@ class YearEndState:
         return title_candidates(self._context, title)
 
     def required_documents(self, titles: Collection[str]) -> tuple[RequiredPaper, ...]:
-        """Return the documents that the authority requires in a dossier for *titles*."""
+        """Return the documents that the authority requires in an application (dossier) for the given award titles."""
         return self._context.required_documents(titles)
 
     def unused_name(self, stem: str) -> str:

@@ -86,12 +86,12 @@ class Door:
         self.tracing = tracing
 
     def cached_key_directory(self) -> KeyDirectory:
-        """Return the registries as far as this replica has read the log."""
+        """Return the registered signing keys, as far as this replica has read the log."""
         now = from_ms(self.receipts.clock_ms) if self.sandbox else WallClock().now()
         return KeyDirectory(self.receipts.registries(), now)
 
     async def current_key_directory(self) -> KeyDirectory:
-        """Return the registries after reading to the end of the log, so that a new key works at once."""
+        """Read to the end of the log and return the registered signing keys, so that a new key works at once."""
         with suppress(RedisError, OSError):
             await self.reading.catch_up()
         return self.cached_key_directory()
@@ -121,7 +121,12 @@ class Door:
     def dissolved_unit_error(
         self, event: AuthenticatedEvent, owner: str, directory: KeyDirectory
     ) -> NotAdmittedError | None:
-        """Keep the events of a unit that no longer exists out of the log, which would store even refused ones."""
+        """
+        Return an error if the sending unit no longer exists, and otherwise ``None``.
+
+        The check is made here because the log would store such a unit's events even if a service refused
+        them.
+        """
         # In a sandbox, the event's own time advances the clock.
         now = max(directory.now, event.time) if self.sandbox else directory.now
         denied = check_unit_active(owner, directory.registries, local_day(now))

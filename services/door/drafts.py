@@ -122,7 +122,12 @@ class DraftStore:
         return draft
 
     async def is_file_in_use(self, owner: str, sha256: str) -> bool:
-        """Return whether a draft that can be signed as it is refers to a file. A returned draft is edited first."""
+        """
+        Return whether a draft that awaits signature refers to the file with this hash.
+
+        Drafts that were returned to their author do not count, because they are edited before they are
+        signed.
+        """
         return any(
             sha256 in value
             for draft in await self.list_pending(owner)

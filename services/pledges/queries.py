@@ -26,7 +26,7 @@ __all__ = [
 
 
 def latest_draft(state: Folded[Cycle], subject: str) -> PledgeDraftedV2 | None:
-    """Return the latest draft of a cycle's pledge, or ``None`` if it has none."""
+    """Return the latest draft of a cluster's pledge for one year, or ``None`` if there is none."""
     draft = state.cycle(subject).draft
     return None if draft is None else draft.data
 
@@ -37,7 +37,7 @@ def next_version(state: Folded[Cycle], subject: str) -> int:
 
 
 def has_pledge(state: Folded[Cycle], subject: str) -> bool:
-    """Return whether a cycle has a draft of its own, or is covered by the previous year's pledge."""
+    """Return whether a cluster's year has a drafted pledge, or is covered by a multi-year pledge from the previous year."""
     cycle = state.cycle(subject)
     before = state.cycle(cycle.frame.before)
     return cycle.pledge_version > 0 or (

@@ -133,7 +133,11 @@ class ReadModelProvider:
                 self._evict_oldest()
 
     def _current_text_mask(self, read: ReadSnapshot) -> TextMask:
-        """Return the mask for the withholdings that the read models list, reading the archive only after a change."""
+        """
+        Return the filter that hides the texts that an authority has withheld.
+
+        It is rebuilt from the archive only when they change.
+        """
         withheld = frozenset(withheld_positions(read))
         if not withheld:
             return TextMask()

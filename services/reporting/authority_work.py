@@ -1,4 +1,4 @@
-"""The work that waits for an authority in each of its cycles, found without asking the judges."""
+"""Counting of an authority's pending tasks in each of its cycles, from the database alone, without running the decision rules."""
 
 from __future__ import annotations
 
@@ -33,7 +33,7 @@ def count_pending_authority_tasks(
 
     The kinds are ``receive`` and ``appraise`` (dossiers), ``decide`` (proposals), ``notify`` (units),
     ``commend`` (ad hoc proposals), ``recognise`` (elected officers), ``appoint`` (a missing chair) and
-    ``answer`` (disputed records). Nothing waits in a closed cycle.
+    ``answer`` (disputes over events entered on a unit's behalf). Nothing waits in a closed cycle.
     """
     running = [cycle for cycle in cycles if not cycle.closed]
     subjects = {cycle.cycle for cycle in running}

@@ -66,7 +66,9 @@ class Cell:
 
 @dataclass(frozen=True, slots=True)
 class BoardRow:
-    """One unit's row on the progress board: a cell for each step, and one for each of the cluster's own periods."""
+    """
+    One unit's row on the progress board: a cell for each step of the year, and for each extra reporting period of the cluster.
+    """
 
     unit: str
     suspended: bool
@@ -125,7 +127,11 @@ class Board:
         return sum(row.cell(step).state in {"done", "late"} for row in self.rows)
 
     def due_steps_of(self, unit: str) -> list[PendingStep]:
-        """Return the steps of which to remind a unit. Its cross-check is another unit's task."""
+        """
+        Return the due steps that a unit should be reminded of.
+
+        The check of its score is left out, because another unit does that.
+        """
         return [
             step
             for step in self.next
@@ -136,7 +142,11 @@ class Board:
 @dataclass(frozen=True, slots=True)
 class CycleRecords:
     """
-    What the read models hold about one cycle.
+    The database records about one cycle from which its progress is computed.
+
+    ``steps`` and ``period_reports`` are keyed by unit and step or period. ``milestones`` maps each milestone
+    that was reached to the time of its first occurrence. ``empty_reports`` holds the log positions of reports
+    without content. ``shortcomings`` holds the unit and deadline of each uncorrected inspection finding.
 
     ``steps`` and ``period_reports`` are keyed by unit and step or period. ``milestones`` maps each milestone
     that was reached to the time of its first occurrence. ``empty_reports`` holds the log positions of reports
@@ -230,7 +240,11 @@ def _build_schedule(deadline: Deadline | None, today: date, is_expected: bool = 
 
 
 def _step_schedules(records: CycleRecords, today: date) -> dict[str, _Schedule]:
-    """Return the schedule of each unit step and cluster step; one without a deadline is due but never overdue."""
+    """
+    Return the deadline of each step of the year, for units and for the cluster.
+
+    A step without a deadline can be due but never overdue.
+    """
     deadlines, reached = records.deadlines, records.milestones
     yearly = _build_schedule(deadlines.yearly_report, today, today >= records.month_start(11))
     half_year = _build_schedule(deadlines.half_year_report, today, today >= records.month_start(6))
@@ -301,7 +315,7 @@ def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _Sche
 
 
 def _group_units_by_step(cells: Iterable[tuple[str, PendingStep]]) -> Iterator[PendingStep]:
-    """Merge the outstanding steps of single units that are equal in everything else."""
+    """Merge pending steps that differ only in their unit into one step that lists all those units."""
     merged: dict[tuple[object, ...], PendingStep] = {}
     for unit, step in cells:
         key = (step.step, step.period, step.until, step.overdue, step.due)

@@ -75,7 +75,11 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def unit(self) -> str | None:
-        """The code of the acting unit: the represented one, or else the signer. ``None`` for an authority or a service."""
+        """
+        The code of the unit whose event this is: the unit on whose behalf it was entered, or else the signer.
+
+        It is ``None`` for an event of an authority or a service.
+        """
         return self.onbehalfof or (self.source[7:] if self.source.startswith("/units/") else None)
 
     @property
@@ -95,12 +99,16 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def effective_date(self) -> date:
-        """The stated date of a record, or else the local date on which the log received the event."""
+        """
+        The document date of an event that was entered from paper, or else the local date on which the log received the event.
+        """
         return self.stated or local_day(parse_instant(self.rx))
 
     @property
     def effective_time(self) -> str:
-        """The time at which the act counts as done: the start of the stated day, or else the arrival time."""
+        """
+        The time at which the event takes effect: the start of its document date if entered from paper, or else its arrival time.
+        """
         return self.rx if self.stated is None else format_instant(start_of_local_day(self.stated))
 
 

@@ -84,7 +84,7 @@ class Projection:
         return register
 
     def register_entry_adjuster(self, *kinds: type[EventData]) -> Callable[[Adjuster], None]:
-        """Register the decorated function, whose result every projection receives in place of a recorded entry."""
+        """Register the decorated function to transform each accepted log entry before any projection receives it."""
 
         def register(adjuster: Adjuster) -> None:
             self.adjusters |= dict.fromkeys(kinds, adjuster)

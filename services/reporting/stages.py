@@ -13,7 +13,11 @@ if TYPE_CHECKING:
 
 
 class _StageDefinition(NamedTuple):
-    """A stage's unit steps, the milestones that begin it, and those that end it whatever the units have done."""
+    """
+    The definition of a stage of the year: the steps that units do in it, and the milestones that begin and end it.
+
+    A milestone ends the stage even if some units have not finished their steps.
+    """
 
     steps: tuple[str, ...]
     begun_by: tuple[str, ...] = ()
@@ -38,7 +42,12 @@ _State = Literal["done", "skipped", "gap", "now", "ahead"]
 
 
 class Stage(NamedTuple):
-    """A stage of a cycle; ``gap`` marks a past stage that was left incomplete, and ``skipped`` one that nobody had to do."""
+    """
+    One stage of a cluster's year.
+
+    ``gap`` marks a past stage that was left incomplete, and ``skipped`` one in which nobody had anything to
+    do.
+    """
 
     code: str
     state: _State

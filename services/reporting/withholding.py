@@ -1,9 +1,10 @@
 """
-Masking of withheld free text at read time. Stored rows, and therefore their fingerprints, never change.
+Hiding of the free text that an authority has ordered withheld.
 
-Projections, derived events and corrections copy text without noting its origin, so text is masked by value. A
-value is masked in the withheld entry's cluster (its authority, for a registry entry), except where the row or
-event is about another unit, which may well have written the same words.
+Text is hidden when it is read, so stored rows and their hashes never change. Projections, derived events and
+corrections copy text without noting its origin, so it is matched by value. A text is hidden throughout the
+cluster of the withheld entry, or throughout the authority for a registry entry. Rows and events about another
+unit are exempt, because that unit may have written the same words.
 """
 
 from __future__ import annotations
@@ -48,7 +49,7 @@ _NAMING_EVENTS: Final = (
 
 
 class WithheldEntry(NamedTuple):
-    """An entry whose free text is withheld. ``texts`` pairs each text with the name of its field."""
+    """A log entry whose free text an authority has ordered hidden. ``texts`` pairs each text with the name of its field."""
 
     position: int
     subject: str
@@ -58,7 +59,9 @@ class WithheldEntry(NamedTuple):
     def may_contain_withheld_text(
         self, subject: str | None, unit: str | None, position: int | None
     ) -> bool:
-        """Return whether a row or event with this subject, unit and position may hold a copy of the texts."""
+        """
+        Return whether a row or event may hold a copy of this entry's hidden texts, judging by its cycle, unit and log position.
+        """
         if position == self.position:
             return True
         if unit and self.unit and unit != self.unit:
@@ -68,7 +71,7 @@ class WithheldEntry(NamedTuple):
 
 
 def withholdable_texts(entry: ProjectedEntry) -> frozenset[tuple[str, str]]:
-    """Return the texts, with their field names, that withholding *entry* hides."""
+    """Return the free texts, with their field names, that would be hidden if an authority withheld the log entry *entry*."""
     texts = set(free_texts(entry.data))
     if isinstance(entry.data, _NAMING_EVENTS):
         texts = {(field, text) for field, text in texts if field == "basis"}
@@ -80,7 +83,7 @@ def withholdable_texts(entry: ProjectedEntry) -> frozenset[tuple[str, str]]:
 
 
 class _TextReplacer:
-    """The replacement of a set of texts in values of any shape."""
+    """A helper that replaces a set of texts wherever they occur in a value, however deeply it is nested."""
 
     def __init__(self, entries: tuple[WithheldEntry, ...]) -> None:
         self._in_field = {pair for entry in entries for pair in entry.texts}
@@ -116,14 +119,14 @@ _replacer: Final = lru_cache(maxsize=256)(_TextReplacer)
 
 
 class TextMask:
-    """The withholdings in force. A mask is false if there are none."""
+    """A filter that hides the texts that authorities have ordered withheld. It evaluates to false if there are none."""
 
     def __init__(self, entries: Iterable[WithheldEntry] = ()) -> None:
         self.entries = {entry.position: entry for entry in entries}
         self._replacer_for = lru_cache(maxsize=4096)(self._build_replacer)
 
     def __bool__(self) -> bool:
-        """Return whether anything is withheld."""
+        """Return whether there is any text to hide."""
         return bool(self.entries)
 
     def apply(
@@ -168,10 +171,10 @@ def load_mask(
     withheld: Iterable[tuple[str, int]], entry_bytes: Callable[[int], bytes | None]
 ) -> TextMask:
     """
-    Build the mask for pairs of an authority and a position that it has withheld.
+    Build the filter that hides withheld text, from pairs of an authority and the log position of an entry that it withheld.
 
-    *entry_bytes* returns the log entry at a position, or ``None`` if there is none. An entry under another
-    authority is ignored.
+    *entry_bytes* returns the log entry at a position, or ``None`` if there is none. A pair is ignored if the
+    entry belongs to a different authority.
     """
     entries = []
     for authority, position in sorted(withheld):
@@ -184,7 +187,7 @@ def load_mask(
 
 @lru_cache(maxsize=1024)
 def parse_withheld_entry(position: int, raw: bytes) -> WithheldEntry:
-    """Parse a log entry and return what withholding it hides."""
+    """Parse a log entry and return the free texts to hide if an authority withholds that entry."""
     entry = to_projected_entry(read_entry(position, raw))
     unit = getattr(entry.data, "unit", None)
     return WithheldEntry(position, entry.subject, unit, withholdable_texts(entry))

@@ -89,7 +89,7 @@ class AwardProcessState:
     latest cluster report. ``decided`` lists every unit that the authority has made a decision about, and
     ``notified`` those notified since their latest decision. ``nominations`` maps (title or office, nominee,
     year) to the nominating unit. ``revisions`` counts, by title, the authority's decisions that may free a
-    place or change the number of places; each one justifies a new ballot.
+    place or change the number of places; after each one, the cluster may vote on the title again.
     """
 
     nominations: Mapping[tuple[str, str, int], str] = field(default_factory=dict)

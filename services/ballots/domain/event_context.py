@@ -134,7 +134,9 @@ class EventContext:
         return self.cycle.units_competing_for(title) | proposed
 
     def required_documents(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
-        """Return the documents that the authority requires in a dossier for *titles*; empty if it has set no list."""
+        """
+        Return the documents that the authority requires in an application (dossier) for the given awards; empty if it lists none.
+        """
         requirements = self.registry.papers.get(self.shared_cycle_state.year)
         papers = requirements.papers if requirements is not None else ()
         return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})
@@ -296,9 +298,9 @@ def check_candidate(
     """
     Refuse a candidate that is not a member of the cluster.
 
-    The argument *about* names the title or office. Version 3 of the decision rules adds two refinements. An
-    officer must be a member in its year of office. A unit that merged after the year ended may still stand
-    for a title, which its successor receives.
+    The argument *about* names the title or office. Version 3 of the decision rules adds two refinements. A
+    unit that stands for chair or deputy must be a member in the year in which it would serve. A unit that
+    merged after the year ended may still stand for a title, which its successor receives.
     """
     if not context.is_version_3:
         return check_membership(context, unit)

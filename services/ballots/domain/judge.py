@@ -353,7 +353,7 @@ def _office_occupancy(
     day: date,
 ) -> OfficeOccupancy:
     """
-    Return the holders and seats, on *day*, of the office that *ballot* elects.
+    Return which units hold the office that *ballot* fills (chair or deputy) on *day*, and how many seats the office has.
 
     If the ballot is about an award title instead, the result is empty.
     """

@@ -48,7 +48,8 @@ def judge_ballot_opened(
     Validate the opening of a ballot, and generate the event that fixes its voters, quorum and number of winners.
 
     The generated event is ``roll-frozen``. If the ballot elects an officer, the argument *seat* describes who
-    holds that office now. A ballot that *is_counted* already needs no closing time and no counting board.
+    holds that office now. If *is_counted* is true, the vote has already been held and counted, so it needs no
+    closing time and no counting board.
     """
     if data.ballot in cycle.ballots or (context.is_version_3 and data.ballot in cycle.consents):
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})

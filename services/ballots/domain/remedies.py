@@ -168,9 +168,9 @@ def _check_responsible_publisher(item: EventData, context: EventContext) -> Refu
 
 def _responsible_counting_board_units(item: _BoardStep, ballot: Ballot, cycle: Cycle) -> set[str]:
     """
-    Return the units that may answer for the recorded ballot-counting event *item*.
+    Return the units that are responsible for a logged step of counting paper ballots (*item*), and so may change it.
 
-    These are the units to which the responsible members of the counting board belong.
+    They are the units whose members of the counting board performed that step.
     """
     conference = cycle.conferences.get(ballot.conference or "")
     units = {member.member: member.unit for member in conference.board} if conference else {}

@@ -46,8 +46,7 @@ class Ballot:
       signature cannot apply to a new count.
     - ``closed_before`` is the closing time before the latest extension.
     - ``opinion_senders`` holds the unit that published each member's written opinion, counted or not.
-    - ``ranking`` and ``revision`` are the facts that the members voted on: the ranking version, and the
-      number of the authority's earlier revisions of the title (see ``Decisions``).
+    - ``ranking`` and ``revision`` are the facts that the members voted on: the ranking version, and how often the authority had made a decision that changes the title's available places.
     """
 
     name: str

@@ -36,7 +36,11 @@ ResponseRunner: TypeAlias = Callable[[Callable[[], AsgiResponse]], Awaitable[Asg
 
 
 async def respond_without_loading_state(answer: Callable[[], AsgiResponse]) -> AsgiResponse:
-    """Build the response at once, without loading anything. This suits callers that keep every year's state in memory."""
+    """
+    Call *answer* and return its HTTP response, without first loading any year's state.
+
+    This suits callers that keep every year's state in memory.
+    """
     return answer()
 
 
@@ -61,8 +65,8 @@ def page_routes(
     """
     Return the voting page's routes.
 
-    *door_url* is the URL at which browsers reach the door, or empty for the page's own origin. The files are
-    read once and are identical for every voter, so that anybody can compare them.
+    *door_url* is the URL at which browsers reach the ingestion gateway, or empty for the page's own origin.
+    The files are read once and are identical for every voter, so that anybody can compare them.
     """
     headers = _security_headers(door_url)
     routes: list[tuple[str, ASGIApp]] = [

@@ -127,22 +127,22 @@ class EvidenceAnnouncer:
                 await self.read_new_entries()
 
     def is_taken_down(self, subject: str, sha256: str) -> bool:
-        """Return whether the authority of a cycle has taken down a file."""
+        """Return whether the supervising authority has ordered the removal of an evidence file."""
         registry = self._door.receipts.registry(subject.partition("/")[0])
         return registry is not None and sha256 in registry.files_taken_down
 
     def must_be_deleted(self, use: FileUsage) -> bool:
-        """Return whether an upload was taken down, or has a tombstone but is still stored or cached."""
+        """Return whether an uploaded file must be deleted: the authority ordered its removal, or the log lists it as deleted."""
         return (use.key, use.at_ms) in self._tombstones or self.is_taken_down(
             use.subject, use.sha256
         )
 
     async def delete(self, use: FileUsage, remove: Callable[[FileUsage], None]) -> bool:
         """
-        Log an upload's tombstone and then call *remove*. Return ``False`` if it must be tried again later.
+        Record in the log that an upload is deleted, then call *remove* to delete it. Return ``False`` if a retry is needed.
 
-        In this order, the log never lists a file that is gone. An upload that the log does not list needs no
-        tombstone.
+        In this order, the log never lists a file that is gone. If the log does not list the upload, nothing
+        is recorded.
         """
         with _try_signing_lock(self._lock) as acquired:
             if not acquired:
@@ -189,10 +189,10 @@ class EvidenceAnnouncer:
 
     async def announce_next_signature_check(self, uses: list[FileUsage]) -> None:
         """
-        Validate the signatures of one recorded PDF, and publish the result unless the log already has it.
+        Validate the digital signatures of one stored PDF, and publish the result unless the log already has it.
 
-        The PDF is one whose signatures the log only summarises, or one that the operator's request covers.
-        Taking one at a time keeps new uploads from waiting.
+        The PDF is either one for which the log has only a summary of the signatures, or one that the operator
+        asked to have checked again. Handling one PDF at a time keeps new uploads from waiting.
         """
         is_recordable = self._door.receipts.judge_version("units") >= EvidenceChecked.SINCE
         if self._recheck is None and self._request.is_pending():

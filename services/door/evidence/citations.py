@@ -1,4 +1,4 @@
-"""The uploads that recorded events cite. Any other upload is private to its office."""
+"""An index of the uploaded files that events in the log refer to. Any other file is private to its uploader."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _MAY_CITE: Final = re.compile(rb"evidence|document|\\u00")
 
 
 class FileCitationIndex:
-    """The subjects in which each office's files are cited, by office code and file hash."""
+    """An index of where events refer to each uploaded file, keyed by the uploader's code and the file's hash."""
 
     def __init__(self) -> None:
         self._subjects: dict[tuple[str, str], set[str]] = {}
@@ -31,7 +31,7 @@ class FileCitationIndex:
                 self._subjects.setdefault(key, set()).add(event.subject)
 
     def is_cited(self, use: FileUsage) -> bool:
-        """Return whether the upload is cited in any year of its cluster or in its authority's registry."""
+        """Return whether an event refers to the uploaded file, in any year of the same cluster or in its authority's registry."""
         authority, cluster, _ = use.subject.split("/")
         return any(
             subject == authority or subject.startswith(f"{authority}/{cluster}/")

@@ -167,7 +167,12 @@ class UploadHandler:
         return written
 
     def _locate_upload(self, name: str) -> tuple[Upload | None, FileUsage | None]:
-        """Look in the spool before the store, because the worker moves a file in that direction at any time."""
+        """
+        Return the unfinished upload and the stored file's record that have this id; either may be ``None``.
+
+        Unfinished uploads are checked first, because a background worker may move one into the store at any
+        time.
+        """
         upload = self._spool.find(name)
         return upload, self._keeping.uses.get(name)
 

@@ -86,7 +86,9 @@ def _available_target_result_actions(cycle: Cycle, unit: str, today: date) -> It
 
 
 def _available_good_practice_example_actions(cycle: Cycle, unit: str) -> Iterator[Offer]:
-    """Yield the actions that report a new good example, update the unit's own, or adopt another unit's."""
+    """
+    Yield the actions with which a unit reports a good practice, updates its earlier report, or adopts another unit's practice.
+    """
     subject = cycle.frame.subject
     input_fields = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
     name = free_name(unit.lower(), cycle.examples)

@@ -59,7 +59,7 @@ def judge_draft(
 
 def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None:
     """
-    Refuse to replace a pledge that is open for signing if anything already depends on it.
+    Refuse a new draft that would replace the pledge being signed, if anything already depends on that pledge.
 
     The authority, the next year or a ranking may depend on the pledge.
     """

@@ -50,7 +50,8 @@ def check_inspection_unused(item: EventData, cycle: Cycle) -> Refused | None:
     """
     Refuse to correct or withdraw an inspection step that a later step builds on.
 
-    A recorded result blocks changes to the plan, and a reported fix blocks changes to the result.
+    The plan cannot change once the inspection has a result, and the result cannot change once a unit has
+    reported a fix.
     """
     match item:
         case p.InspectionPlanned(inspection=name) if cycle.inspections[name].record is not None:

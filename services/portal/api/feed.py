@@ -1,4 +1,4 @@
-"""The HTTP feed of accepted and sealed events."""
+"""The HTTP feed of events that were accepted and have been copied to the log's signed archive."""
 
 from __future__ import annotations
 

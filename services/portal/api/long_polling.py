@@ -25,7 +25,9 @@ _READING_THREADS: Final = 2
 
 
 class LongPolls:
-    """The feed's reader. A waiting request holds neither a thread nor a database connection."""
+    """
+    The reader that serves the event feed by long polling. A waiting request holds neither a thread nor a database connection.
+    """
 
     def __init__(self, source: EventSource) -> None:
         self.source = source
@@ -62,7 +64,7 @@ class LongPolls:
             await self._wait_for_entry(position_of(after), deadline)
 
     async def _shared_read(self, after: str, limit: int) -> Batch:
-        """Read unfiltered events once for all requests with the same cursor, until the archive changes."""
+        """Read the events after a cursor, sharing one read among all requests with that cursor until the archive changes."""
         checkpoint = self.source.archive.checkpoint()
         sealed, root = (checkpoint.size, checkpoint.root) if checkpoint else (0, None)
         if root != self._batches_root:
@@ -102,7 +104,11 @@ class LongPolls:
             del self._waiting[wake_up]
 
     async def _watch(self) -> None:
-        """Wake each request when the head passes its position. The database is asked only after a seal."""
+        """
+        Poll for new events, and wake each waiting request when there are events after its position.
+
+        The database is queried only after the archive has grown.
+        """
         head = 0
         while self._waiting:
             try:

@@ -1,1 +1,1 @@
-"""The desk (*bàn làm việc*): each unit's workspace, with its tasks, forms, dry runs and event signing."""
+"""The desk (*bàn làm việc*): the web workspace in which each unit sees its tasks, fills in forms and signs events."""

@@ -1,4 +1,4 @@
-"""The sign-in page, which also answers denied requests, and the authority's page for read tokens."""
+"""The sign-in page, which is also shown for denied requests, and the page on which an authority manages read-only tokens."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def access_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
 
 
 class PortalGate:
-    """What the access guard needs from the portal: the registries, and a page for a denied request."""
+    """The portal's callbacks for the access control middleware: they load the registered keys and render denied requests."""
 
     def __init__(
         self, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
@@ -72,7 +72,7 @@ class PortalGate:
         }
 
     async def load_key_directory(self) -> KeyDirectory | None:
-        """Return the registries, or ``None`` while the archive cannot be read."""
+        """Return the registered signing keys, or ``None`` while the log's archive cannot be read."""
         try:
             ledger = await asyncio.to_thread(self._live.latest_snapshot)
         except ThiduaError:
@@ -81,7 +81,12 @@ class PortalGate:
         return KeyDirectory(registries, ledger.now(WallClock().now()))
 
     async def render_denial(self, scope: Scope, document: dict[str, Any]) -> Response:
-        """Show a browser the sign-in page at the address that it asked for; the home page leads to the results."""
+        """
+        Return the response to a denied request.
+
+        A browser that is not signed in gets the sign-in page at the address that it asked for. The home page
+        redirects to the public results instead.
+        """
         path: str = scope["path"]
         prefix = "/en" if f"{path}/".startswith("/en/") else ""
         if document["status"] == HTTPStatus.UNAUTHORIZED:
@@ -108,7 +113,12 @@ class _AccessPages(DeskPages):
         return self.sign_in_page(in_place=False, has_form=False)
 
     def sign_in_page(self, *, in_place: bool, has_form: bool) -> Response:
-        """Render the sign-in page; *in_place* means that it replaces a page, and *has_form* a submitted form."""
+        """
+        Render the sign-in page.
+
+        *in_place* is true if it is shown instead of a page that was denied, and *has_form* if the denied
+        request submitted a form.
+        """
         with self.read_models.open_snapshot() as read:
             context = {"in_place": in_place, "has_form": has_form, "time": None}
             return self.render_page(

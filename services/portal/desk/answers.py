@@ -1,4 +1,4 @@
-"""The submissions that a task answers, which its form and its review page show."""
+"""Lookup of the earlier submissions to which a task responds, such as a protest, for display beside the task's form."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 class AnsweredEventTypes(NamedTuple):
-    """The event types that an event answers, and the fields whose values the two share."""
+    """The earlier event types to which an event responds, and the fields that must be equal in both events."""
 
     events: tuple[str, ...]
     keys: tuple[str, ...]
@@ -60,7 +60,7 @@ _CITING_FIELDS: Final = {
 def submissions_that_task_answers(
     live: LiveLedger, request: DeskRequest, task: Task
 ) -> list[Submission]:
-    """Return what a task answers, and what that answered in turn, oldest first."""
+    """Return the earlier submissions to which a task responds, and those to which they responded, oldest first."""
     subject = task.offer.subject
     direct = list(_submissions_answered_by(live, request, subject, task.offer.data))
     earlier = (

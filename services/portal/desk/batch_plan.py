@@ -40,7 +40,7 @@ _MAX_PAYLOAD_BYTES: Final = MAX_TOKEN_BYTES * 3 // 4 - 1000
 
 
 class BatchFile(NamedTuple):
-    """A file of *unit* that the browser uploads to the evidence store before it sends the event that cites it."""
+    """A file that belongs to *unit* and that the browser must upload before it sends the event that refers to it."""
 
     name: str
     content: bytes
@@ -52,8 +52,9 @@ class PlannedEvent:
     """
     An event that passed its dry run and is waiting to be signed.
 
-    ``envelope`` holds the attributes that the browser signs. ``has_remote_effects`` is true if another
-    service or subject reacts to the event, which may happen after its receipt arrives.
+    ``envelope`` holds the attributes that the browser signs. ``has_remote_effects`` is true if the event
+    triggers further events in another service, year or registry; those may be recorded after its receipt
+    arrives.
     """
 
     envelope: Mapping[str, Any]
@@ -62,7 +63,7 @@ class PlannedEvent:
 
 
 class _EarlierEvent(NamedTuple):
-    """The latest recorded event with some content; ``number`` counts the events with that content."""
+    """The most recent event in the log whose content equals that of a planned event; ``number`` counts all such events."""
 
     number: int
     position: int
@@ -72,7 +73,11 @@ class _EarlierEvent(NamedTuple):
 
 class BatchPlan:
     """
-    A batch under construction, in which each event is dry-run against the state that the earlier ones leave.
+    A list of events being prepared for signing together. Each is checked by a dry run on top of the ones before it.
+
+    ``ledger`` is the simulated state after those events, and ``derived`` lists the events that the services
+    would generate in response. ``unchanged`` counts the events that were left out because the log already has
+    them.
 
     ``ledger`` is that state, and ``derived`` lists the events that the services would add. ``unchanged``
     counts the events that were left out because they are already recorded.
@@ -133,7 +138,11 @@ class BatchPlan:
         return None
 
     def _dry_run(self, envelope: Mapping[str, Any], event_hash: str) -> Refused | bool:
-        """Apply an event to the ledger; return its refusal, or whether another service or subject reacts to it."""
+        """
+        Simulate an event on the batch's state, and return the reason if it would be refused.
+
+        Otherwise return whether it triggers further events in another service, year or registry.
+        """
         complete = {
             "specversion": "1.0",
             "source": self._request.source,
@@ -167,7 +176,9 @@ class BatchPlan:
         return any((derived.source, derived.subject) != local for derived in result.follows)
 
     def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _EarlierEvent]:
-        """Return this signer's events of one type from earlier batches, by id without its number."""
+        """
+        Return the events of one type that this user signed in earlier batches, keyed by event id without the trailing counter.
+        """
         if (subject, wire_type) not in self._earlier:
             read, source = self._request.read, self._request.source
             rows = find_events_by_id_prefix(read, source, subject, wire_type, _ID_PREFIX)

@@ -44,9 +44,9 @@ def render_batch_review(
     """
     Render the review of a batch. The browser shows the details from the exact events that it signs.
 
-    *back* is the form's path under the signer's desk, to which "Change it" posts *typed*. *next_page* is the
-    address and label of the link shown afterwards. A *template* that extends the default can fill the block
-    ``summary`` from *context*.
+    The "Change it" button posts the original input (*typed*) back to the form at the path *back*, which is
+    relative to the signer's workspace. *next_page* is the address and label of the link shown afterwards. A
+    *template* that extends the default can fill the block ``summary`` from *context*.
     """
     counts = Counter(event.envelope["type"] for event in plan.events)
     lookup = _NameLookup(request, plan)
@@ -96,7 +96,7 @@ def _to_json(value: object) -> str:
 
 
 def _envelope_for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any]:
-    """Return an event's envelope, with instructions for the sender under ``sending``."""
+    """Return an event's attributes for the browser to sign, with instructions for sending it under the key ``sending``."""
     instructions = {
         "remoteEffects": event.has_remote_effects,
         "files": [
@@ -113,7 +113,7 @@ def _envelope_for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any
 
 
 def _name_category_for_field(spec: FieldSpec) -> str:
-    """Return the kind of name that a field's codes or keys have, or an empty string for plain values."""
+    """Return what a field's codes identify, such as ``unit`` or ``ballot``, or an empty string if the field holds no codes."""
     if spec.kind == "keyed":
         return spec.words.codes if spec.options else spec.words.known or "unit"
     if spec.name == "ballot":
@@ -157,7 +157,7 @@ def _iter_text_values(
 
 
 class _NameLookup:
-    """The display names of the codes that a batch uses: ``names[subject][vocabulary][code]``."""
+    """The display names of the codes in a batch of events, as ``names[event subject][kind of code][code]``."""
 
     def __init__(self, request: DeskRequest, plan: BatchPlan) -> None:
         self.names: dict[str, dict[str, dict[str, str]]] = {}
@@ -165,7 +165,7 @@ class _NameLookup:
         self._choices: dict[tuple[str, str], Mapping[str, str]] = {}
 
     def look_up(self, subject: str, vocabulary: str, code: str) -> None:
-        """Look up the name of a subject and of one code used under it."""
+        """Look up and store the display names of an event's cycle or registry, and of one code that the event uses."""
         authority, _, cycle = subject.partition("/")
         registry, formatter = self._plan.ledger.registry(authority), self._request.formatter
         if subject not in self.names:

@@ -38,7 +38,10 @@ class Batch(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class BatchResult:
     """
-    The errors in a batch, if there are any.
+    The errors in a batch of tasks, if there are any.
+
+    ``faults`` are errors in the fields that all tasks share. ``refused`` is the reason why the event of
+    ``refused_task`` would be refused after the tasks before it.
 
     ``faults`` are errors in the shared fields. ``refused`` is the judge's refusal of ``refused_task``, given
     the tasks before it.
@@ -50,7 +53,7 @@ class BatchResult:
 
 
 def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
-    """Return the batches that can be formed from the open *tasks*."""
+    """Group the user's pending *tasks* into batches that can be filled in and signed together."""
     batches: dict[str, list[Task]] = {}
     for task in tasks:
         if task.event_name in _BATCHABLE_EVENTS:
@@ -64,7 +67,7 @@ def find_batches(tasks: Iterable[Task]) -> tuple[Batch, ...]:
 def find_batch(
     ledger: Ledger, source: str, at: datetime, name: str, limit: int | None = None
 ) -> Batch | None:
-    """Return the batch with this name that *source* can submit, or ``None``; *limit* cuts its list of tasks short."""
+    """Return the named batch of tasks that the publisher *source* can submit, or ``None``; it has at most *limit* tasks."""
     event, _, year = name.partition(".")
     authority = source.removeprefix("/authorities/")
     if event not in _BATCHABLE_EVENTS or not -YEARS <= int(year) - local_day(at).year <= YEARS:
@@ -80,7 +83,7 @@ def find_batch(
 
 
 def selects_by_exclusion(ledger: Ledger, authority: str, name: str) -> bool:
-    """Return whether the user names the clusters to leave out of a batch, because it is too long to tick through."""
+    """Return whether a batch covers so many clusters that its form asks which ones to leave out, not which to include."""
     has_many_clusters = len(ledger.registry(authority).clusters) > MAX_LISTED_OPTIONS
     # An award decision names each unit, so the user must compare it with the full list.
     return has_many_clusters and not name.startswith(AwardDecided.word())
@@ -89,7 +92,7 @@ def selects_by_exclusion(ledger: Ledger, authority: str, name: str) -> bool:
 def tasks_outside_clusters(
     ledger: Ledger, group: Batch, excluded: Collection[str], at: datetime
 ) -> frozenset[str]:
-    """Return the names of a batch's acceptable tasks, except those of the *excluded* clusters."""
+    """Return the names of the tasks in a batch that would be accepted, leaving out those of the *excluded* clusters."""
     kept = tuple(task for task in group.tasks if task.offer.subject.split("/")[1] not in excluded)
     return tasks_that_would_be_accepted(ledger, group._replace(tasks=kept), at)
 
@@ -98,7 +101,8 @@ def tasks_that_would_be_accepted(ledger: Ledger, group: Batch, at: datetime) -> 
     """
     Return the names of the tasks in a batch whose events would be accepted if submitted in the batch's order.
 
-    Each task was accepted on its own, so only an earlier task of the same cycle can be in its way.
+    Each task is known to be valid on its own, so it can conflict only with an earlier task for the same
+    cluster and year.
     """
     by_cycle: dict[str, list[Task]] = {}
     for task in group.tasks:

@@ -1,4 +1,4 @@
-"""The log entry that must be corrected or withdrawn before a refused event can be recorded."""
+"""Lookup of the earlier log entry that the user must correct or withdraw before a refused event can be accepted."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ _CORRECT_RECORD: Final = Bilingual("Sửa nội dung bị kiến nghị", "Corre
 
 
 class BlockingEntry(NamedTuple):
-    """A link to the remedies of an entry. That page also names who may use them, if the user cannot."""
+    """A link to the page for correcting or withdrawing a log entry. If the user may do neither, that page says who may."""
 
     label: str
     url: str
@@ -33,7 +33,7 @@ class BlockingEntry(NamedTuple):
 def find_blocking_entry(
     request: DeskRequest, offer: Offer, refused: Refused | None
 ) -> BlockingEntry | None:
-    """Return the entry whose remedy the refusal of *offer* asks for, or ``None`` if it asks for none."""
+    """Return a link to the log entry that must be corrected or withdrawn before a refused action can succeed, if there is one."""
     if refused is None:
         return None
     needed, unit = refused.facts.get("needed"), getattr(offer.data, "unit", "")

@@ -1,7 +1,8 @@
 """
-The bonus and minus points that units claim in their workbooks, on their way to the step that closes scoring.
+Passing of the bonus and penalty points that units claim in their Excel files to the form that closes scoring.
 
-The log has no event for a claim, because only the chair awards such points. They travel in a query parameter.
+The claims are carried in a URL query parameter. The log has no event for a claim, because only the cluster's
+chair awards such points.
 """
 
 from __future__ import annotations
@@ -20,11 +21,15 @@ _CLAIM: Final = re.compile(r"([A-Z0-9-]{1,16})_(bonus|minus)_([0-9]{1,7}(?:\.[0-
 
 
 def format_claims(claims: Claims) -> str:
-    """Return the value of the query parameter."""
+    """Encode the bonus and penalty points that units claim as the value of a URL query parameter."""
     return "~".join(f"{unit}_{kind}_{points:f}" for (unit, kind), points in claims.items())
 
 
 def parse_claims(text: str) -> Claims:
-    """Parse the query parameter. It only prefills a form, so a damaged part is skipped."""
+    """
+    Decode the bonus and penalty points that units claim from a URL query parameter.
+
+    They only prefill a form, so malformed parts are skipped.
+    """
     matches = filter(None, map(_CLAIM.fullmatch, text.split("~")))
     return {(match[1], match[2]): Decimal(match[3]) for match in matches}

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
 
 
 class ClosingPreview(NamedTuple):
-    """A preview of closing the scores now: the resulting ranking, or the judge's refusal."""
+    """A preview of what closing the scoring period now would do: the resulting ranking, or the reason it would be refused."""
 
     ranking: u.RankingConsolidatedV2 | None
     refused: Refused | None

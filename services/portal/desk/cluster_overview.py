@@ -33,7 +33,7 @@ _OPENING_NOTICE: Final = timedelta(days=31)
 
 @dataclass(frozen=True, slots=True)
 class ClusterRow:
-    """A cluster in the selected year; ``work`` counts what waits for the authority, by kind."""
+    """One cluster's row in an authority's yearly overview; ``work`` counts the authority's pending tasks by kind."""
 
     cycle: str
     name: str
@@ -44,7 +44,7 @@ class ClusterRow:
 
 @dataclass(frozen=True, slots=True)
 class ClusterProgress:
-    """A cluster's row with its progress; ``stage`` is ``None`` once all stages have passed."""
+    """A cluster's overview row with its progress in the year; ``stage`` is ``None`` once all stages of the year are over."""
 
     row: ClusterRow
     board: Board
@@ -64,10 +64,11 @@ class ClusterProgress:
 @dataclass(frozen=True, slots=True)
 class Overview:
     """
-    One page of the clusters of a year that match a filter.
+    One page of an authority's overview of its clusters in one year, after filtering.
 
     ``waiting_by_year`` gives the number of clusters that wait for the authority in each year that can be
-    selected. ``work`` sums the selected year's work by kind, and ``dossiers`` counts those that wait in any year.
+    selected. ``work`` counts the authority's pending tasks in the selected year by kind, and ``dossiers``
+    counts the unprocessed award applications of all years.
     """
 
     year: int
@@ -82,7 +83,8 @@ class OverdueCache:
     """
     A cache of which cycles have something overdue, because finding out needs each cycle's progress board.
 
-    A new entry invalidates the cycles of its cluster. A registry entry or a new day invalidates all of them.
+    A new log entry about a cluster invalidates all years of that cluster. A change to the authority's
+    registry, or a new day, invalidates the whole cache.
     """
 
     def __init__(self) -> None:
@@ -123,7 +125,11 @@ def cluster_overview(
     page_number: int,
     cache: OverdueCache,
 ) -> Overview:
-    """Return the overview of a year, by default the current one. Clusters that wait for the authority come first."""
+    """
+    Return an authority's overview of its clusters in a year, by default the current one.
+
+    Clusters that need the authority to act come first.
+    """
     today, read = local_day(request.now), request.read
     known = [Cycle(*row) for row in read.values(cycles, *Cycle.__slots__, authority=request.code)]
     work = count_pending_authority_tasks(
@@ -148,7 +154,7 @@ def cluster_overview(
 
 
 def _default_year(registry: Registry, known: Sequence[Cycle], today: date) -> int:
-    """Return the latest year that has begun, or the calendar year if all of those are closed."""
+    """Return the latest year that a cluster has begun, or the current calendar year if every year that has begun is closed."""
     begun = [
         cycle
         for cycle in known

@@ -1,4 +1,4 @@
-"""The events that record a whole conference from one form: whatever the log still lacks, in the order of the agenda."""
+"""The form that enters a whole conference in the log at once. It produces the events that are still missing, in agenda order."""
 
 from __future__ import annotations
 
@@ -25,11 +25,12 @@ _ATTENDANCE: Final = ("present", "remote", "absent")
 
 class ConferenceRecordForm:
     """
-    The conference form of one cycle.
+    The form that enters a cluster's year-end conference in the log.
 
-    ``presiders`` lists the officers for which the signer can act; the form is unavailable if there is none.
-    ``recorded`` is what the log already holds about the conference. Every step compares the input with the
-    log, so the form can be signed several times: during a live conference, or to continue after a failure.
+    ``presiders`` lists the chair and deputy units on whose behalf the user may submit events; the form is
+    unavailable if there is none. ``recorded`` is what the log already holds about the conference. Only what
+    the log lacks is submitted, so the form can be signed several times: during a live conference, or to
+    continue after a failure.
     """
 
     def __init__(self, form: PaperRecordForm) -> None:
@@ -49,7 +50,7 @@ class ConferenceRecordForm:
 
     @property
     def presiding_unit(self) -> str:
-        """The unit whose acts the conference's events are."""
+        """The unit that presides over the conference, in whose name the form's events are submitted."""
         chosen = self.form.raw_input("presiding")
         return chosen if chosen in self.presiders else self.presiders[0]
 
@@ -71,7 +72,7 @@ class ConferenceRecordForm:
         form.prefill("closed", "yes")
 
     def plan_events(self, *, is_submitted: bool) -> None:
-        """Plan the missing events of a submitted form, and find the votes that the form must ask for."""
+        """Prepare the submitted form's events that the log still lacks, and find the votes that the form must ask about."""
         if is_submitted:
             self._plan_convening_event()
             self._record_attendance()
@@ -137,7 +138,9 @@ class ConferenceRecordForm:
             self._plan_opening()
 
     def _plan_opening(self) -> None:
-        """Plan what must precede any vote: the opening, the attendance and the acceptance of the ranking."""
+        """
+        Prepare the events that must precede any vote: the conference's opening, its attendance and its acceptance of the ranking.
+        """
         form, unit = self.form, self.presiding_unit
         conference = form.year_end_state.conference
         if conference is not None and conference.state == "closed":
@@ -186,7 +189,7 @@ class ConferenceRecordForm:
         return len(self.form.year_end_state.voters.difference(absent)) >= self.quorum
 
     def _add_session_event(self, field: str, data: EventData) -> bool:
-        """Plan an act of the presiding unit that needs an open conference."""
+        """Add to the batch an event of the presiding unit that is valid only while the conference is open."""
         conference = self.form.year_end_state.conference
         if conference is not None and conference.state == "closed":
             self._plan_opening()

@@ -29,11 +29,11 @@ _MULTI_YEAR_FIELDS: Final = frozenset({"targets/years"})
 
 class NextYearPledgeForm:
     """
-    Next year's pledge, as far as the signer can record it.
+    The section of the conference form for next year's pledge and its signatures.
 
-    It ``is_drafted`` if the log already has its text, or if this year's pledge covers the next. ``signers``
-    lists the members whose signature the signer can still record, and ``absent_signers`` those of the
-    selected ones that did not attend.
+    ``is_drafted`` is true if the log already has the pledge's text, or if this year's pledge also covers next
+    year. ``signers`` lists the member units whose signature the user can still enter. ``absent_signers``
+    lists the units that the user selected although they did not attend.
     """
 
     def __init__(self, form: PaperRecordForm) -> None:
@@ -66,7 +66,7 @@ class NextYearPledgeForm:
 
     @property
     def drafting_officer(self) -> str | None:
-        """The officer that may draft the pledge now and for which the signer can act."""
+        """The chair or deputy unit in whose name the user can submit the draft of the pledge, or ``None``."""
         form = self._form
         state = form.plan.ledger.folds[ballots.JUDGE.service]
         officers = ballots.YearEndState(state, self.cycle, form.plan.at).officers
@@ -93,7 +93,7 @@ class NextYearPledgeForm:
         return builder.build_fields(input_field_specs(self._task))
 
     def plan_draft(self) -> None:
-        """Plan the opening of next year, which only the authority can do, and the pledge's text."""
+        """Add to the batch the event that opens next year, which only the authority may send, and the draft of the pledge."""
         form = self._form
         if not (self.is_available and form.is_ticked("pledge")):
             return
@@ -111,7 +111,11 @@ class NextYearPledgeForm:
             )
 
     def plan_signatures(self, absent: Collection[str]) -> None:
-        """Plan the signatures of the selected units that are not *absent*. The pledge opens for signing once next year has a chair."""
+        """
+        Add to the batch the pledge signatures of the selected units, except the *absent* ones.
+
+        The pledge can be signed only once next year has a chair.
+        """
         form = self._form
         if not (self.is_available and form.is_ticked("pledge")):
             return

@@ -1,4 +1,4 @@
-"""The votes of the conference form: each question's counts, further rounds and ties, and the titles agreed by consensus."""
+"""The voting section of the conference form: vote counts, further rounds, ties, and awards agreed without a vote."""
 
 from __future__ import annotations
 
@@ -27,10 +27,11 @@ _OFFICES: Final = get_args(b.Office)
 
 class VotingStep(NamedTuple):
     """
-    A vote or a tie decision that the form asks for; its fields start with ``field``.
+    One vote or tie-break decision to enter in the conference form; its input names start with ``field``.
 
-    ``result`` is the ballot after the step, if it was filled in and accepted. A step ``is_new`` if the
-    submitted form did not contain it yet, and ``is_required`` if an earlier step calls for it.
+    ``result`` is the ballot's state after this step, if the step was filled in and is valid. ``is_new`` is
+    true if the submitted form did not show this step yet. ``is_required`` is true if the result of an earlier
+    step makes this one necessary.
     """
 
     field: str
@@ -41,12 +42,12 @@ class VotingStep(NamedTuple):
 
     @property
     def is_required(self) -> bool:
-        """Whether the question stays undecided without this step."""
+        """Whether this step is a further voting round or a tie-break, without which the matter stays undecided."""
         return self.vote is None or self.vote.previous is not None
 
 
 class QuestionSection(NamedTuple):
-    """A question: its state ``before`` the form, the form's steps, and its state ``after`` them."""
+    """The form's section for one award or office: its voting state ``before`` and ``after`` the form, and the steps to enter."""
 
     before: AgendaItem
     steps: list[VotingStep]
@@ -54,7 +55,7 @@ class QuestionSection(NamedTuple):
 
 
 class ConsensusTitle(NamedTuple):
-    """A title that is proposed by consensus, with its candidates."""
+    """An award title whose candidates the conference agrees on without a vote, with those candidates."""
 
     field: str
     title: str
@@ -62,7 +63,12 @@ class ConsensusTitle(NamedTuple):
 
 
 class VoteRecordForm:
-    """The votes of one conference form. *add* plans an act of the presiding unit and returns whether it was accepted."""
+    """
+    The section of the conference form in which the votes are entered.
+
+    The callback *add* adds an event of the presiding unit to the batch, and returns whether the event is
+    valid.
+    """
 
     def __init__(
         self, form: PaperRecordForm, conference: str, add: Callable[[str, EventData], bool]
@@ -73,7 +79,7 @@ class VoteRecordForm:
 
     @property
     def rulebook(self) -> RulebookAdoptedV3 | None:
-        """The rulebook after the events planned so far."""
+        """The cluster's rulebook as it will be once the events prepared so far are recorded."""
         return self._form.plan.ledger.shared_cycle_state(self._form.cycle).rulebook
 
     @property
@@ -84,7 +90,11 @@ class VoteRecordForm:
 
     @property
     def hidden_round_inputs(self) -> list[tuple[str, str]]:
-        """The input of later rounds that an error or an unfinished step kept from being shown, which must not be lost."""
+        """
+        The submitted values of later voting rounds that the form does not show because of an error or an unfinished step.
+
+        They are sent back as hidden inputs, so that the user's typing is not lost.
+        """
         if not (self._form.errors or self.has_new_step):
             return []
         shown = tuple(f"{step.field}/" for section in self.sections for step in section.steps)
@@ -97,7 +107,7 @@ class VoteRecordForm:
 
     @property
     def titles_without_vote(self) -> list[str]:
-        """The year's titles that the rulebook neither puts to a vote nor leaves to consensus."""
+        """The year's award titles for which the cluster's rulebook provides neither a vote nor an agreement by consensus."""
         ledger = self._form.plan.ledger
         frame = ledger.shared_cycle_state(self._form.cycle)
         regulation = regulation_in_force(ledger.registry(frame.authority), frame)
@@ -109,11 +119,13 @@ class VoteRecordForm:
         return [title.code for title in titles if title.code not in covered]
 
     def threshold(self, question: Question) -> str:
-        """Return the rule on the votes that a nominee needs."""
+        """Return the rule that sets how many votes a nominee needs."""
         return describe_threshold(question, self._form.formatter)
 
     def plan_titles(self) -> None:
-        """Plan the votes on titles in the rulebook's order, and then the titles that are agreed without a vote."""
+        """
+        Prepare the events for the votes on award titles, in the rulebook's order, and then for the titles agreed without a vote.
+        """
         form, year = self._form, self._form.year_end_state
         if year.ranking is None:
             return
@@ -140,7 +152,7 @@ class VoteRecordForm:
                 self._add(consent.field, agreed)
 
     def plan_offices(self) -> None:
-        """Plan the elections of next year's officers."""
+        """Prepare the events that elect next year's chair and deputies."""
         for question in self._rulebook_questions():
             if question.about in _OFFICES:
                 self._plan_votes_on_question(question)
@@ -163,7 +175,7 @@ class VoteRecordForm:
         return self.rulebook.voting.questions if self.rulebook else ()
 
     def _plan_votes_on_question(self, question: Question) -> None:
-        """Plan the steps of a question until one is blank or refused, or the question is decided."""
+        """Prepare the events for each voting round on one award or office, until it is decided or a round is blank or invalid."""
         form = self._form
         steps: list[VotingStep] = []
         before = item = form.year_end_state.agenda_item(question)
@@ -258,7 +270,12 @@ class VoteRecordForm:
         return default if number is None else number
 
     def _read_vote_choices(self, field: str, vote: NextVote, valid: int) -> dict[str, b.Answers]:
-        """Return each nominee's votes. A blank row is no nominee, except in a further round, whose list is fixed."""
+        """
+        Return each nominee's votes from the form.
+
+        In the first round, a unit whose row is blank is not a nominee. In a later round, the nominees are
+        fixed.
+        """
         form, marks = self._form, {}
         for candidate in vote.candidates:
             name = f"{field}/yes/{candidate.unit}"
@@ -300,7 +317,7 @@ class VoteRecordForm:
     def _plan_show_of_hands_amendment(
         self, field: str, about: str, rulebook: RulebookAdoptedV3
     ) -> None:
-        """Plan the amendment of the rulebook that the user chose together with the show of hands."""
+        """Prepare the event that amends the cluster's rulebook to allow a show of hands on this matter, as the user requested."""
         if (day := self._form.day) is None:
             return
         amendment = f"; bổ sung tại hội nghị ngày {display_date(day)}"

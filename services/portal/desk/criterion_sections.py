@@ -15,10 +15,11 @@ if TYPE_CHECKING:
 
 def criterion_notes(criteria: Sequence[CriterionV3], group_label: str) -> dict[str, RowNote]:
     """
-    Return each criterion's section and guidance, by code.
+    Return the section title and scoring guidance of each scoring criterion, by code.
 
-    A section runs from the criterion that names it to the next such criterion. Before the first one, criteria
-    are divided by their outermost heading, or else by their group, which is shown after *group_label*.
+    A criterion that has a section title starts a section, which lasts until the next such criterion. Criteria
+    before the first section are grouped under their top-level heading. If there is no heading, the title is
+    *group_label* followed by the criterion's group.
     """
     by_code = {criterion.code: criterion for criterion in criteria}
     notes, section = {}, None

@@ -1,5 +1,5 @@
 """
-The checker's form: every criterion with the unit's self-score and evidence.
+The form on which one unit checks another's self-assessed score. It shows every criterion with its points and evidence.
 
 The event lists only the criteria whose points change, so a row that the checker leaves blank is not submitted.
 """
@@ -27,9 +27,9 @@ _TABLE: Final = "findings"
 
 class CrossCheckCriterion(NamedTuple):
     """
-    A criterion with what the unit claims for it.
+    One row of the form for checking a unit's score: a criterion with the points and evidence that the unit submitted.
 
-    ``groups`` holds the criteria above it that begin with this row, and ``row`` is its index in the form's table.
+    ``groups`` holds the headings to show before this row, and ``row`` is its index in the form's table.
     """
 
     line: CriterionV3
@@ -42,7 +42,7 @@ class CrossCheckCriterion(NamedTuple):
 
 
 class CrossCheckView(NamedTuple):
-    """What a checker reads: the unit's reports, the total that it claims, and its criteria in table order."""
+    """The data shown to someone who checks a unit's score: its reports, its self-assessed total and its points per criterion."""
 
     unit: str
     reports: list[Submission]
@@ -51,7 +51,11 @@ class CrossCheckView(NamedTuple):
 
 
 def without_blank_findings(task: Task, typed: FormInput) -> FormInput:
-    """Return a cross-check's input without its blank rows, numbered as in the event so that errors find their row."""
+    """
+    Return the input of a score-checking (cross-check) form without its blank rows.
+
+    The rows are renumbered to match the event's list, so that a validation error is shown on the right row.
+    """
     if not isinstance(task.offer.data, CrossCheckRecordedV3):
         return typed
     result = {name: texts for name, texts in typed.items() if not name.startswith(f"{_TABLE}/")}
@@ -84,7 +88,11 @@ def with_all_criteria(ledger: Ledger, task: Task, typed: FormInput) -> FormInput
 def build_cross_check_view(
     live: LiveLedger, request: DeskRequest, task: Task, typed: FormInput
 ) -> CrossCheckView | None:
-    """Return what the checker reads beside the input from :func:`with_all_criteria`, or ``None`` for any other task."""
+    """
+    Return the checked unit's reports and points to show beside a cross-check form, or ``None`` for any other form.
+
+    The form's input must come from :func:`with_all_criteria`.
+    """
     data, cycle, read = task.offer.data, task.offer.subject, request.read
     if not isinstance(data, CrossCheckRecordedV3):
         return None

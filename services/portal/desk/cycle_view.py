@@ -50,7 +50,7 @@ _OFFICER_EVENTS: Final = frozenset(
 
 
 class CrossCheckAssignment(NamedTuple):
-    """A unit that the user's team checks, with the task that records the findings if it is available."""
+    """A unit whose score the user's team must check, with the task for submitting the findings if that is possible now."""
 
     row: BoardRow
     task: Task | None
@@ -66,7 +66,7 @@ class CycleView:
 
     @cached_property
     def cycle_row(self) -> Cycle:
-        """The cycle's row, or a blank one if the year is not opened and has no elected officers."""
+        """The cycle's database row, or an empty row if the year is not opened and has no elected officers."""
         authority, cluster, year = self.cycle.split("/")
         blank = Cycle(self.cycle, authority, cluster, int(year), None, None, None)
         return find_cycle(self.request.read, self.cycle) or blank
@@ -83,7 +83,7 @@ class CycleView:
 
     @property
     def available_imports(self) -> list[ImportKind]:
-        """The tables that the user can import for this year."""
+        """The kinds of table, such as the scoring table, that the user can import from a file for this year."""
         return available_imports(self.request, self.cycle)
 
     @cached_property
@@ -105,7 +105,7 @@ class CycleView:
 
     @cached_property
     def own_progress_row(self) -> BoardRow | None:
-        """The user's row of the board, or ``None`` if the user is not a member."""
+        """The user's row in the table of the members' progress, or ``None`` if the user is not a member."""
         return next(
             (row for row in self.progress_board.rows if row.unit == self.request.code), None
         )
@@ -127,19 +127,19 @@ class CycleView:
 
     @property
     def may_record_for_others(self) -> bool:
-        """Whether the user may record for other units in this year, as the cluster's secretary does."""
+        """Whether the user may enter events on behalf of other units in this year, as the cluster's secretary does."""
         return bool(self.represented_units)
 
     @property
     def represented_units(self) -> tuple[str, ...]:
-        """The units for which the user may record in this year."""
+        """The units on whose behalf the user may enter events in this year."""
         return self.request.ledger.shared_cycle_state(self.cycle).recording.units_granted_to(
             self.request.code
         )
 
     @property
     def has_recorder(self) -> bool:
-        """Whether another may record, or has recorded, on the user's behalf in this year."""
+        """Whether someone else may enter events on the user's behalf in this year, or has already done so."""
         code, grants = (
             self.request.code,
             self.request.ledger.shared_cycle_state(self.cycle).recording.grants,
@@ -151,7 +151,7 @@ class CycleView:
 
     @cached_property
     def has_unchecked_records(self) -> bool:
-        """Whether the user has neither confirmed nor disputed anything that others recorded for it in this year."""
+        """Whether the user has yet to confirm or dispute any of the events that others entered on its behalf this year."""
         code = self.request.code
         states = {
             record.state
@@ -181,7 +181,9 @@ class CycleView:
 
     @property
     def optional_tasks(self) -> list[Task]:
-        """The other available actions, except protests, which are listed beside the points."""
+        """
+        The actions that the user may take but need not. Protests against scores are left out; they are shown beside the points.
+        """
         contested = {score.task.name for score in self.contestable_scores}
         contested |= {item["task"].name for item in self.point_adjustments if item["task"]}
         return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
@@ -206,7 +208,7 @@ class CycleView:
         return names
 
     def task_for_own_step(self, cell: Cell) -> Task | None:
-        """Return the task that completes one of the user's own steps."""
+        """Return the task with which the user completes a step of the year, such as its yearly report."""
         return task_for_step(self.tasks, self.request.code, cell)
 
     @cached_property
@@ -215,11 +217,11 @@ class CycleView:
         return [step for step in self.progress_board.next if step.due and self.is_running]
 
     def due_steps_for_unit(self, unit: str) -> list[PendingStep]:
-        """Return the steps of which to remind a unit; none unless the year is running."""
+        """Return the due steps that a unit should be reminded of; empty unless the year is open."""
         return self.progress_board.due_steps_of(unit) if self.is_running else []
 
     def days_overdue(self, until: str) -> int:
-        """Return the number of days since a last day."""
+        """Return the number of days from the deadline *until* to today."""
         return (date.fromisoformat(self.progress_board.today) - date.fromisoformat(until)).days
 
     @cached_property
@@ -235,12 +237,12 @@ class CycleView:
 
     @property
     def cross_check_teams(self) -> list[Row]:
-        """The cross-check teams."""
+        """The teams of units that check other units' scores."""
         return self.request.read.rows(teams, cycle=self.cycle)
 
     @cached_property
     def cross_check_assignments(self) -> list[CrossCheckAssignment]:
-        """The units that the user's team checks."""
+        """The units whose scores the user's team must check."""
         code = self.request.code
         own_teams = (team for team in self.cross_check_teams if code in team["members"])
         starts = {unit: team["starts"] for team in own_teams for unit in team["checks"]}
@@ -260,12 +262,12 @@ class CycleView:
 
     @cached_property
     def contestable_scores(self) -> list[ContestableScore]:
-        """The user's scores that it can still protest."""
+        """The scores that the user's unit can still protest against."""
         return contestable_scores(self.request.read, self.request.code, self.tasks)
 
     @cached_property
     def point_adjustments(self) -> list[dict[str, Any]]:
-        """The user's bonus and minus points, while it can protest them or its scores."""
+        """The bonus and penalty points of the user's unit. They are listed only while the unit can still protest its points."""
         items = point_adjustments(self.request.read, self.request.code, self.cycle, self.tasks)
         return items if self.contestable_scores or any(item["task"] for item in items) else []
 
@@ -277,7 +279,9 @@ class CycleView:
 
     @cached_property
     def closing_preview(self) -> ClosingPreview | None:
-        """The result of closing the scores now, or ``None`` if that is not the officers' next step."""
+        """
+        The ranking that closing the scoring period now would give, or ``None`` if closing it is not the officers' next step.
+        """
         is_scoring = "ranking" not in self.milestones or self.reopened_ranking is not None
         if not (self.is_officer and self.is_running and self.self_scores and is_scoring):
             return None
@@ -286,7 +290,7 @@ class CycleView:
 
     @cached_property
     def is_in_conference(self) -> bool:
-        """Whether the cycle has a conference that is not closed or, for an officer, that lacks its minutes."""
+        """Whether a conference is under way in this year. For a chair or deputy, it counts as under way until it has minutes."""
         read = self.request.read
         if self.is_officer:
             return cycle_with_open_conference(read, self.cycle) == self.cycle

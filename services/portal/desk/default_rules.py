@@ -1,5 +1,5 @@
 """
-The rules with which the guided set-up starts a cluster: a template's names, completed with suggested figures.
+The default rules that the set-up pages suggest for a new cluster: names from a template, plus suggested figures.
 
 The figures in ``default_rules.json`` are not law. They are shown before signing, and the forms for the
 regulation and the rulebook change them.
@@ -21,12 +21,16 @@ _SUGGESTIONS: Final = (Path(__file__).parent / "default_rules.json").read_text(e
 
 
 def default_regulation(template: str) -> dict[str, Any]:
-    """Return a first regulation's data, without its year, legal basis, deadline dates and reward multiples."""
+    """Return default data for an authority's first regulation, without its year, legal basis, deadlines' dates and rewards."""
     return {**json.loads(_SUGGESTIONS)["regulation"], **law.starting_point("regulation", template)}
 
 
 def default_rulebook(ledger: Ledger, cycle: str) -> dict[str, Any]:
-    """Return a first rulebook's data, without its version, date, legal basis and criteria; every vote may be by hands."""
+    """
+    Return default data for a cluster's first rulebook, without its version, date, legal basis and scoring criteria.
+
+    These defaults allow a show of hands for every vote.
+    """
     frame = ledger.shared_cycle_state(cycle)
     registry = ledger.registry(frame.authority)
     regulation = regulation_in_force(registry, frame)

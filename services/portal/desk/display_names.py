@@ -1,4 +1,4 @@
-"""Display names for the desk: the choices offered in forms and the titles of tasks."""
+"""Display names for the units' web workspace: the choices offered in forms and the titles of tasks."""
 
 from __future__ import annotations
 
@@ -225,7 +225,7 @@ class DisplayNames:
         return criterion_notes(criteria, self._formatter.t("Nhóm", "Group"))
 
     def describe_adjustment(self, unit: str, code: str) -> str | None:
-        """Return the kind and points of a unit's bonus or minus, or ``None`` if it has none with this code."""
+        """Return the kind and amount of a unit's bonus or penalty points, or ``None`` if it has none with this code."""
         recorded = read_unit_scores(self._read, self.cycle, unit).adjustments if self.cycle else []
         found = next((item for item in recorded if item["adjustment"] == code), None)
         if found is None:
@@ -245,7 +245,7 @@ class DisplayNames:
 
     @cached_property
     def examples(self) -> Mapping[str, str]:
-        """The names of the cycle's reported good examples, by code."""
+        """The names of the good practices that units reported in the cycle, by code."""
         reported = list_good_practice_examples(self._read, self.cycle) if self.cycle else []
         return {example.example: example.name_vi for example in reported}
 
@@ -306,7 +306,7 @@ class DisplayNames:
         )
 
     def load_events(self, digests: Collection[str]) -> None:
-        """Look up several of the subject's events at once, before :meth:`event_name` describes them."""
+        """Load several events with one query, so that describing each of them afterwards needs no query of its own."""
         self._events |= timeline_entries_by_hash(self._read, self._subject, digests)
 
     def describe_event(self, digest: str) -> str:

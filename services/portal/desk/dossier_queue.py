@@ -1,4 +1,4 @@
-"""The dossiers of all clusters that wait for their authority, and the events that record its verdicts on them."""
+"""The queue of award applications (dossiers) that an authority has yet to review, and the events that record its verdicts."""
 
 from __future__ import annotations
 
@@ -28,7 +28,9 @@ _WAITING_STATES: Final = ("submitted", "received", "completed")
 
 
 class WaitingDossier(NamedTuple):
-    """A dossier without a verdict; ``lacks`` names what it is missing from the authority's checklist."""
+    """
+    An award application (dossier) that awaits the authority's verdict; ``lacks`` names the required documents it is missing.
+    """
 
     cycle: str
     unit: str
@@ -45,7 +47,7 @@ class WaitingDossier(NamedTuple):
 
 
 def waiting_dossiers(request: DeskRequest) -> list[WaitingDossier]:
-    """Return the dossiers that wait for the requesting authority in years that are still open, oldest first."""
+    """Return the award applications (dossiers) that the user's authority has yet to review in open years, oldest first."""
     read, registry = request.read, request.ledger.registry(request.code)
     years = read.values(cycles, "cycle", "closed", authority=request.code)
     open_cycles = {cycle for cycle, closed in years if not closed}
@@ -74,7 +76,7 @@ def waiting_dossiers(request: DeskRequest) -> list[WaitingDossier]:
 
 
 def initial_verdicts(request: DeskRequest, waiting: Sequence[WaitingDossier]) -> FormInput:
-    """Return the form's initial input, which suggests dates and missing documents but no verdict."""
+    """Return the initial input of the form for reviewing award dossiers: dates and missing documents, but no verdicts."""
     typed: dict[str, tuple[str, ...]] = {RECEIVED_ON: (display_date(local_day(request.now)),)}
     for dossier in waiting:
         sent_on = local_day(parse_instant(dossier.submitted))
@@ -94,7 +96,7 @@ def preselect_verdict_for_complete_dossiers(
 def add_verdicts(
     plan: BatchPlan, request: DeskRequest, waiting: Sequence[WaitingDossier], typed: FormInput
 ) -> list[FieldError]:
-    """Add the events for the chosen verdicts to *plan*, receipts first, and return the errors."""
+    """Add to the batch *plan* the events that acknowledge the dossiers and then those for the verdicts; return any errors."""
     steps = [
         (task, dossier) for dossier in waiting for task in _dossier_tasks(request, dossier, typed)
     ]
@@ -109,7 +111,7 @@ def add_verdicts(
 
 
 def dossier_task(request: DeskRequest, cycle: str, data: EventData) -> Task:
-    """Return a task for a dossier event, in which every field but the unit is asked."""
+    """Return a task for an event about a unit's award dossier. The user fills in every field except the unit."""
     asked = frozenset(type(data).model_fields) - {"unit"}
     return Task(data.word(), request.source, Offer(data, cycle, asked), None)
 

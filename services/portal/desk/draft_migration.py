@@ -1,5 +1,5 @@
 """
-Migration of drafts to a form that has changed since they were typed.
+Migration of saved, unsent form input to a form that has changed since the input was typed.
 
 A task's name is a hash of its fixed fields, so it changes with a new rulebook and when a release adds a field.
 """
@@ -45,9 +45,10 @@ _ALWAYS_SUBMITTED: Final = frozenset({"line", "text", "lines", "whole", "number"
 
 def former_task_names(task: Task) -> dict[str, int | None]:
     """
-    Return the names that a task had under earlier documents and earlier versions of its event type.
+    Return the names by which a task was known before its rulebook, pledge or event type got a new version.
 
-    Each name maps to the version of the rulebook that the form then had, if the event cites one.
+    Each name maps to the rulebook version that the form used at that time, or to ``None`` if the event cites
+    none.
     """
     if task.original is not None:
         return {}
@@ -71,7 +72,7 @@ def former_task_names(task: Task) -> dict[str, int | None]:
 
 
 def similar_tasks(request: DeskRequest, name: str) -> list[Task]:
-    """Return the open tasks with the same event type as the task that had this name."""
+    """Return the user's pending tasks that have the same event type as an outdated task with the given name."""
     event = name.partition(".")[0]
     return [task for task in request.candidate_tasks_for_name(name) if task.event_name == event]
 
@@ -86,7 +87,11 @@ def find_renamed_task(request: DeskRequest, name: str) -> Task | None:
 def adapt_draft_to_form(
     request: DeskRequest, task: Task, typed: FormInput, typed_for: str
 ) -> FormInput:
-    """Return a draft of the task named *typed_for* as input of *task*; what does not fit becomes leftovers."""
+    """
+    Convert saved form input from the task named *typed_for* into input for the form of *task*.
+
+    Values that fit no field of the new form are kept as leftover text.
+    """
     typed = {name: texts for name, texts in typed.items() if name != DRAFT_FIELD}
     if task.event_name == ELECTION_DRAFTED:
         # Its form has fields of its own, which are not in the event.
@@ -196,7 +201,11 @@ def _map_rows_to_new_criteria(
     new_codes: Mapping[str, str | None],
     criteria: Collection[str],
 ) -> tuple[dict[str, str | None], dict[str, tuple[str, ...]]]:
-    """Return the row to which each row of a table of criteria moves, if any, and the input that the table starts with."""
+    """
+    Map the rows of a saved form's table of scoring criteria to the rows of the current table.
+
+    Return the new row for each old one (``None`` if it has none), and the current table's initial input.
+    """
 
     def criterion_code_in_row(index: str, source: FormInput) -> str:
         return "".join(source.get(f"{table}/{index}/{_CRITERION}", ()))

@@ -100,7 +100,9 @@ def try_in_order(
     ledger: Ledger, source: str, subject: str, events: Sequence[EventData], at: datetime
 ) -> list[bool]:
     """
-    Return whether each of several events of one service would be accepted after the accepted ones before it.
+    Simulate several events of one service in order, and return for each whether it would be accepted.
+
+    Unlike :func:`try_event`, this copies no state and ignores timers and the other services' reactions.
 
     Unlike :func:`try_event`, this copies no state and ignores timers and the other services' reactions.
     """

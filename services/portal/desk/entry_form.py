@@ -1,7 +1,8 @@
 """
-A hand-written form whose input becomes a batch of events, some of them on behalf of other units.
+The base for hand-written forms whose input becomes a batch of events, some of them on behalf of other units.
 
-The form's fields depend on the outcome of the events before them, so it is parsed while the batch is planned.
+Which fields a form has depends on the outcome of its earlier events, so parsing and building the batch are
+interleaved.
 """
 
 from __future__ import annotations
@@ -37,11 +38,11 @@ _MAX_COUNT: Final = 1000
 
 class PaperRecordForm:
     """
-    The input, the errors and the planned batch of one request about *cycle*.
+    The state of one request to a form that enters events from paper documents: its input, errors and prepared events.
 
-    ``errors`` maps field names to messages in the page's language. Once there is an error, no further event is
-    planned, because it could depend on the one that failed. ``day`` and ``document`` are stated in every event
-    that is recorded on a unit's behalf.
+    ``errors`` maps field names to messages in the page's language. Once there is an error, no further event
+    is prepared, because it could depend on the one that failed. ``day`` and ``document`` identify the paper
+    source, and are attached to every event that is entered on a unit's behalf.
     """
 
     def __init__(self, request: DeskRequest, cycle: str, typed: FormInput) -> None:
@@ -63,7 +64,7 @@ class PaperRecordForm:
 
     @property
     def year_end_state(self) -> ballots.YearEndState:
-        """The state of the cycle after the events planned so far."""
+        """The state of the cluster's conference and award proposals, including the effect of the events prepared so far."""
         is_stated = self.day is not None and self.request.code not in self._cluster_officers
         at = start_of_local_day(self.day) if self.day and is_stated else self.plan.at
         return ballots.YearEndState(self.plan.ledger.folds[ballots.JUDGE.service], self.cycle, at)
@@ -74,7 +75,12 @@ class PaperRecordForm:
         return ballots.YearEndState(state, self.cycle, self.plan.at).officers
 
     def can_act_for(self, unit: str, cycle: str | None = None) -> bool:
-        """Return whether the signer is *unit*, holds a grant for it, or is the authority, which can grant itself one."""
+        """
+        Return whether the user may submit events in the name of *unit*.
+
+        The user must be that unit, have permission to act on its behalf, or be the authority, which can give
+        itself that permission.
+        """
         grants = self.plan.ledger.shared_cycle_state(cycle or self.cycle).recording.grants
         code = self.request.code
         return self.is_authority or unit == code or (code, unit) in grants
@@ -82,7 +88,9 @@ class PaperRecordForm:
     def plan_recording_permission(
         self, field: str, units: Sequence[str], cycle: str | None = None
     ) -> None:
-        """Let the authority grant itself the right to record for those of *units* that it lacks."""
+        """
+        If the user is the authority, add an event that permits it to act on behalf of those *units* for which it cannot yet.
+        """
         subject, code = cycle or self.cycle, self.request.code
         grants = self.plan.ledger.shared_cycle_state(subject).recording.grants
         missing = tuple(unit for unit in units if (code, unit) not in grants)
@@ -98,7 +106,11 @@ class PaperRecordForm:
         cycle: str | None = None,
         correction: str | None = None,
     ) -> bool:
-        """Plan an act of *unit*, or else of the signer, and return whether it was planned. A refusal is shown at *field*."""
+        """
+        Add an event to the batch in the name of *unit* (by default the user), and return whether it was added.
+
+        If the event would be refused, the reason is shown as an error on the form field *field*.
+        """
         attributes = {"correction": correction}
         if unit is not None and unit != self.request.code:
             self.plan_recording_permission(field, (unit,), cycle)
@@ -126,7 +138,7 @@ class PaperRecordForm:
         self.errors.setdefault(field, self.formatter.t(vi, en))
 
     def prefill(self, field: str, *values: str) -> None:
-        """Give *field* initial values, unless the form submitted it."""
+        """Set the initial values of a form field, unless the request already contains values for it."""
         self.typed.setdefault(field, values)
 
     def raw_input(self, field: str) -> str:
@@ -197,7 +209,7 @@ class PaperRecordForm:
         return Field(name, kind, label, hint, required, typed=typed, fault=error, options=choices)
 
     def template_context(self) -> dict[str, Any]:
-        """Return the variables that the desk's form macros need."""
+        """Return the template variables that the macros for rendering form fields need."""
         now = format_input("moment", format_instant(self.request.now))
         return {
             "code": self.request.code,

@@ -70,7 +70,7 @@ class EventField(NamedTuple):
 
 
 def document_kind(event_type: str, data: Mapping[str, Any], formatter: Formatter) -> str:
-    """Return what an office calls the document that an event stands for, such as "Báo cáo năm"."""
+    """Return the name of the official document that corresponds to an event, such as "Báo cáo năm" (yearly report)."""
     event = event_type.split(".")[2]
     if event == "report-submitted":
         kind = formatter.label("report kind", data["kind"])

@@ -41,13 +41,13 @@ HTTP_STATUS_BY_ERROR: Final = {
 
 
 class WorkbookReader:
-    """A reader of uploaded workbooks whose requests take turns, so that waiting for the parser occupies only one thread."""
+    """A reader that parses uploaded Excel files one at a time, so that waiting requests do not each occupy a thread."""
 
     def __init__(self) -> None:
         self._busy = asyncio.Lock()
 
     async def read(self, request: Request, check: Callable[[bytes], T]) -> T:
-        """Return what *check* makes of the uploaded file; raise WorkbookError if the upload is missing or times out."""
+        """Pass the uploaded file to *check* and return its result; raise WorkbookError if the upload is missing or times out."""
         try:
             async with asyncio.timeout(_UPLOAD_TIMEOUT_SECONDS):
                 raw = await _read_upload(request)

@@ -312,7 +312,11 @@ class _FormPages(DeskPages):
     def _render_closed_task(
         self, desk_request: DeskRequest, name: str, typed: FormInput
     ) -> Response:
-        """Render a 404 page for a closed or unknown task, which offers to move submitted text to a similar task."""
+        """
+        Render a 404 page for a task that is unknown or no longer available.
+
+        The page offers to copy any submitted text into the form of a similar task.
+        """
         described = describe_input(name.partition(".")[0], typed, desk_request.formatter, {})
         response = self.render_page(
             "closed_task.html",

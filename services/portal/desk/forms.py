@@ -149,8 +149,8 @@ class FormBuilder:
     A builder of form fields from field specifications and user input.
 
     *names* returns the choices of a kind by code, *word* the label of a code, and *heading* a row's heading.
-    Fields in *idle* are unused this year and hidden. *notes* holds extra help by field, and *more* names the
-    table to add rows to.
+    *idle* lists the fields to hide because this year does not use them. *notes* holds extra help by field,
+    and *more* names a table for which the user asked for more rows.
     """
 
     english: bool

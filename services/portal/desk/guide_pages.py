@@ -1,4 +1,4 @@
-"""The desk's explanatory pages."""
+"""The help pages of the units' web workspace."""
 
 from __future__ import annotations
 

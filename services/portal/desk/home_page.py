@@ -1,4 +1,4 @@
-"""The desk's entrance, the home screen of each unit and authority, and the page of one cycle."""
+"""The workspace's start page, the home screen of each unit and authority, and the page of one cluster's year."""
 
 from __future__ import annotations
 
@@ -94,7 +94,11 @@ class _HomePages(DeskPages):
             return self._unit_home(request, f"{ROOT}/{code}", _current_cycle_views(request))
 
     def show_cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
-        """Render one cycle: the authority's tasks in it, or a unit's home screen limited to it."""
+        """
+        Render the page of one cluster's year.
+
+        An authority sees its tasks in that year; a unit sees its home screen for that year only.
+        """
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             view, path = CycleView(request, cycle), f"{ROOT}/{code}/dieu-hanh/{cycle}"

@@ -1,4 +1,8 @@
-"""The imports that belong to a cluster's year: the scoring table and the pledge's targets. The chair or its recorder signs them."""
+"""
+File imports for a cluster's year: the scoring table and the pledge's targets.
+
+The resulting events are signed by the cluster's chair, or by someone who may act on its behalf.
+"""
 
 from __future__ import annotations
 
@@ -47,7 +51,7 @@ _COMPUTED_SCORING: Final = ("ladder", "bands", "evidence", "target", "exempt")
 
 
 def available_imports(request: DeskRequest, cycle: str) -> list[ImportKind]:
-    """Return the imports to offer on a home screen: those that the signer may make and that the year still lacks."""
+    """Return the file imports to offer on a home screen: those that the user may perform and whose data the year still lacks."""
     ledger = request.ledger
     if reason_import_is_blocked(ImportContext(request, cycle)) is not None:
         return []
@@ -104,7 +108,12 @@ def _is_officer(context: ImportContext) -> bool:
 
 
 def _date_setting(context: ImportContext, label: Word) -> ImportSetting:
-    """Return the setting for the document's date: today, or in a year that is over, the first day on which its basis existed."""
+    """
+    Return the input that asks for the imported document's date.
+
+    The default is today. For a year that is over, it is the year's first day, or the date of the legal basis
+    if that is later.
+    """
     first, last = cycle_date_range(
         context.registry, context.request.ledger.shared_cycle_state(context.subject)
     )
@@ -119,7 +128,12 @@ def _date_setting(context: ImportContext, label: Word) -> ImportSetting:
 def _events_on_behalf_of_chair(
     context: ImportContext, data: EventData, document: str, day: date
 ) -> Iterator[ImportedEvent]:
-    """Yield an officer's event: as it is for an officer, and otherwise as a record, after the grant that it needs."""
+    """
+    Yield the events that submit *data* in the name of the cluster's chair.
+
+    A chair or deputy submits the event directly. Anyone else submits it on the chair's behalf, preceded if
+    necessary by an event that gives permission to do so.
+    """
     code, chair = context.request.code, _chair_code(context)
     if chair is None or _is_officer(context):
         yield ImportedEvent(data)
@@ -248,7 +262,9 @@ def _build_next_rulebook(
     reading: criteria.ParsedCriteria,
     values: Mapping[str, Any],
 ) -> u.RulebookAdoptedV3:
-    """Return the next rulebook: the imported table, with all other rules of the latest rulebook or the template."""
+    """
+    Return a new version of the rulebook with the imported scoring table; other rules come from the latest version or a template.
+    """
     ledger = context.request.ledger
     current = ledger.shared_cycle_state(context.subject).rulebook
     rules = (
@@ -363,7 +379,12 @@ def _preview_targets(context: ImportContext, tables: Sequence[Table], _cluster: 
 def _reuse_existing_codes(
     imported: Sequence[p.TargetV2], earlier: p.PledgeDraftedV2 | None, members: Sequence[str]
 ) -> tuple[p.TargetV2, ...]:
-    """Give a target that the earlier pledge also had its code and scope, so that years can be compared."""
+    """
+    Return the imported pledge targets with their codes assigned.
+
+    A target with the same name as one in the earlier pledge keeps that target's code and scope, so that years
+    can be compared.
+    """
     old = {comparable(target.name_vi): target for target in (earlier.targets if earlier else ())}
     used = {target.target for target in old.values()}
     free = (code for number in count(1) if (code := f"chi-tieu-{number}") not in used)

@@ -1,7 +1,8 @@
 """
-The state of an import between requests. The server stores nothing, so the form carries the file's text.
+The state of a file import between requests. The server stores nothing, so the file's text is kept in a hidden form field.
 
-Tables with the same headings share one choice of columns, so a workbook with a sheet per cluster asks once.
+Tables with the same headings share one column mapping, so the user maps the columns only once for a workbook
+with a sheet per cluster.
 """
 
 from __future__ import annotations
@@ -36,7 +37,7 @@ _GRIDS: Final = TypeAdapter(tuple[Grid, ...])
 
 
 def encode_grids(grids: tuple[Grid, ...]) -> str:
-    """Encode grids for a hidden field; raise ``WorkbookError`` if the form could not carry them."""
+    """Encode the cells of uploaded tables for a hidden form field; raise ``WorkbookError`` if they are too large."""
     _check_size(grids)
     text = _GRIDS.dump_json(grids)
     packed = urlsafe_b64encode(zlib.compress(text)).decode()
@@ -71,7 +72,7 @@ def _check_size(grids: Sequence[Grid]) -> None:
 
 
 class ColumnLayout(NamedTuple):
-    """The choice of columns for the tables that share their headings; ``number`` is the index of the first."""
+    """The column mapping shared by imported tables that have the same headings; ``number`` is the first such table's index."""
 
     number: int
     table: Table
@@ -91,7 +92,7 @@ class TableChoice:
         return [self.tables[index] for index in self.chosen]
 
     def digest(self) -> str:
-        """Return a value that changes whenever the choices do."""
+        """Return a hash of the user's selection of tables and columns, for detecting changes to it."""
         choices = [(table.first_row, sorted(table.columns.items())) for table in self.tables]
         return sha256(repr((self.chosen, choices)).encode()).hexdigest()[:16]
 
@@ -99,7 +100,7 @@ class TableChoice:
 def choose_tables(
     grids: Sequence[Grid], fields: Sequence[ColumnSpec], typed: FormInput, *, one_sheet: bool
 ) -> TableChoice:
-    """Propose tables and columns, and apply what the user chose instead."""
+    """Guess which tables and columns of a file to import, then override the guesses with the user's selections."""
     proposed = find_tables(grids, fields)
     chosen = default_table_indexes(proposed, fields, one_sheet=one_sheet)
     if TABLES_FIELD in typed:

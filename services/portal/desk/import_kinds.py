@@ -1,4 +1,4 @@
-"""What an import page needs to know about one kind of table, and the two kinds that fill an authority's registry."""
+"""The interface between the import page and each kind of importable table, and the imports of units and of past awards."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ _MAX_REFERENCE: Final = 38
 
 
 class ImportContext(NamedTuple):
-    """The request, the registry or cycle that is imported into, and the log from which defaults are read."""
+    """The context of a file import: the request, the target registry or cycle, and the log that supplies default values."""
 
     request: DeskRequest
     subject: str
@@ -45,7 +45,7 @@ class ImportContext(NamedTuple):
 
     @property
     def registry(self) -> Registry:
-        """The registry of the subject's authority."""
+        """The registry of units and rules of the authority that the import concerns."""
         return self.request.ledger.registry(self.subject.partition("/")[0])
 
     @property
@@ -68,7 +68,7 @@ class ImportContext(NamedTuple):
 
 
 class ImportSetting(NamedTuple):
-    """A value that is asked once for the whole import."""
+    """A value that the user enters once for a whole file import, such as a date."""
 
     name: str
     label: Word
@@ -79,7 +79,7 @@ class ImportSetting(NamedTuple):
 
 
 class ImportedEvent(NamedTuple):
-    """An event to sign, with the cell that a refusal should name."""
+    """An event built from an imported table, with the cell at which to report the error if the event is refused."""
 
     data: EventData
     cell: Cell | None = None
@@ -89,9 +89,9 @@ class ImportedEvent(NamedTuple):
 @dataclass(frozen=True)
 class Preview:
     """
-    What was understood of the tables, the settings to ask for, and a function that turns both into events.
+    The preview of a file import: the parsed rows, the extra values to ask for, and a function that builds the events.
 
-    A row with one text is a section title. ``events`` receives the parsed settings by name.
+    A row with a single text is a section title. The function ``events`` receives the extra values by name.
     """
 
     figures: Sequence[tuple[Word, object]]
@@ -106,7 +106,12 @@ class Preview:
 
 
 class ImportKind(NamedTuple):
-    """One kind of import. ``example`` is a small table with tabs, and ``preview`` also receives the typed cluster name."""
+    """
+    One kind of table that can be imported from a file.
+
+    ``example`` is a small tab-separated sample. The function ``preview`` parses the tables, and also receives
+    the cluster name that the user typed.
+    """
 
     slug: str
     title: Word
@@ -118,7 +123,7 @@ class ImportKind(NamedTuple):
 
 
 def legal_basis_setting(default: str, example: Word) -> ImportSetting:
-    """Return the setting for the legal basis."""
+    """Return the input that asks for the legal basis of an import."""
     return ImportSetting("basis", Word("Căn cứ", "Legal basis"), default, help=example)
 
 
@@ -212,7 +217,12 @@ def _preview_units(context: ImportContext, tables: Sequence[Table], cluster: str
 
 
 def _start_date(context: ImportContext, reading: units.ParsedUnits) -> date:
-    """Return the first day of last year for a first list, so that last year can be entered, and of this year otherwise."""
+    """
+    Return the default start date for imported units: 1 January of this year.
+
+    For an authority's first import it is 1 January of last year, so that last year's results can be entered
+    too.
+    """
     registry, today = context.registry, context.today
     listed = {unit.code for unit in reading.units}
     is_first_list = listed >= registry.units.keys() and not registry.regulations

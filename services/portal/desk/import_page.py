@@ -1,4 +1,4 @@
-"""The import pages: choose a file or paste rows, check what was understood, then review and sign once."""
+"""The import pages, on which a user uploads a file or pastes rows, checks how they were parsed, and signs the events."""
 
 from __future__ import annotations
 
@@ -180,7 +180,7 @@ class _ImportPages(DeskPages):
     def _add_events_to_plan(
         self, context: ImportContext, plan: BatchPlan, preview: Preview, values: Mapping[str, Any]
     ) -> list[Problem]:
-        """Add the import's events to the plan, and return the refusals as errors at their cells."""
+        """Add the imported events to the batch, and return an error at the source cell of each event that would be refused."""
         errors: list[Problem] = []
         try:
             for data, cell, attributes in preview.events(values):

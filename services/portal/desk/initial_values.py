@@ -1,8 +1,8 @@
 """
 The initial values of a task's form.
 
-Each task comes with example event data. Recorded values and table rows are taken from it, but placeholders
-are not.
+Each task comes with sample data for its event. The form is prefilled with the real values and table rows in
+that sample, but not with its placeholders.
 """
 
 from __future__ import annotations
@@ -37,7 +37,12 @@ _PREFILLED_EVENTS: Final = frozenset({"slips-issued", "commendation-decided"})
 
 
 def initial_input(ledger: Ledger, task: Task) -> FormInput:
-    """Return the initial input of a task's form. The remedy of a record starts from the record's source and date."""
+    """
+    Return the initial input of a task's form.
+
+    A form that corrects or withdraws an event entered from paper is prefilled with that event's source
+    document and date.
+    """
     original = task.original if task.represented else None
     source = {}
     if original:
@@ -81,7 +86,8 @@ def preselected_input(task: Task, unit: str | None, cluster: str | None) -> Form
     """
     Return the input that selects the unit and the cluster that the user chose before opening the form.
 
-    Without a choice, a membership form starts blank, because its example is an arbitrary unit and cluster.
+    If the user chose nothing, a membership form starts blank, because the task's sample data names an
+    arbitrary unit and cluster.
     """
     is_membership = isinstance(task.offer.data, MembershipStarted | MembershipEnded)
     chosen = {"unit": unit, "units": unit, "cluster": cluster}
@@ -108,7 +114,7 @@ def with_unticked_rows(ledger: Ledger, task: Task, typed: FormInput, unticked: s
 def _prefilled_form_values(
     shape: FieldSpec, value: Any, at: str, computed: Collection[str]
 ) -> Mapping[str, tuple[str, ...]]:
-    """Return the form input for those parts of a task's example value that are prefilled, such as row headings and dates."""
+    """Return the form input to prefill from a task's sample data, such as row headings and dates."""
     if value is None:
         return {}
     if shape.words.known == "tied":

@@ -65,7 +65,11 @@ class _InvitationPages(DeskPages):
         return self._render_join_page(None)
 
     def show_setup_page(self) -> Response:
-        """Render the first user's page, which adds the key fingerprint for the paper record."""
+        """
+        Render the invitation page for an installation's first user.
+
+        It also shows the fingerprint of the log's keys, to be kept on paper.
+        """
         return self._render_join_page(self.renderer.key_fingerprint())
 
     def _render_join_page(self, key_fingerprint: str | None) -> Response:
@@ -172,7 +176,11 @@ def _home_authority(ledger: Ledger, unit: str) -> str:
 
 
 def _invitable_sources(request: DeskRequest, cluster: str) -> list[str]:
-    """Return an authority's units, or those of one *cluster*, and then the other authorities; a unit invites none."""
+    """
+    Return whom the user can invite: an authority's own units, optionally of one *cluster* only, and then other authorities.
+
+    The list is empty if the user is a unit.
+    """
     if not request.source.startswith("/authorities/"):
         return []
     registry, day = request.ledger.registry(request.code), local_day(request.now)

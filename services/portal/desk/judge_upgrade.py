@@ -1,4 +1,4 @@
-"""The page that tells an authority what a newer judge version changes, and activates it."""
+"""The page on which an authority reads what changes in a newer version of the decision rules, and activates that version."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ def _pending_version_activations(ledger: Ledger) -> list[JudgeActivatedV2]:
 
 
 def pending_rule_changes(ledger: Ledger) -> list[Change]:
-    """Return the changes of the judge versions that are not active in every service, newest version first."""
+    """Return the changes in each version of the decision rules that some service has not activated yet, newest first."""
     versions = {activation.version for activation in _pending_version_activations(ledger)}
     return [change for version in sorted(versions, reverse=True) for change in CHANGES[version]]
 
@@ -42,7 +42,7 @@ def pending_rule_changes(ledger: Ledger) -> list[Change]:
 def judge_upgrade_pages(
     read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
-    """Return the routes of the page that activates the newest judge version."""
+    """Return the routes of the page that activates the newest version of the decision rules."""
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _UpgradePages(read_models, renderer, live, language)
@@ -59,7 +59,7 @@ class _UpgradePages(DeskPages):
         return self._render(code, review=False)
 
     async def submit(self, request: Request, code: given.Code) -> Response:
-        """Render the review of the activations."""
+        """Render the page on which the user reviews and signs the events that activate the new decision rules."""
         typed = await read_form(request)
         return await asyncio.to_thread(self._render, code, review=EDIT_FIELD not in typed)
 

@@ -43,7 +43,7 @@ def key_pages(
     """
     Return the routes of the key pages under *root*; include them before the catch-all routes there.
 
-    *policy* is the desk's content security policy.
+    *policy* is the workspace's content security policy.
     """
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):

@@ -21,8 +21,8 @@ def late_penalties(
     """
     Return the scoring criteria on which a unit loses points for a late report, each with the points that remain.
 
-    The argument *after* lists the tasks that follow once the report is submitted. The points are read from
-    the prefilled score sheet among those tasks.
+    The argument *after* lists the tasks that become available once the report is submitted. One of them is
+    the unit's score sheet, whose prefilled points are used.
     """
     data, rulebook = task.offer.data, ledger.shared_cycle_state(task.offer.subject).rulebook
     if not isinstance(data, u.ReportSubmittedV3) or rulebook is None:

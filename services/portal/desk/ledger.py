@@ -169,8 +169,8 @@ class LiveLedger:
     A provider of the services' latest decision state, which it keeps up to date by reading the log archive.
 
     One thread reads at a time. Concurrent requests get the previous snapshot and wait only for the initial
-    load. The argument *far* is a number of unread entries. From that number on, each cycle is loaded only
-    when needed, provided that a database *engine* is given.
+    load. If at least *far* log entries are unread and a database *engine* is given, each cycle's state is
+    loaded only when it is needed.
     """
 
     def __init__(

@@ -1,4 +1,4 @@
-"""The registration of the desk's routes."""
+"""The registration of the routes of the units' web workspace."""
 
 from __future__ import annotations
 

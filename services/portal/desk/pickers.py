@@ -35,7 +35,7 @@ class Match(NamedTuple):
 def picker_routes(
     read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
-    """Return the routes that pickers query."""
+    """Return the search routes used by pickers, the search boxes that replace very long drop-down lists."""
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _PickerRoutes(read_models, renderer, live, language)

@@ -28,10 +28,10 @@ class ProposedUnitEntry(NamedTuple):
 
 class ProposalRecordForm:
     """
-    The form on which a cluster sends its proposals to the authority.
+    The form on which a cluster sends its award proposals to the authority.
 
-    ``sender`` is the officer for which the signer acts; the form is unavailable without one. The cluster's
-    signed submission (*tờ trình*) is the first document of every dossier.
+    ``sender`` is the chair or deputy unit in whose name the user acts; the form is unavailable if there is
+    none. The cluster's signed cover letter (*tờ trình*) is the first document of every unit's award dossier.
     """
 
     def __init__(self, form: PaperRecordForm) -> None:
@@ -68,7 +68,7 @@ class ProposalRecordForm:
                 form.prefill("day", display_date(local_day(form.plan.at)))
 
     def plan_events(self) -> None:
-        """Plan the events that the log still lacks."""
+        """Prepare the events that the form describes and that are not in the log yet."""
         form = self.form
         chosen = [item for item in self.open if item.unit in form.typed.get("units", ())]
         form.day = form.parse_past_date("day") if self.is_for_others else None

@@ -1,4 +1,4 @@
-"""The tasks with which a unit confirms or disputes what was recorded on its behalf."""
+"""The tasks with which a unit confirms or disputes events that someone else entered on its behalf."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ _DISPUTE: Final = "kien-nghi"
 
 
 def response_tasks(request: DeskRequest, record: Record) -> list[Task]:
-    """Return the responses to a record that the requesting unit can still give."""
+    """Return the tasks with which the user's unit can still confirm or dispute an event that was entered on its behalf."""
     unit, subject = record.unit, record.subject
     if unit is None or request.source != f"/units/{unit}":
         return []
@@ -35,7 +35,7 @@ def response_tasks(request: DeskRequest, record: Record) -> list[Task]:
 
 
 def find_response_task(request: DeskRequest, name: str) -> Task | None:
-    """Return the confirming or disputing task with this name, or ``None`` if it is not available."""
+    """Return the named task that confirms or disputes an event entered on the unit's behalf, or ``None`` if it is unavailable."""
     action, _, number = name.partition(".")
     if action not in {_CONFIRM, _DISPUTE} or not number.isdecimal():
         return None

@@ -1,4 +1,4 @@
-"""The form fields with which a recorder names the paper behind a record, and the envelope attributes that they give."""
+"""The form fields that identify the paper document from which an event is entered, and their event attributes."""
 
 from __future__ import annotations
 
@@ -62,10 +62,10 @@ def paper_record_attributes(
     unit: str | None, values: Mapping[str, Any], own_file: str | None = None
 ) -> dict[str, Any] | list[FieldError]:
     """
-    Return the envelope attributes for the parsed source fields in *values*, or the errors in them.
+    Return the event attributes that identify an event's paper source, or the errors in the form *values* for them.
 
-    *unit* is ``None`` for the authority's own decision. *own_file* is the event's first attachment, which
-    serves as its source document if no other is given.
+    *unit* is the unit on whose behalf the event is entered, or ``None`` for the authority's own decision.
+    *own_file* is the event's first attachment, which serves as the source document if no other is given.
     """
     document = values.get(SOURCE_FILE.name) or values.get(SOURCE_REFERENCE.name) or own_file
     errors = [] if values.get(STATED.name) else [_NO_DATE]
@@ -75,14 +75,14 @@ def paper_record_attributes(
 
 
 def source_field_values(document: str | None, stated: str | None) -> dict[str, str]:
-    """Return the values of the source fields that give these envelope attributes."""
+    """Return the form values that identify the given source document and date of an event entered from paper."""
     source = SOURCE_FILE if is_file_hash(document) else SOURCE_REFERENCE
     values = {STATED.name: stated, source.name: document}
     return {name: value for name, value in values.items() if value is not None}
 
 
 def first_attachment(data: Mapping[str, Any]) -> str | None:
-    """Return the hash of the first file that an event's data attaches as a whole."""
+    """Return the hash of the first file attached at the top level of an event's data, or ``None`` if there is none."""
     for value in (data.get("document"), *data.get("evidence", ()), *data.get("documents", ())):
         found = value.get("sha256") if isinstance(value, dict) else value
         if isinstance(found, str) and is_file_hash(found):
@@ -91,7 +91,7 @@ def first_attachment(data: Mapping[str, Any]) -> str | None:
 
 
 def source_field_for_refusal(refused: Refused, stated: str | None) -> str | None:
-    """Return the source field that caused the refusal of a record, or ``None`` if none did."""
+    """Return the form field about the paper source (its document or date) that caused an event to be refused, if any."""
     if refused.code is Code.SOURCE_FILE_REQUIRED:
         return SOURCE_FILE.name
     is_timing = refused.code in {Code.DEADLINE_PASSED, Code.TOO_EARLY}

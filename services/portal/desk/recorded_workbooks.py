@@ -1,4 +1,4 @@
-"""The reading of several units' score workbooks at once, in the cluster's template or in an office's own layout."""
+"""Parsing of several units' Excel score sheets at once, whether they use the cluster's template or their own layout."""
 
 from __future__ import annotations
 
@@ -48,8 +48,9 @@ class ParsedWorkbook:
     """
     The score sheets in a workbook, as JSON values, or its errors in the page's language.
 
-    The other fields are set for an office's own layout: the ``unit`` that the file names, the labels of its
-    ``columns``, the label of the ``score_column``, and the bonus and minus points that it claims.
+    The other fields are set only if the file does not follow the template: the ``unit`` that the file names,
+    the labels of its ``columns``, the label of the ``score_column``, and the bonus and minus points that it
+    claims.
     """
 
     sheets: list[dict[str, Any]]
@@ -63,7 +64,9 @@ class ParsedWorkbook:
 def read_workbook(
     workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
 ) -> ParsedWorkbook:
-    """Read a workbook as the template, and otherwise as a table of criteria and points for one of ``rules.units``."""
+    """
+    Parse an Excel score sheet that follows the template, or else as any table of criteria and points for one of ``rules.units``.
+    """
     try:
         with limits_as_workbook_errors():
             return PARSERS.run(partial(_parse_workbook, english=english), workbook, rules, rulebook)
@@ -132,7 +135,11 @@ def _read_own_layout(
 def _cite_workbook_as_evidence(
     sheet: dict[str, Any], workbook: Workbook, rulebook: RulebookAdoptedV3
 ) -> dict[str, Any]:
-    """Cite the workbook for each criterion that needs evidence and has none, because it is all that the recorder has."""
+    """
+    Return a score sheet that cites the uploaded workbook as evidence wherever a criterion requires evidence and has none.
+
+    Someone who enters scores on a unit's behalf has no other evidence.
+    """
     lines, cited = rulebook.scoring.lines, {"evidence": [sha256(workbook.content).hexdigest()]}
     marks = [
         mark | cited

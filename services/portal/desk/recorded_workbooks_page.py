@@ -1,4 +1,4 @@
-"""The page on which a recorder uploads all units' score workbooks and signs them after one review."""
+"""The page on which one person uploads the Excel score sheets of many units and signs them on those units' behalf."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ class CheckedFile(NamedTuple):
 def recorded_workbook_pages(
     read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
-    """Return the page's routes. Register them before the other recording pages."""
+    """Return the routes of the page for uploading many units' scores. Register them before those of ``recording_pages``."""
     routes, one_at_a_time = APIRouter(), asyncio.Semaphore(1)
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _RecordedWorkbookPages(read_models, renderer, live, language)

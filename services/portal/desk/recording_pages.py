@@ -1,4 +1,4 @@
-"""The desk's pages for recording on a unit's behalf: the overview, the steps for many units, and confirming all records."""
+"""The pages for entering events on other units' behalf, and the page on which a unit confirms all such events at once."""
 
 from __future__ import annotations
 
@@ -62,7 +62,7 @@ StepName = Annotated[str, Path(max_length=40)]
 def recording_pages(
     read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
-    """Return the routes of the recording pages, apart from the one for score workbooks."""
+    """Return the routes of the pages for entering events on other units' behalf, except the upload of score workbooks."""
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _RecordingHandlers(read_models, renderer, live, language)
@@ -74,10 +74,12 @@ def recording_pages(
 
 
 class RecordingPages(DeskPages):
-    """The base class of the recording pages' handlers."""
+    """The base class of the handlers of the pages for entering events on other units' behalf."""
 
     def load_recorder(self, code: str, cycle: str, read: ReadSnapshot) -> OnBehalfRecorder:
-        """Return the grant of *code* in a cycle; a cycle that is not opened results in a 404."""
+        """
+        Return the helper with which the user *code* enters events for other units in a cycle; an unopened cycle results in a 404.
+        """
         request = self.build_request_context(code, read)
         require_found(request.ledger.shared_cycle_state(cycle).opened or None, cycle)
         return OnBehalfRecorder(request, cycle)
@@ -85,7 +87,7 @@ class RecordingPages(DeskPages):
     def render(
         self, template: str, recorder: OnBehalfRecorder, suffix: str = "", **context: Any
     ) -> Response:
-        """Render a page below the overview of the recorder's cycle."""
+        """Render one of the pages for entering a cycle's events on other units' behalf."""
         request, cycle = recorder.request, recorder.cycle
         overview = f"{ROOT}/{request.code}/nhap-thay/{cycle}"
         return self.render_page(
@@ -113,9 +115,10 @@ class RecordingPages(DeskPages):
         **context: Any,
     ) -> Response:
         """
-        Render the review of a batch, which leads on to the next step or back to the overview.
+        Render the page on which the user reviews and signs a batch of events on other units' behalf.
 
-        It names the units that will still lack one of the *board_steps*, and passes *claims* on to the next step.
+        The page links to the next step, or back to the overview, and passes the units' claimed points
+        (*claims*) along. It also names the units that will still not have completed one of the *board_steps*.
         """
         request, cycle, formatter = recorder.request, recorder.cycle, recorder.request.formatter
         ranking = last_ranking(tuple(plan.derived))
@@ -144,7 +147,7 @@ class RecordingPages(DeskPages):
 
 
 def sandbox_time_field(request: DeskRequest, typed: FormInput) -> tuple[str, str]:
-    """Return the name and value of the field that sets a sandbox's time."""
+    """Return the name and value of the form field that sets the simulated time of a sandbox (test) log."""
     default = format_input("moment", format_instant(request.now))
     return SANDBOX_TIME, typed.get(SANDBOX_TIME, (default,))[0]
 
@@ -155,7 +158,12 @@ class _RecordingHandlers(RecordingPages):
     def show_overview(
         self, code: given.Code, cycle: given.Cycle, chosen: ChosenUnit = None
     ) -> Response:
-        """Render what *code* can record in a cycle, what was recorded for it, and the grants and disputes."""
+        """
+        Render the overview of events entered on other units' behalf in a cycle.
+
+        It shows what the user *code* can enter for others, what others entered for the user, who has
+        permission to do so, and any disputes.
+        """
         with self.read_models.open_snapshot() as read:
             recorder = self.load_recorder(code, cycle, read)
             request, frame = recorder.request, recorder.frame
@@ -193,7 +201,7 @@ class _RecordingHandlers(RecordingPages):
             )
 
     def confirm_all(self, code: given.Code, cycle: given.Cycle) -> Response:
-        """Render the review that confirms every record in force to which the unit has not responded."""
+        """Render the page on which a unit confirms all current, unanswered events entered on its behalf, with one signature."""
         with self.read_models.open_snapshot() as read:
             recorder = self.load_recorder(code, cycle, read)
             plan, entries = (
@@ -210,7 +218,7 @@ class _RecordingHandlers(RecordingPages):
     def show_step_form(
         self, code: given.Code, cycle: given.Cycle, step: StepName, claims: ClaimsParameter = ""
     ) -> Response:
-        """Render the form that records one step for many units."""
+        """Render the form that enters one step of the year, such as the yearly report, for many units at once."""
         with self.read_models.open_snapshot() as read:
             form = self._load_step(code, cycle, step, read)
             claimed = (

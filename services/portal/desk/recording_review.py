@@ -1,4 +1,4 @@
-"""What the review of a recording step shows of its batch: each unit's papers, and the units that still lack one."""
+"""The summary shown before signing events on other units' behalf: each unit's source documents, and the units left out."""
 
 from __future__ import annotations
 
@@ -28,10 +28,10 @@ _EVENT_BY_STEP: Final = {
 
 class UnitPapers(NamedTuple):
     """
-    The steps of the progress board that a batch records for a unit from the same papers.
+    The steps of the year that a batch enters for one unit from the same source documents.
 
-    ``sources`` are the names of its files, or the paper's number and date. ``misnamed`` holds each file whose name
-    is another unit's, with that unit.
+    ``sources`` holds the documents' file names, or the number and date of a paper document. ``misnamed``
+    lists each file whose name suggests another unit, together with that unit.
     """
 
     unit: str
@@ -44,7 +44,7 @@ class UnitPapers(NamedTuple):
 def papers_by_unit(
     recorder: OnBehalfRecorder, plan: BatchPlan, steps: Sequence[str], typed: FormInput
 ) -> list[UnitPapers]:
-    """Return what *plan* records for each unit, with the original names of the files in the form input *typed*."""
+    """Return the steps that the batch *plan* enters for each unit, with the original file names from the form input *typed*."""
     names = file_names(typed)
     rows: dict[tuple[str, str, tuple[str, ...]], UnitPapers] = {}
     for step in steps:
@@ -73,7 +73,9 @@ def _misnamed_files(
 def units_still_missing(
     recorder: OnBehalfRecorder, plan: BatchPlan, steps: Sequence[str]
 ) -> list[str]:
-    """Return the granted units that will lack one of the progress board's *steps* after *plan* is signed."""
+    """
+    Return the units that the user acts for and that will still lack one of the given *steps* after the batch *plan* is signed.
+    """
     planned = {
         (event.envelope["type"], event.envelope["data"].get("unit")) for event in plan.events
     }

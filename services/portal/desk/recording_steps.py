@@ -1,4 +1,4 @@
-"""The steps of a year that a recorder enters for many units in one form, and the events that each step gives."""
+"""The forms on which one person enters a step of the year on behalf of many units, and the events that each form produces."""
 
 from __future__ import annotations
 
@@ -85,9 +85,10 @@ def _with_target_hints(targets: FieldSpec) -> FieldSpec:
 
 class OnBehalfRecorder:
     """
-    A recorder's grant in one cycle, with the means to add records to a batch.
+    A helper for a user who may enter events on behalf of other units in one cycle. It adds such events to a batch.
 
-    ``errors`` collects what failed, apart from the ``invalid_values``, whose paths are those of the parsed form.
+    ``invalid_values`` collects validation errors by their path in the parsed form, and ``errors`` collects
+    all other failures.
     """
 
     def __init__(self, request: DeskRequest, cycle: str) -> None:
@@ -106,7 +107,7 @@ class OnBehalfRecorder:
 
     @cached_property
     def named_units(self) -> tuple[Named, ...]:
-        """The granted units with their current names."""
+        """The units on whose behalf the user may enter events, with their current names."""
         registry = self.request.ledger.registry(self.frame.authority)
         names = {code: registry.units[code].names[-1] for code in self.units}
         return tuple(
@@ -119,7 +120,9 @@ class OnBehalfRecorder:
         return {(row.unit, cell.step): cell for row in rows for cell in row.cells if cell.position}
 
     def recorded_steps(self, steps: Sequence[str]) -> list[tuple[str, Cell]]:
-        """Return the granted units that have done one of the progress board's *steps*, each with its cell."""
+        """
+        Return which of the given *steps* the units that the user acts for have completed, as (unit, status of the step) pairs.
+        """
         done = self._completed_steps
         return [
             (unit, done[unit, step])
@@ -129,17 +132,17 @@ class OnBehalfRecorder:
         ]
 
     def pending_units(self, step: str) -> list[str]:
-        """Return the granted units that have not done a step of the progress board."""
+        """Return the units that the user acts for and that have not yet completed the given step of the year."""
         return [unit for unit in self.units if (unit, step) not in self._completed_steps]
 
     def stated_date(self, values: Values) -> date:
-        """Return the stated day, or today if there is none or it is outside the years that a cycle can have."""
+        """Return the document date entered in the form, or today if it is blank or not in a plausible year for the cycle."""
         today = local_day(self.request.now)
         stated = date.fromisoformat(values.get(STATED.name) or today.isoformat())
         return stated if self.frame.year - 1 <= stated.year <= today.year else today
 
     def officers(self, values: Values) -> tuple[str | None, str | None]:
-        """Return the acting chair and deputy on the stated day."""
+        """Return the units that were acting as chair and deputy on the document date entered in the form."""
         ledger, day = self.request.ledger, self.stated_date(values)
         state = (
             ledger.registry(self.frame.authority),
@@ -162,10 +165,11 @@ class OnBehalfRecorder:
         files: Sequence[BatchFile] = (),
     ) -> bool:
         """
-        Add an event with the JSON values *data* to *plan* on behalf of *unit*, and return whether it was accepted.
+        Add an event with the JSON values *data* to the batch *plan* on behalf of *unit*, and return whether it is valid.
 
-        *source* holds the values of the source fields. *inputs* maps a path in *data* to the value of the form that
-        it comes from, where its errors are reported. Any other error is reported on *field*.
+        *source* holds the form values that identify the paper document. *inputs* maps paths in *data* to the
+        form values they came from, so that errors are shown there. Any other error is shown on the form field
+        *field*.
         """
         formatter = self.request.formatter
         attributes = paper_record_attributes(unit, source)
@@ -202,7 +206,12 @@ class OnBehalfRecorder:
     def _parse_event(
         self, kind: type[EventData], data: Values, inputs: Mapping[str, str]
     ) -> tuple[EventData | None, list[FormFault]]:
-        """Return the event, or its errors that belong to none of the *inputs*; the others go to ``invalid_values``."""
+        """
+        Validate event data, and return the event or its errors.
+
+        Errors that can be traced to a form value through *inputs* are stored in ``invalid_values`` instead of
+        being returned.
+        """
         given = {key: value for key, value in data.items() if value is not None}
         try:
             return kind.model_validate_json(json.dumps(given)), []
@@ -221,7 +230,12 @@ class OnBehalfRecorder:
 
 
 class RecordingStep(ABC):
-    """A form with the source fields, fields of its own, and a row for each unit that has not done the step."""
+    """
+    A form that enters one step of the year on behalf of many units.
+
+    It has fields that identify the paper source, fields shared by all units, and a row for each unit that has
+    not completed the step.
+    """
 
     title: ClassVar[Word]
     board_steps: ClassVar[tuple[str, ...]]
@@ -232,16 +246,16 @@ class RecordingStep(ABC):
 
     @property
     def is_closed(self) -> bool:
-        """Whether the step accepts nothing more, even from units that have not done it."""
+        """Whether it is too late to enter this step, even for units that have not completed it."""
         return False
 
     def row_note(self, unit: str) -> str:  # noqa: ARG002 - for subclasses
-        """Return the text under a unit's name."""
+        """Return the note to show under a unit's name in the form."""
         return ""
 
     @property
     def remaining_units(self) -> list[str]:
-        """The units for which something remains to be recorded."""
+        """The units for which this step still has something to enter."""
         pending = {unit for step in self.board_steps for unit in self.recorder.pending_units(step)}
         return [unit for unit in self.recorder.units if unit in pending]
 
@@ -262,7 +276,7 @@ class RecordingStep(ABC):
         }
 
     def shared_fields(self) -> tuple[FieldSpec, ...]:
-        """Return the fields that apply to all units, apart from the source fields."""
+        """Return the form fields that apply to all units, except those that identify the paper source."""
         return ()
 
     @abstractmethod
@@ -274,7 +288,11 @@ class RecordingStep(ABC):
         """Add the events that the parsed form describes to *plan*."""
 
     def selected_unit_rows(self, values: Values, column: str, step: str) -> dict[str, Values]:
-        """Return the units that are ticked in a column and have not done *step*, each with its row over the shared values."""
+        """
+        Return the form values of each unit that is ticked in *column* and has not completed *step*.
+
+        A unit's own values override those shared by all units.
+        """
         rows = values.get(UNITS, {})
         return {
             unit: {**values, **rows[unit]}
@@ -284,7 +302,9 @@ class RecordingStep(ABC):
 
 
 class PledgeStep(RecordingStep):
-    """The units' registrations and their signatures on the pledge, with the pledge's text if there is none yet."""
+    """
+    The form that enters the units' registrations and their signatures on the pledge, and the pledge's text if it is missing.
+    """
 
     title = Word("Đăng ký thi đua và ký giao ước", "Registrations and the pledge")
     board_steps = ("registration", "pledge")
@@ -301,7 +321,12 @@ class PledgeStep(RecordingStep):
         return drafted.version or 0 if drafted else 0
 
     def shared_fields(self) -> tuple[FieldSpec, ...]:
-        """Return the title, the signers' office, the day of sending and, if needed, the pledge itself."""
+        """
+        Return the form fields shared by all units.
+
+        They ask for the award title that the units register for, the signers' job title, the date on which
+        the pledge was sent and, if the log lacks it, the pledge's text.
+        """
         title = FieldWords(
             "Danh hiệu các đơn vị đăng ký", "Title that the units register for", known="title"
         )
@@ -323,7 +348,7 @@ class PledgeStep(RecordingStep):
         return (*fields, text)
 
     def row_fields(self) -> tuple[FieldSpec, ...]:
-        """Return the two tick boxes, and the date and title in case they differ."""
+        """Return the fields of a unit's row: checkboxes for registering and signing, and an optional date and award title."""
         title = FieldWords("Danh hiệu, nếu khác", "Title, if different", known="title")
         return (
             _build_column_spec("registered", "yes", "Đã đăng ký", "Registered", ticked=True),
@@ -333,7 +358,7 @@ class PledgeStep(RecordingStep):
         )
 
     def initial_input(self) -> FormInput:
-        """Return the initial input, with the regulation's first title for units."""
+        """Return the form's initial input, in which the first award title that units can register for is preselected."""
         frame = self.recorder.frame
         regulation = regulation_in_force(
             self.recorder.request.ledger.registry(frame.authority), frame
@@ -350,7 +375,9 @@ class PledgeStep(RecordingStep):
         }
 
     def add_events(self, plan: BatchPlan, values: Values) -> None:
-        """Add the registrations, the draft if there is none, the signatures and the sending."""
+        """
+        Add the events for the units' registrations, the pledge's draft if it is missing, their signatures and its submission.
+        """
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         for unit, row in self.selected_unit_rows(values, "registered", "registration").items():
             data = {"unit": unit, "aims": [{"title": row.get("title")}]}
@@ -384,7 +411,7 @@ class PledgeStep(RecordingStep):
 
 
 class YearlyReportStep(RecordingStep):
-    """The units' yearly reports. A report's first file is its source document."""
+    """The form that enters the yearly reports of many units. A report's first file is cited as its source document."""
 
     title = Word("Báo cáo năm", "Yearly reports")
     board_steps: ClassVar[tuple[str, ...]] = ("report",)
@@ -414,7 +441,7 @@ class YearlyReportStep(RecordingStep):
 
 
 class HalfYearReportStep(YearlyReportStep):
-    """The units' half-year reports."""
+    """The form that enters the half-year reports of many units."""
 
     title = Word("Báo cáo 6 tháng", "Half-year reports")
     board_steps = ("half-year-report",)
@@ -423,9 +450,10 @@ class HalfYearReportStep(YearlyReportStep):
 
 class CloseScoringStep(RecordingStep):
     """
-    The cross-checks that changed nothing, bonus and minus points, and the close of scoring.
+    The form that finishes scoring: it accepts the units' self-assessed scores, adds bonuses and penalties, and closes scoring.
 
-    Without a plan, the chair checks the other units, and the deputy or another member checks the chair.
+    If there is no plan of who checks whose score, the chair checks the other units, and the deputy or another
+    member checks the chair.
     """
 
     title = Word("Chấm chéo và chốt điểm", "Cross-checks and the close of scoring")
@@ -467,7 +495,9 @@ class CloseScoringStep(RecordingStep):
         return [unit for unit in self.recorder.units if unit not in without_sheet]
 
     def shared_fields(self) -> tuple[FieldSpec, ...]:
-        """Return the checker of the chair's unit if there is no plan, and the tick box that closes scoring."""
+        """
+        Return the checkbox that closes scoring and, if no cross-check is planned, the choice of who checks the chair's score.
+        """
         checker = FieldWords(
             "Đơn vị thẩm định điểm của Cụm trưởng",
             "Unit that checked the chair's scores",
@@ -485,7 +515,9 @@ class CloseScoringStep(RecordingStep):
         return (close,) if has_plan else (FieldSpec("checker", "choice", checker), close)
 
     def row_fields(self) -> tuple[FieldSpec, ...]:
-        """Return the tick box that accepts the self-score, and bonus and minus points with their reason."""
+        """
+        Return the fields of a unit's row: a checkbox that accepts its own score, and bonus and penalty points with a reason.
+        """
         return (
             _build_column_spec(
                 "checked", "yes", "Giữ nguyên điểm tự chấm", "Self-score accepted", ticked=True
@@ -496,7 +528,7 @@ class CloseScoringStep(RecordingStep):
         )
 
     def initial_input(self) -> FormInput:
-        """Return the initial input, with the deputy as the checker of the chair, and the points that this step recorded."""
+        """Return the form's initial input: the deputy checks the chair's score, and points entered earlier are filled in."""
         typed = {**super().initial_input(), "checker": (self.recorder.officers({})[1] or "",)}
         for unit in self.remaining_units:
             recorded = self._recorded_points(unit).adjustments
@@ -506,7 +538,9 @@ class CloseScoringStep(RecordingStep):
         return typed
 
     def claimed_input(self, claims: Claims) -> FormInput:
-        """Return the input for the points that units claim, unless they already have bonus or minus points."""
+        """
+        Return form input that prefills the bonus and penalty points that units claim, except for units that already have some.
+        """
         typed: dict[str, tuple[str, ...]] = {}
         for (unit, kind), points in claims.items():
             if unit in self.remaining_units and not self._recorded_points(unit).adjustments:
@@ -514,7 +548,9 @@ class CloseScoringStep(RecordingStep):
         return typed
 
     def add_events(self, plan: BatchPlan, values: Values) -> None:
-        """Add the plan if there is none, the cross-checks, the adjustments and the close."""
+        """
+        Add the events for the cross-check plan if it is missing, the checks, the bonuses and penalties, and the close of scoring.
+        """
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         if plan.ledger.cross_check_plan_and_teams(recorder.cycle)[0] is None:
             self._add_plan(plan, values)
@@ -552,7 +588,7 @@ class CloseScoringStep(RecordingStep):
                 )
 
     def _approve_chair_bonus(self, plan: BatchPlan, chair: str, values: Values) -> None:
-        """Add the approval that the chair's own bonus needs before scoring can close, if the signer is the authority."""
+        """If the user is the authority, add its approval of the chair's own bonus points, without which scoring cannot close."""
         frame = self.recorder.frame
         points = Decimal(values.get(UNITS, {}).get(chair, {}).get("bonus", 0))
         is_needed = points and frame.rulebook and frame.rulebook.scoring.own_bonus_approval
@@ -593,7 +629,9 @@ class CloseScoringStep(RecordingStep):
         )
 
     def _add_cross_check(self, plan: BatchPlan, unit: str, values: Values) -> None:
-        """Add a cross-check that changes only the points that the scoring table prescribes for a late report."""
+        """
+        Add an event that confirms a unit's self-assessed score, except for any deduction that the rules set for a late report.
+        """
         recorder = self.recorder
         planned, _ = plan.ledger.cross_check_plan_and_teams(recorder.cycle)
         team = next(

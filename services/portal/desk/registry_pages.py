@@ -1,4 +1,4 @@
-"""The sections of an authority's desk that list its units, clusters, keys and regulations."""
+"""The workspace pages that list an authority's units, clusters, keys and regulations."""
 
 from __future__ import annotations
 
@@ -62,7 +62,9 @@ class _RegistryPages(DeskPages):
     def show_section(
         self, code: given.Code, section: Section, search: SearchText = "", page: PageNumber = 1
     ) -> Response:
-        """Render one page of a section's table, with each action in the row that it changes."""
+        """
+        Render one page of a table of units, clusters, keys or regulations, with links to the actions available for each row.
+        """
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             require_found(request.source == f"/authorities/{code}" or None, code)

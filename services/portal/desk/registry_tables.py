@@ -47,7 +47,11 @@ def _unit_matches(search: str, unit: Unit) -> bool:
 
 
 def cluster_members(registries: Iterable[Registry], day: date, search: str) -> list[ClusterMembers]:
-    """Return the clusters with their current and future members; a search keeps matching clusters and members."""
+    """
+    Return the clusters with their current and future members.
+
+    If there is a search text, only the clusters and members that match it are returned.
+    """
     found = []
     for registry in registries:
         members: dict[str, list[str]] = defaultdict(list)

@@ -116,7 +116,11 @@ class CorrectionOption:
 
     @property
     def is_blocked(self) -> bool:
-        """Whether the remedy is refused whatever the user enters; new values may resolve a correction's other refusals."""
+        """
+        Whether the correction or withdrawal would be refused whatever the user enters.
+
+        Other refusals of a correction depend on its values, so different values may resolve them.
+        """
         return self.refused is not None and (
             not self.task.is_correction
             or self.refused.code in {Code.CYCLE_CLOSED, Code.STATE_FORBIDS}
@@ -124,7 +128,7 @@ class CorrectionOption:
 
     @property
     def stage_to_reopen(self) -> str | None:
-        """What the authority must reopen before this remedy is possible: ``year``, ``scoring`` or ``None``."""
+        """What the authority must reopen before the event can be corrected or withdrawn: ``year``, ``scoring`` or ``None``."""
         if self.refused is None:
             return None
         if self.refused.code is Code.CYCLE_CLOSED:

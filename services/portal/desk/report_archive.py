@@ -1,8 +1,8 @@
 """
 All reports of a cycle as one ZIP file.
 
-The server writes each report's public text as a Word file. The browser adds the attachments, which only a key
-can fetch.
+The server writes each report's public text as a Word file. The browser adds the attachments, because
+downloading them requires the user's signing key.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ def file_stem(text: str) -> str:
 
 
 def stored_hashes(read: ReadSnapshot, cycle: str) -> set[str]:
-    """Return the hashes of the files that the store has confirmed for a cycle."""
+    """Return the hashes of a cycle's evidence files that are confirmed as stored."""
     return {row["sha256"] for row in read.rows(evidence, cycle=cycle)}
 
 

@@ -1,7 +1,8 @@
 """
-The tasks that a recorder may do on a unit's behalf, and those that the authority may record from paper.
+The tasks that a user may do on another unit's behalf, and the authority's tasks that enter its own paper decisions.
 
-Such a task has the name of the ordinary task followed by the represented code, as in ``pledge-signed.1a2b3c4d.LCA``.
+Such a task has the name of the ordinary task followed by the code of the unit acted for, as in
+``pledge-signed.1a2b3c4d.LCA``.
 """
 
 from __future__ import annotations
@@ -29,7 +30,7 @@ if TYPE_CHECKING:
 
 
 def can_record_on_behalf(ledger: Ledger) -> bool:
-    """Return whether all three services are on a judge version that accepts records."""
+    """Return whether all three services use a version of the decision rules that accepts events entered on a unit's behalf."""
     return all(fold.version() >= RecordingGranted.SINCE for fold in ledger.folds.values())
 
 
@@ -37,9 +38,10 @@ def tasks_on_behalf_of_unit(
     ledger: Ledger, source: str, cycle: str, unit: str, now: datetime
 ) -> tuple[Task, ...]:
     """
-    Return the tasks of *unit* in a cycle that the signer *source* may record; *unit* may be the authority itself.
+    Return the tasks in a cycle that the user *source* may do on behalf of *unit*, which may be the authority itself.
 
-    The recorder states the date, so a task is listed if it is available now or was earlier in the year.
+    Such an event can be backdated to its paper document, so a task is listed if it is available now or was
+    earlier in the year.
     """
     frame = ledger.shared_cycle_state(cycle)
     is_own_decision = source == f"/authorities/{unit}" and unit == frame.authority
@@ -57,7 +59,7 @@ def tasks_on_behalf_of_unit(
 
 
 def tasks_for_same_unit(ledger: Ledger, source: str, name: str, now: datetime) -> Iterator[Task]:
-    """Yield the signer's tasks on behalf of the unit that a task's *name* ends with."""
+    """Yield the tasks that the user may do on behalf of one unit. The unit's code is the last part of the task name *name*."""
     ordinary, _, unit = name.rpartition(".")
     scope = cached_task_scope(ordinary)
     actor = source if unit == signer_code(source) else f"/units/{unit}"
@@ -71,7 +73,12 @@ def tasks_for_same_unit(ledger: Ledger, source: str, name: str, now: datetime) -
 def _sample_times_in_year(
     ledger: Ledger, cycle: str, unit: str, now: datetime
 ) -> Iterator[datetime]:
-    """Yield the unit's last day as a member so far, the present, and its first day, when no deadline had passed."""
+    """
+    Yield the times at which to look for a unit's available tasks, so that tasks of earlier in the year are found too.
+
+    They are the unit's latest day as a member, the present, and its first day as a member, when no deadline
+    had passed yet.
+    """
     frame = ledger.shared_cycle_state(cycle)
     registry, version = ledger.registry(frame.authority), ledger.folds["units"].version()
     first, last = cycle_date_range(registry, frame)
@@ -96,7 +103,11 @@ def _sample_times_in_year(
 
 
 def _accepts_records_on_behalf(ledger: Ledger, task: Task) -> bool:
-    """Return whether a task's type can be recorded, and no unit has submitted its item itself."""
+    """
+    Return whether a task can be done on a unit's behalf.
+
+    Its event type must allow that, and no unit may have submitted the same data itself.
+    """
     data = upcast(task.offer.data)
     if not is_recordable(data):
         return False

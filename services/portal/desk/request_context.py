@@ -1,4 +1,4 @@
-"""Request handling shared by the desk's pages: the request context, form decoding and response headers."""
+"""Request handling shared by the workspace's pages: the request context, form decoding and response headers."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ class DeskRequest:
         return self._tasks[at, scope]
 
     def candidate_tasks_for_name(self, name: str) -> Iterable[Task]:
-        """Return the available tasks among which a task with this name would be."""
+        """Return the available tasks that could have this name, so that a lookup need not compute all tasks."""
         if name.count(".") > 1:
             return tasks_for_same_unit(self.ledger, self.source, name, self.now)
         event = name.partition(".")[0]
@@ -97,7 +97,7 @@ class DeskRequest:
 
 
 class DeskPages:
-    """The base class of the desk's page handlers for one language."""
+    """The base class of the workspace's page handlers for one language."""
 
     def __init__(
         self, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger, language: str

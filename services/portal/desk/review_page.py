@@ -158,7 +158,9 @@ def render_review(
 
 
 def _review_field_specs(task: Task) -> tuple[FieldSpec, ...]:
-    """Return the fields of the review page; a withdrawal shows its item with the labels of the original's form."""
+    """
+    Return the field specifications for the review page. A withdrawal uses the labels of the form of the event being withdrawn.
+    """
     shapes = field_specs(type(task.offer.data))
     if task.original is None:
         return shapes

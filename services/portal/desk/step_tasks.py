@@ -40,8 +40,8 @@ def with_due_steps_required(cycle_tasks: Iterable[Task], row: BoardRow) -> list[
     """
     Return a unit's tasks in a cycle, marking as required those whose step is due.
 
-    The judges accept a half-year report without a deadline, or a report that replaces an empty one, but do
-    not require it.
+    This is needed because the decision rules treat two such tasks as optional: a half-year report that has no
+    deadline, and a report that replaces an empty one.
     """
     listed = list(cycle_tasks)
     due = [

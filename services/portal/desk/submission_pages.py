@@ -1,4 +1,4 @@
-"""The pages on which receivers read: one submission with its receipt, one stored file, and all reports of a cycle."""
+"""The pages for reading what units submitted: one submission with its receipt, one stored file, and all reports of a cycle."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ FileName = Annotated[str, Query(alias="ten", max_length=200)]
 def submission_pages(
     read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
-    """Return the routes of the reading pages, which belong to no particular unit."""
+    """Return the routes of the pages for reading submissions. Their URLs are the same for every user."""
     routes = APIRouter()
     routes.add_api_route(
         f"{_REPORTS}/tat-ca.zip", _SubmissionPages(read_models, renderer, live, "vi").report_archive
@@ -85,7 +85,11 @@ class _SubmissionPages(DeskPages):
             )
 
     def show_file_download(self, sha256: FileHash, name: FileName = "") -> Response:
-        """Render the page that downloads a file under *name* once a key is unlocked, and explains who has access."""
+        """
+        Render the page that downloads an evidence file as *name* after the user unlocks a signing key.
+
+        The page also explains who has access to the file.
+        """
         with self.read_models.open_snapshot() as read:
             return self.render_page(
                 "stored_file.html",

@@ -1,4 +1,4 @@
-"""Recorded events as their receivers read them: a title, labelled fields and the cited files."""
+"""Logged events formatted for reading: a title, labelled fields and the attached files."""
 
 from __future__ import annotations
 
@@ -24,7 +24,9 @@ if TYPE_CHECKING:
 
 
 class Submission(NamedTuple):
-    """A recorded event; ``kind`` names its document, and ``title`` adds the unit and the year."""
+    """
+    A logged event formatted for reading; ``kind`` is the document's type, and ``title`` is that type with the unit and year.
+    """
 
     entry: TimelineEntry
     data: EventData
@@ -73,9 +75,10 @@ def current_reports(
 
 def publishers_that_can_correct(entry: TimelineEntry) -> list[str]:
     """
-    Return the codes of those who can correct or withdraw a log entry: its publisher, a represented unit and the authority.
+    Return the codes of those who can correct or withdraw a log entry.
 
-    The list is empty if the entry was refused or replaced, or if entries of its type cannot be changed.
+    They are its publisher, the unit on whose behalf it was entered (if any) and the authority. The list is
+    empty if the entry was refused or replaced, or if entries of its type cannot be changed.
     """
     if entry.outcome != "recorded" or entry.replaced is not None:
         return []

@@ -1,4 +1,4 @@
-"""The authority's form that withholds an entry's text or takes down its files, and that undoes either."""
+"""The form on which an authority hides a log entry's text or removes its attached files, and undoes either action."""
 
 from __future__ import annotations
 
@@ -33,7 +33,11 @@ _REASON: Final[TypeAdapter[str]] = TypeAdapter(Reason)
 
 
 class _TakedownCheckbox(NamedTuple):
-    """A checkbox of the form, for a file or else for the text. Its value names the action, so a stale form does nothing."""
+    """
+    A checkbox for hiding or restoring one of a log entry's files, or its text.
+
+    The submitted value names the action, so resubmitting an outdated form does not reverse it.
+    """
 
     label: str
     sha256: str | None
@@ -184,7 +188,7 @@ class _TakedownPages(DeskPages):
 
 
 def _require_entry_of_own_authority(request: DeskRequest, position: int) -> TimelineEntry:
-    """Return the entry at a position; an entry under another authority results in a 404."""
+    """Return the log entry at a position, or respond with a 404 if it belongs to another authority."""
     entry = find_timeline_entry(request.read, position=position)
     is_own = entry is not None and entry.subject.partition("/")[0] == request.code
     own_entry: TimelineEntry = require_found(entry if is_own else None, position)

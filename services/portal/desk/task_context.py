@@ -56,7 +56,12 @@ def correction_help_context(desk_request: DeskRequest, task: Task) -> dict[str, 
 
 
 def back_links(desk_request: DeskRequest, task: Task) -> dict[str, str | bool | None]:
-    """Return the cycle whose conference page or dossier page the task links back to, and whether its records page applies."""
+    """
+    Return the template variables for the links that lead back from a task's form.
+
+    They name the cycle of the conference page and of the dossier page, where those apply, and say whether to
+    link to the page for entering events on other units' behalf.
+    """
     subject = task.offer.subject
     meeting = (
         cycle_with_open_conference(desk_request.read, subject) if is_conference_task(task) else None

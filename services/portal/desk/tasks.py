@@ -74,7 +74,7 @@ class Task:
 
     @property
     def onbehalfof(self) -> str | None:
-        """The represented unit, or ``None`` if the signer acts for itself."""
+        """The unit on whose behalf the task is done, or ``None`` if the user acts for itself."""
         return None if self.source == f"/authorities/{self.represented}" else self.represented
 
     @property
@@ -120,9 +120,10 @@ def available_tasks(
     """
     Return the tasks available to *source* at a given time, required tasks first and ordered by deadline.
 
-    With a *scope*, the judges are asked only about that cycle or registry. A registry's tasks on one cluster
-    belong to that cluster's cycle. Always pass a scope for an authority, which may have hundreds of cycles.
-    With the short name of an *event* type, the judges may skip all other types.
+    If *scope* is given, only the tasks of that cycle or registry are computed. A registry task that concerns
+    one cluster counts as a task of that cluster's cycle. Always pass a scope for an authority, which may have
+    hundreds of cycles. If *event* gives the short name of an event type, tasks of other types may be left
+    out.
     """
     # Replanning is offered beside the cycle's other actions, so they are needed to find it.
     wanted = None if event == CrossCheckPlanned.word() else event
@@ -168,14 +169,18 @@ def sort_by_urgency(unordered: Iterable[Task]) -> tuple[Task, ...]:
 
 
 def cached_task_scope(name: str) -> str | None:
-    """Return the scope of the task with this name, or ``None`` if this process has not listed the task."""
+    """Return the cycle or registry of the task with this name, or ``None`` if this process has not listed that task yet."""
     return _SCOPE_BY_NAME.get(name)
 
 
 def _limit_candidates(
     judge: Judge[Any], is_wanted: Callable[[Offer], bool], *, scoped: bool
 ) -> Judge[Any]:
-    """Return the judge with only the wanted candidate actions; *scoped* lists a cluster's actions with its cycle."""
+    """
+    Return a copy of a service's decision rules (*judge*) that suggests only the actions for which *is_wanted* is true.
+
+    If *scoped* is true, the registry actions that concern a cluster are listed under that cluster's cycle.
+    """
     is_by_cycle = scoped and judge.service == units.JUDGE.service
     candidates = units.available_actions_in_scope if is_by_cycle else judge.offers
 

@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 def unfinished_work(desk_request: DeskRequest, task: Task) -> dict[str, list[str]] | None:
     """
-    Return the titles of the steps that the authority, the cluster and each unit have not finished in a year to be closed.
+    Return the titles of the steps that the authority, the cluster and each unit have not finished in the year that a task closes.
 
     Return ``None`` for a task that does not close a year.
     """

@@ -57,7 +57,9 @@ def workbook_pages(
 
 
 class _TaskContext(NamedTuple):
-    """The context of an Excel page: its task, the form's rules and all open tasks, with this task first."""
+    """
+    The context of the Excel upload page: its task, the workbook's validation rules, and all pending tasks with this one first.
+    """
 
     desk_request: DeskRequest
     task: Task

@@ -1,8 +1,8 @@
 """
-The files of the score workbook form between requests.
+Keeping of uploaded Excel score sheets from one request to the next.
 
-A browser cannot show a file field filled in, and the server stores nothing. The form therefore carries the files
-that were already uploaded in hidden fields, each with the user's choices about it.
+A file input cannot be prefilled, and the server stores nothing. The form therefore carries the files that
+were already uploaded in hidden fields, each with the user's choices about it.
 """
 
 from __future__ import annotations
@@ -40,7 +40,7 @@ _UPLOAD_TIMEOUT_SECONDS: Final = 120
 
 
 def kept_file_input(workbooks: Sequence[Workbook]) -> FormInput:
-    """Return the form input that carries *workbooks* to the next request."""
+    """Return the hidden form fields that carry the uploaded *workbooks* to the next request."""
     return {
         f"{KEPT}/{index}/{part}": (text,)
         for index, workbook in enumerate(workbooks)
@@ -54,7 +54,11 @@ def kept_file_input(workbooks: Sequence[Workbook]) -> FormInput:
 
 
 async def read_uploads(request: Request) -> tuple[FormInput, list[Workbook] | None]:
-    """Return a form's other texts and its files, which are ``None`` if the request is too large, slow or malformed."""
+    """
+    Return a submitted form's text fields and its uploaded files.
+
+    The files are ``None`` if the request is too large, slow or malformed.
+    """
     size = 0
 
     async def receive_within_limit() -> Message:
@@ -94,10 +98,10 @@ async def read_uploads(request: Request) -> tuple[FormInput, list[Workbook] | No
 
 def _merge_files(typed: FormInput, added: Sequence[Workbook]) -> list[Workbook]:
     """
-    Return the files that the form kept, followed by the *added* ones.
+    Return the files uploaded in earlier requests, followed by the newly *added* ones.
 
-    A file replaces a kept one with its name only if that had errors or is identical, because different units often
-    send files with the same name.
+    A new file replaces an earlier file of the same name only if the earlier one had errors or is identical,
+    because different units often send files with the same name.
     """
     kept, remaining = [], list(added)
     for key in row_keys(KEPT, typed):

@@ -1,4 +1,6 @@
-"""Matching of a workbook's events to open tasks, so that each event fills in one task's form."""
+"""
+Matching of the events parsed from an Excel file to the user's pending tasks. Each event's data prefills the form of its task.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +26,9 @@ if TYPE_CHECKING:
 
 class WorkbookEvent(NamedTuple):
     """
-    An event read from an Excel workbook, with the open task that it completes.
+    An event read from an Excel workbook, with the user's pending task that it would complete.
 
-    The field ``task`` is ``None`` if no open task matches, or if an earlier row already matched that task.
+    The field ``task`` is ``None`` if no pending task matches, or if an earlier row already matched that task.
     """
 
     draft: Draft
@@ -35,7 +37,7 @@ class WorkbookEvent(NamedTuple):
 
 
 def excel_form_for_task(task: Task) -> Form | None:
-    """Return the Excel form of a task, if there is one."""
+    """Return the kind of Excel template with which a task can be filled in, if there is one."""
     event = type(task.offer.data)
     return next((form for form in FORMS.values() if event_of(form.wire_type) is event), None)
 
@@ -51,7 +53,7 @@ def workbook_rules_for_unit(read: ReadSnapshot, task: Task, code: str) -> Rules 
 
 
 def match_to_tasks(report: Report, tasks: Iterable[Task]) -> list[WorkbookEvent]:
-    """Match each event in a workbook to an open task."""
+    """Match each event parsed from an Excel file to the user's pending task that it would complete."""
     unmatched = list(tasks)
     matches = []
     for draft in report.drafts:

@@ -1,4 +1,4 @@
-"""The checklist of a year that a recorder enters from its documents: which steps are done, and which comes next."""
+"""The checklist for entering a whole year from paper documents: which steps are done, and which comes next."""
 
 from __future__ import annotations
 
@@ -21,7 +21,12 @@ if TYPE_CHECKING:
 
 
 class ChecklistItem(NamedTuple):
-    """One step. *progress* counts the units that have done it, such as ``5/7``; it is empty for a step of the cluster."""
+    """
+    One step in the checklist of a year.
+
+    *progress* counts the units that have done it, such as ``5/7``. It is empty for a step that the cluster
+    does as a whole.
+    """
 
     title: str
     url: str
@@ -31,7 +36,7 @@ class ChecklistItem(NamedTuple):
 
 
 def year_checklist(recorder: OnBehalfRecorder) -> list[ChecklistItem]:
-    """Return the steps from the scoring table to the proposals, in order."""
+    """Return the checklist for entering a year from paper documents, from the scoring table to the award proposals."""
     request, cycle = recorder.request, recorder.cycle
     formatter = request.formatter
     desk = f"{formatter.root}{ROOT}/{request.code}"
@@ -80,9 +85,10 @@ def year_checklist(recorder: OnBehalfRecorder) -> list[ChecklistItem]:
 
 def next_item(items: Sequence[ChecklistItem], after: str = "") -> ChecklistItem | None:
     """
-    Return the first required step that follows every finished one, and also the step whose address ends in *after*.
+    Return the next step to suggest: the first required step after the last finished one.
 
-    A step that stays incomplete, because a unit never sent its paper, thus stops being next once the year moves on.
+    The step whose URL ends in *after* counts as finished. An incomplete step, such as one for which a unit
+    never sent its document, is therefore no longer suggested once a later step is done.
     """
     passed = [
         index

@@ -47,7 +47,11 @@ def year_end_pages(
 
 
 class _YearEndPages(DeskPages):
-    """The handlers for one language. A form is shown again until its input leads to a complete batch."""
+    """
+    The handlers of the conference and proposal forms for one language.
+
+    A form is shown again until its input is complete and valid.
+    """
 
     async def handle_conference_form(
         self, request: Request, code: given.Code, cycle: given.Cycle

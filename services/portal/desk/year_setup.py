@@ -40,7 +40,7 @@ _QUOTA: Final = re.compile(r"[1-9]\d{0,2}")
 @dataclass
 class YearSetup:
     """
-    The set-up of one cycle. Whatever the cycle already has is neither asked for nor signed again.
+    The form that sets up one year of a cluster. It neither asks for nor resubmits data that the log already has.
 
     *template* applies only to a cluster's first year. ``errors`` holds messages by field after :meth:`plan_events`.
     """
@@ -103,7 +103,7 @@ class YearSetup:
         return data
 
     def initial_input(self) -> FormInput:
-        """Return the form's first values: the previous year's dates and titles, and recording by the authority."""
+        """Return the form's initial values: last year's deadlines and award titles, with the authority entering units' data."""
         first_day, _ = cycle_date_range(self.registry, self.shared_cycle_state)
         values = {
             "decided_on": f"{min(first_day, self.today):%d/%m/%Y}",
@@ -125,7 +125,9 @@ class YearSetup:
         return {name: (value,) for name, value in values.items()}
 
     def plan_events(self, typed: FormInput) -> BatchPlan | None:
-        """Return the dry-run batch for a submitted form, or ``None`` after filling ``errors``."""
+        """
+        Return the validated batch of events for a submitted form. If the form is invalid, set ``errors`` and return ``None``.
+        """
         answers = {
             name: normalize("NFC", texts[0].strip()) for name, texts in typed.items() if texts
         }
@@ -243,7 +245,11 @@ class YearSetup:
         return u.RegulationIssuedV3.model_validate_json(json.dumps({**start, **chosen}))
 
     def _statutory_values(self) -> Iterator[EventData]:
-        """Yield the holidays and base salaries on file that the registry lacks; working days and rewards need them."""
+        """
+        Yield the events that add the public holidays and base salaries that the software knows and the registry lacks.
+
+        They are needed to count working days and to calculate rewards.
+        """
         year = self.shared_cycle_state.year
         calendar = law.calendar(year)
         if calendar is not None and year not in self.registry.calendars:

@@ -78,7 +78,7 @@ class SecretBox:
 
 @dataclass(frozen=True, slots=True)
 class WrittenOpinion:
-    """A member's written vote, identified by the hash of its scan; it is signed and therefore not secret."""
+    """A vote that a member sent in writing, identified by the hash of its scan. It is signed and therefore not secret."""
 
     unit: str
     document: str | None
@@ -142,7 +142,12 @@ def build_counting_minutes(
 
 
 def ballot_time(ballot: Ballot, conference: Conference | None) -> str:
-    """Return the time that dates a ballot. For one that was recorded from its count, only the conference's is known."""
+    """
+    Return the time to print as a ballot's date.
+
+    If the ballot was entered afterwards from its final count, its own time is unknown and the conference's
+    start is used.
+    """
     if ballot.recorded is not None and conference is not None and conference.starts:
         return conference.starts
     return ballot.decided or ballot.closed or ballot.opened

@@ -22,7 +22,7 @@ class Provenance:
     The provenance of a generated document: log position, checkpoint and whether the log is a sandbox.
 
     ``checkpoint`` covers exactly ``position`` entries, so the document is reproducible after the log grows.
-    It is ``None`` until all those entries are sealed. Positions and hashes mean nothing to those who sign a
+    It is ``None`` until all those entries are archived. Positions and hashes mean nothing to those who sign a
     document, so the printed page has them only as a QR code.
     """
 
@@ -38,7 +38,7 @@ class Provenance:
         return "Lập từ Sổ thi đua; mã QR dùng để đối chiếu với sổ."
 
     def details(self, source: str) -> str:
-        """Return the log position, the entries named by *source* and the checkpoint, for a file's properties."""
+        """Return text for a file's metadata: the log position, the source entries (*source*) and the log's signed checkpoint."""
         entries = f"Số liệu đến vị trí {self.position}{'; ' if source else ''}{source}."
         checkpoint = "vị trí này chưa có"
         if self.checkpoint is not None:

@@ -39,7 +39,7 @@ class Grid(NamedTuple):
 
 
 class Problem(NamedTuple):
-    """An error, which stops an import, or a warning about how something was understood."""
+    """An error, which stops a file import, or a warning about how a cell was interpreted."""
 
     vi: str
     en: str

@@ -91,7 +91,9 @@ class CriterionRow:
 
 
 class CriteriaOutline:
-    """The rows of a scoring table as a tree, with the rows of totals and the nodes that were open above each."""
+    """
+    The rows of an imported scoring table as a tree of headings and criteria, plus each total row and the headings it falls under.
+    """
 
     def __init__(self, tables: Iterable[Table]) -> None:
         self.problems: list[Problem] = []
@@ -148,7 +150,7 @@ def read_criteria(tables: Iterable[Table]) -> ParsedCriteria:
 
 
 class _CriteriaReader:
-    """The interpretation of an outline: which rows are scored, which are headings and which only explain."""
+    """The reader that decides which rows of an imported scoring table are criteria, which are headings and which are guidance."""
 
     def __init__(self, source: CriteriaOutline) -> None:
         self._source, self._items, self._problems = source, source.items, source.problems
@@ -191,7 +193,7 @@ class _CriteriaReader:
             )
 
     def _resolve_children(self, parent: Node) -> Decimal:
-        """Turn the rows without points into guidance, and return the sum of the remaining ones."""
+        """Treat the child rows that have no points as guidance text, and return the sum of the other children's points."""
         kept: list[Node] = []
         for node in parent.children:
             item = self._items[node.key]
@@ -216,7 +218,7 @@ class _CriteriaReader:
         return self._items[node.key].points is not None or self._items[node.key].is_unreadable
 
     def _resolve_maximum_points(self, node: Node) -> Decimal:
-        """Return the maximum of a criterion or heading, after checking it against the rows below."""
+        """Return the maximum points of a criterion or heading, after checking them against the rows below it."""
         item = self._items[node.key]
         if item.points is not None and self._rows_are_alternative_scores(item.points, node):
             if any(self._has_points(child) for child in node.walk()):
@@ -288,7 +290,9 @@ class _CriteriaReader:
                 self._problems.append(_wrong_sum_error(cell, stated, so_far))
 
     def _iter_criteria(self) -> Iterator[CriterionV3]:
-        """Yield the criteria in order. A top-level heading becomes the section title of the first one below it."""
+        """
+        Yield the scoring criteria in order. A top-level heading is stored as the section title of the first criterion under it.
+        """
         groups = {node.code.partition(".")[0] for node in self._root.children}
         prefix = "A." if len(groups) > _MAX_GROUPS else ""
         first_rows: dict[str, Row] = {}

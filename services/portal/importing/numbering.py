@@ -73,7 +73,12 @@ class Node:
 
 
 class Outline:
-    """A tree that is built row by row: a new style of number opens a level, and a known style returns to it."""
+    """
+    A tree built row by row from numbered items.
+
+    A numbering style that has not appeared yet, such as ``a)``, starts a deeper level. A style already in use
+    returns to its level.
+    """
 
     def __init__(self) -> None:
         self.root = Node(-1, "")

@@ -21,7 +21,9 @@ if TYPE_CHECKING:
 
 
 class FormValidationResult(NamedTuple):
-    """A form's report, the names of the evidence files that it cites and, if it has errors, its annotated copy."""
+    """
+    The result of validating an Excel form: the report, the evidence files it names and, if it has errors, an annotated copy.
+    """
 
     report: Report
     file_names: tuple[str, ...] = ()
@@ -58,7 +60,7 @@ def check_task_form(raw: bytes, rules: Rules, unit: str | None) -> FormValidatio
 
 
 def check_form_of_any_kind(raw: bytes, known: RulesOf) -> FormValidationResult:
-    """Validate a form against the rules that it contains, or else those that *known* finds."""
+    """Validate an Excel form against the rules embedded in it or, if it has none, the rules that the callback *known* returns."""
     checked = _run_check(raw, None, None, attach_later=False)
     rules = None if checked.rules_needed is None else known(*checked.rules_needed)
     return checked if rules is None else _run_check(raw, rules, None, attach_later=False)

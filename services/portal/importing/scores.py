@@ -1,4 +1,4 @@
-"""The reader of a unit's own score workbook, whose rows it matches to the criteria of the adopted table."""
+"""The reader of an Excel score sheet in a unit's own layout. It matches the rows to the cluster's scoring criteria."""
 
 from __future__ import annotations
 
@@ -146,7 +146,9 @@ def _name_key(name: str) -> str:
 def _find_criterion_code(
     number: str, named: Sequence[str], scoring: ScoringTableV3, *, by_number: bool
 ) -> str | None:
-    """Return the code of the criterion or heading with this name; the number decides if the name does not."""
+    """
+    Return the code of the scoring criterion or heading with this name. If the name is not conclusive, the row's number is used.
+    """
     if len(named) == 1:
         return named[0]
     headings = {parent for code in scoring.lines for parent in parents(code)}

@@ -103,7 +103,7 @@ class Table:
 
     @cached_property
     def first_rows_of_merged_cells(self) -> Mapping[tuple[int, int], int]:
-        """The first row of the merged area that covers a cell in the area's first column."""
+        """A mapping from each cell in the first column of a merged area to that area's first row."""
         return {
             (row, left): top
             for top, left, bottom, _ in self.grid.merged
@@ -135,7 +135,11 @@ class Table:
         return replace(self, columns={**others, field.key: column})
 
     def with_only_numeric_column(self, field: ColumnSpec) -> Table:
-        """Return this table with *field* in its only unassigned column of numbers, or unchanged if that is ambiguous."""
+        """
+        Return this table with *field* assigned to the only column of numbers that is still unassigned.
+
+        The table is returned unchanged unless there is exactly one such column.
+        """
         candidates = [
             column
             for column, texts in _unassigned_columns(self).items()
@@ -166,7 +170,11 @@ class Table:
 
 
 def find_table(grid: Grid, fields: Sequence[ColumnSpec]) -> Table:
-    """Find the header that names most of *fields*; without one, guess the columns from their content."""
+    """
+    Locate a table in a grid by finding the header row that names most of *fields*.
+
+    Without a header, the columns are guessed from their content.
+    """
     width = max(map(len, grid.rows), default=0)
     best, best_score = None, (0, 0)
     for top in range(min(len(grid.rows), _MAX_HEADER_ROW)):
@@ -257,7 +265,7 @@ def _heading_texts_per_column(grid: Grid, top: int, height: int, width: int) -> 
 def _assign_columns(
     levels: Sequence[Sequence[str]], fields: Sequence[ColumnSpec]
 ) -> dict[str, tuple[int, int]]:
-    """Return the column and score of each field that a heading names, giving the best matches first choice."""
+    """Match column headings to fields, best matches first, and return each matched field's column and match score."""
     matches = sorted(
         (-score, column, field.key)
         for column, texts in enumerate(levels)
@@ -318,7 +326,11 @@ def _most_match(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
 
 
 def _with_guessed_columns(table: Table, fields: Sequence[ColumnSpec]) -> Mapping[str, int]:
-    """Add the row numbers and the main text column if no heading names them; without a header, also the figures."""
+    """
+    Return the column mapping with guesses for the row-number column and the main text column, if no heading names them.
+
+    If the table has no header at all, the columns of figures are guessed too.
+    """
     columns, free = dict(table.columns), _unassigned_columns(table)
     first = min(free, default=None)
     if first is not None and NUMBER.key not in columns:

@@ -54,7 +54,12 @@ class ParsedTargets(NamedTuple):
 
 
 def read_targets(tables: Iterable[Table]) -> ParsedTargets:
-    """Read targets. A value is a minimum unless it or the name says otherwise, as in ``không quá 5``."""
+    """
+    Parse the targets of a pledge from an imported table.
+
+    A target value is a minimum unless its text or the target's name says otherwise, as in ``không quá 5`` (at
+    most 5).
+    """
     targets: list[TargetV2] = []
     problems: list[Problem] = []
     for table in tables:

@@ -21,7 +21,12 @@ _MIN_INITIALS: Final = 3
 
 
 def match_unit(units: Sequence[Named], lines: Iterable[str]) -> str | None:
-    """Return the only unit that the lines name, apart from an addressee; a name inside a longer match is ignored."""
+    """
+    Return the unit that the given lines of text name, if they name exactly one.
+
+    A unit that is named only as the addressee is ignored, and so is a name that is part of a longer matching
+    name.
+    """
     text = " | ".join(_ADDRESSEE.sub("", normalise_words(line)) for line in lines)
     spans = [
         (code, match.span())
@@ -55,7 +60,9 @@ def _spellings_by_unit(units: Sequence[Named]) -> dict[str, set[str]]:
 
 
 def _name_variants(unit: Named, units: Sequence[Named]) -> set[str]:
-    """Return a unit's names and code, and each name without the first words that it shares with another unit's."""
+    """
+    Return the ways to write a unit's name: its names, its code, and each name without the leading words shared with other units.
+    """
     spellings = {normalise_words(text) for text in (unit.full, unit.name, unit.code)}
     for field in ("name", "full"):
         words = normalise_words(getattr(unit, field)).split()

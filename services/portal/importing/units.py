@@ -1,4 +1,4 @@
-"""The reader of a list of units and their clusters, which derives the codes and short names that it lacks."""
+"""The reader of an imported list of units and their clusters. It generates codes and short names where the list has none."""
 
 from __future__ import annotations
 
@@ -70,7 +70,9 @@ _ABBREVIATIONS: Final = {
 
 
 class ListedUnit(NamedTuple):
-    """A unit of the list. ``cluster`` is its cluster's code, or empty; ``is_new`` is false if it is registered."""
+    """
+    A unit in an imported list. ``cluster`` is its cluster's code, or empty; ``is_new`` is false if it is already registered.
+    """
 
     code: str
     name: str
@@ -101,7 +103,9 @@ class UnitDirectory:
                     self._codes.setdefault(name_key(text), {})[unit.code] = None
 
     def find_codes_by_name(self, name: str) -> list[str]:
-        """Return the codes of the units with this name. Units that have ended count only if no other matches."""
+        """
+        Return the codes of the units with this name. Units that no longer exist are returned only if no existing unit matches.
+        """
         codes = list(self._codes.get(name_key(name), ()))
         return [code for code in codes if self._registry.units[code].ended is None] or codes
 
@@ -119,7 +123,11 @@ def short_name(name: str) -> str:
 
 
 def derive_code(name: str, taken: Container[str]) -> str:
-    """Return an unused code made of a name's words; its first words shrink to initials until it fits."""
+    """
+    Return an unused unit code built from the words of a name.
+
+    Leading words are shortened to initials until the code is short enough.
+    """
     words = normalise_words(name).upper().split() or ["DV"]
     stem = ""
     for shortened in range(len(words) + 1):
@@ -133,7 +141,11 @@ def derive_code(name: str, taken: Container[str]) -> str:
 
 
 def parse_unit_code(cell: Cell) -> str:
-    """Return the code in a cell in the log's alphabet, or an empty string for a blank; raise ``CellError`` if it cannot be one."""
+    """
+    Return the unit code in a cell, converted to the characters that codes allow, or an empty string for a blank cell.
+
+    Raise ``CellError`` if the text cannot be converted.
+    """
     code = normalise_words(cell.parse_name()).upper().replace(" ", "-")
     if cell.text and not _CODE.fullmatch(code := code.zfill(2)):
         raise CellError(
@@ -214,7 +226,7 @@ def _iter_unit_rows(
 
 
 def _split_unit_names(text: str, *, is_list: bool) -> list[str]:
-    """Return the names in a cell. Beside a cluster's name, one cell may list all of its members."""
+    """Return the unit names in a cell. A cell next to a cluster's name may list all members of that cluster."""
     lines = text.split("\n")
     is_numbered = all(split_number(line).parts for line in lines)
     if not (is_numbered or (is_list and len(lines) > 2)):  # noqa: PLR2004 - two lines are one wrapped name
@@ -228,7 +240,7 @@ def _split_unit_names(text: str, *, is_list: bool) -> list[str]:
 
 
 class _UnitListReader:
-    """The units and clusters read so far, and the codes that are no longer free."""
+    """The state of parsing a list of units: the units and clusters read so far, and the codes already in use."""
 
     def __init__(self, registry: Registry, taken: Collection[str]) -> None:
         self.units: list[ListedUnit] = []

@@ -160,7 +160,9 @@ def _format_number(number: int, style: str | None) -> str:
 
 
 class _DocumentReader:
-    """A single pass over a document's paragraphs and tables, which numbering requires."""
+    """
+    A reader of a Word document's paragraphs and tables. It reads them in one pass, because automatic numbering depends on order.
+    """
 
     def __init__(self, parts: Mapping[str, bytes]) -> None:
         self.grids: list[Grid] = []

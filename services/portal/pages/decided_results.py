@@ -1,4 +1,4 @@
-"""The decided results, which are all that an anonymous visitor sees of a members-only installation."""
+"""The page of final rankings and awards, which is all that an anonymous visitor sees of a members-only installation."""
 
 from __future__ import annotations
 

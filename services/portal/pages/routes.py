@@ -175,7 +175,7 @@ def _unit_results_by_year(
 
 
 def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:
-    """Return the units that the timeline can be filtered by: the chosen year's cluster, or all if they are few."""
+    """Return the units to offer in the timeline's filter: the members of the selected cycle, or all units if there are few."""
     if query.subject and "/" in query.subject:
         authority, cluster, _ = query.subject.split("/")
         rows = read.rows(memberships, authority=authority, cluster=cluster)

@@ -177,7 +177,12 @@ def _documents_about_unit(
 
 
 def _find_documents(read: ReadSnapshot, query: SearchQuery) -> list[FoundDocument]:
-    """Match the query against the catalogue: documents are generated on request, so the index has none."""
+    """
+    Return the kinds of official document whose names match a search query.
+
+    Documents are generated on request and are not in the search index, so the list of document kinds is
+    searched instead.
+    """
     cluster_names = {
         (row["authority"], row["cluster"]): row["name_vi"] for row in read.rows(clusters)
     }

@@ -1,4 +1,4 @@
-"""What an installation shows of itself on every page: its logo and whom to contact."""
+"""The installation-specific details shown on every page: the logo and whom to contact."""
 
 from __future__ import annotations
 

@@ -266,7 +266,7 @@ class Formatter:
         return read_paper_records(read, subject) if read is not None and subject else {}
 
     def recorded_from_paper_label(self, position: int | None) -> Markup:
-        """Return a label that names who recorded an entry of the page's cycle from paper; it is empty for other entries."""
+        """Return a label that says who entered a log entry from a paper document, or an empty label for any other entry."""
         record = self._paper_records_by_position.get(position or 0)
         if record is None:
             return Markup()

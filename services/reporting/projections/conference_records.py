@@ -1,4 +1,4 @@
-"""The read model of what a secretary records about a conference: finished votes, discussion and conclusions."""
+"""The read model of what a secretary enters about a conference: the final vote counts, the discussion and the conclusions."""
 
 from __future__ import annotations
 
@@ -88,10 +88,10 @@ def _on_opening_withdrawn(
 @dataclass(frozen=True, slots=True)
 class VoteRecord:
     """
-    The origin of a ballot that was recorded from its finished count.
+    The source of a ballot that was entered afterwards from its final count, instead of being held in the system.
 
-    ``method`` is ``hands`` or ``paper``. ``record`` and ``document`` cite the signed counting record, by
-    number and date and by the hash of its scan. ``by`` is the source that signed the entry at ``position``.
+    ``method`` is ``hands`` or ``paper``. ``record`` is the number and date of the signed counting minutes,
+    and ``document`` is the hash of their scan. ``by`` is the publisher of the log entry at ``position``.
     """
 
     method: str
@@ -102,7 +102,7 @@ class VoteRecord:
 
 
 def read_vote_records(read: ReadSnapshot, cycle: str) -> dict[str, VoteRecord]:
-    """Return the origin of each ballot of a cycle that was recorded from its count, by ballot code."""
+    """Return the source details of each ballot of a cycle that was entered afterwards from its final count, by ballot code."""
     return {
         row["ballot"]: VoteRecord(*(row[name] for name in VoteRecord.__slots__))
         for row in read.rows(recorded_votes, cycle=cycle)

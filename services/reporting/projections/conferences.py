@@ -296,7 +296,8 @@ class Conference:
     The current state of a conference.
 
     ``minutes`` is the hash of the minutes document. If ``recorded_afterwards`` is true, the conference was
-    entered after it began: ``starts`` is then its only true time, and the others are those of the entries.
+    entered after it began: only ``starts`` is then a time of the conference itself, and the other times say
+    when the data was entered.
     """
 
     conference: str

@@ -98,7 +98,12 @@ def read_signature_states(read: ReadSnapshot, cycle: str) -> dict[str, list[str]
 
 
 def read_signature_findings(read: ReadSnapshot, cycle: str) -> dict[str, list[str] | None]:
-    """Return what :func:`read_signature_states` does, but with separate label codes for trust and for later changes."""
+    """
+    Return the verification results of each digital signature in a cycle's stored files, by file hash.
+
+    Unlike :func:`read_signature_states`, this reports separately whether the signer is trusted and whether
+    the file changed after signing.
+    """
     return _signature_states_at_upload(read, cycle) | {
         sha256: [finding for check in checks for finding in check.finding_codes]
         for sha256, checks in _latest_signature_checks(read, cycle)

@@ -53,7 +53,9 @@ def _on_award_withdrawn(_entry: ProjectedEntry, item: u.AwardImported, rows: Buf
 
 
 class ImportedAward(NamedTuple):
-    """An award of an earlier year. The log holds the authority's statement of it, not the decision."""
+    """
+    An award that a unit received before this log existed. The log has only the authority's statement of it, not the decision.
+    """
 
     year: int
     title_vi: str

@@ -232,7 +232,7 @@ def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
 def read_officers_as_cycle_state(
     read: ReadSnapshot, cycle: str, until: date | None = None
 ) -> Frame:
-    """Return a year's chair and deputies, optionally on an earlier day, in the form that the judges use."""
+    """Return a year's chair and deputies, optionally on an earlier day, in the form that the decision rules use."""
     frame = Frame(cycle)
     for step in _read_officer_steps(read, cycle):
         if until is not None and (step.on or "") > until.isoformat():

@@ -71,7 +71,11 @@ def find_cluster_organisation(
 
 
 def _organisation_histories(read: ReadSnapshot) -> dict[tuple[str, str], list[tuple[int, str]]]:
-    """Return each cluster's organisations by first year; one small query is cheaper than one for each cluster."""
+    """
+    Return each cluster's organisational settings, keyed by the year from which they apply.
+
+    All clusters are loaded at once, because one small query is cheaper than one for each cluster.
+    """
     histories: dict[tuple[str, str], list[tuple[int, str]]] = {}
     rows = read.values(organisations, "year", "authority", "cluster", "body")
     for year, authority, cluster, body in sorted(rows):

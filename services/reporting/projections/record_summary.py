@@ -1,4 +1,4 @@
-"""The query that summarises how much of a cycle was recorded on its units' behalf."""
+"""The query that summarises how many of a cycle's events were entered by others on the units' behalf."""
 
 from __future__ import annotations
 
@@ -16,7 +16,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class RecordSummary:
-    """A cycle's recorders and the units with an open dispute. ``is_everything`` means that no other unit signed anything."""
+    """
+    A summary of the events entered on units' behalf in a cycle: who entered them, and which units have an open dispute.
+
+    ``is_everything`` is true if no other unit signed any event itself.
+    """
 
     recorders: list[str]
     disputing: list[str]
@@ -24,7 +28,7 @@ class RecordSummary:
 
 
 def record_summary(read: ReadSnapshot, cycle: str) -> RecordSummary | None:
-    """Return the summary of a cycle's records, or ``None`` if it has none."""
+    """Return a summary of the events entered on units' behalf in a cycle, or ``None`` if there are none."""
     rows = read.rows(paper_records, subject=cycle)
     if not rows:
         return None

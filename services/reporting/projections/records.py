@@ -1,4 +1,4 @@
-"""The read model of events recorded from paper, on a unit's behalf or by the authority, and of the responses to them."""
+"""The read model of events that were entered from paper documents, and of the units' confirmations and disputes of them."""
 
 from __future__ import annotations
 
@@ -84,7 +84,7 @@ _PLEDGE_ANSWERS: Final = (p.PledgeSigned.word(), p.PledgeDeclined.word())
 def _as_correction_of_record(
     entry: ProjectedEntry, data: EventData, rows: BufferedRows
 ) -> ProjectedEntry:
-    """Mark a unit's own submission as the correction of what was recorded for it, as the judges do."""
+    """Treat a unit's own submission as a correction of the event entered earlier on its behalf, as the decision rules do."""
     if entry.onbehalfof or entry.correction is not None:
         return entry
     recorded = rows.get(recorded_items, entry.subject, recorded_item_key(data))
@@ -157,7 +157,7 @@ def _on_record_confirmed_or_disputed(
 
 @dataclass(frozen=True, slots=True)
 class RecordResponse:
-    """A unit's confirmation or dispute of a record, or the answer to the dispute; ``source`` signed it."""
+    """A unit's confirmation or dispute of an event entered on its behalf, or the answer to a dispute; ``source`` signed it."""
 
     position: int
     state: State
@@ -170,11 +170,12 @@ class RecordResponse:
 @dataclass(frozen=True, slots=True)
 class Record:
     """
-    The provenance of the log entry at ``position``, which ``recorder`` entered from paper and signed.
+    The details of a log entry that was entered from a paper document: the entry at ``position``, signed by ``recorder``.
 
-    ``unit`` is the represented unit, or ``None`` for the authority's own decision. ``document`` is a file's
-    hash if ``is_file_hash``, and otherwise the paper's number and date. ``stated`` is the recorder's statement, and
-    ``rx`` the arrival time. ``own_unit`` is true if the event concerns the recorder's own unit.
+    ``unit`` is the unit on whose behalf it was entered, or ``None`` for the authority's own decision.
+    ``document`` is a file's hash if ``is_file_hash`` is true, and otherwise the paper's number and date.
+    ``stated`` is the date that the recorder gave for the act, and ``rx`` is the arrival time. ``own_unit`` is
+    true if the event concerns the recorder's own unit.
     """
 
     position: int
@@ -192,12 +193,12 @@ class Record:
 
 
 def read_paper_records(read: ReadSnapshot, subject: str) -> dict[int, Record]:
-    """Return the records of a cycle or registry by position, in log order."""
+    """Return the entries of a cycle or registry that were entered from paper documents, keyed by log position, in log order."""
     return _records_with_responses(read, read.rows(paper_records, subject=subject))
 
 
 def paper_records_at_positions(read: ReadSnapshot, positions: Collection[int]) -> dict[int, Record]:
-    """Return the records among the log entries at *positions*, by position."""
+    """Return those log entries at *positions* that were entered from paper documents, keyed by position."""
     names = [column.name for column in paper_records.columns]
     found = read.values(paper_records, *names, position=set(positions)) if positions else []
     return _records_with_responses(
@@ -206,7 +207,7 @@ def paper_records_at_positions(read: ReadSnapshot, positions: Collection[int]) -
 
 
 def open_disputes(read: ReadSnapshot, cycle: str) -> list[Record]:
-    """Return the cycle's records whose dispute is unanswered."""
+    """Return the events entered on a unit's behalf in a cycle that the unit has disputed without receiving an answer."""
     if not read.rows(record_responses, subject=cycle):
         return []
     return [
@@ -215,7 +216,7 @@ def open_disputes(read: ReadSnapshot, cycle: str) -> list[Record]:
 
 
 def find_recorders_for_unit(read: ReadSnapshot, cycle: str, unit: str) -> set[str]:
-    """Return the codes of those who recorded something for *unit* in the cycle."""
+    """Return the codes of those who entered events on behalf of *unit* in the cycle."""
     rows = read.rows(paper_records, subject=cycle)
     return {row["recorder"] for row in rows if row["unit"] == unit}
 

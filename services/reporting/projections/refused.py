@@ -72,7 +72,7 @@ def _on_refused_entry(entry: ProjectedEntry, _: EventData | None, rows: Buffered
 @dataclass(frozen=True, slots=True)
 class RefusedEvent:
     """
-    An event that a judge refused.
+    An event that a service refused.
 
     ``outcome`` is ``said`` if the event failed schema validation, in which case the log stores its hash but
     not its content. ``problem`` is the RFC 9457 document, with title, detail and fix in Vietnamese and

@@ -1,4 +1,4 @@
-"""The changes to a criterion's points, such as a finding or a review, and which of them is in force."""
+"""The changes to a unit's points for a scoring criterion, such as by a cross-check or a review, and which change applies."""
 
 from __future__ import annotations
 

@@ -115,7 +115,9 @@ def find_entries(
 
 
 def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[bool]) -> list[int]:
-    """Return the positions of the matching index rows that contain withheld text, including copies of it."""
+    """
+    Return the log positions of the matching search index rows that contain text hidden by an authority, or a copy of such text.
+    """
     index, entries = read.table(search_entries), read.table(timeline)
     statement = (
         select(index.c.position, index.c.text, entries.c.subject, entries.c.unit)

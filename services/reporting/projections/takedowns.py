@@ -1,4 +1,4 @@
-"""The read model of withheld entries, files that were taken down, and the uploads that events have cited."""
+"""The read model of log entries whose text an authority has hidden, files it has removed, and uploads that events refer to."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ def _record_file_citations(
 
 
 def withheld_positions(read: ReadSnapshot) -> list[tuple[str, int]]:
-    """Return each withheld position after the authority that withheld it, as ``load_mask`` takes them."""
+    """Return an (authority, log position) pair for each entry whose text an authority has hidden, as ``load_mask`` expects."""
     return read.values(withheld_entries, "authority", "entry")
 
 
@@ -105,7 +105,7 @@ def is_cited(read: ReadSnapshot, sha256: str, unit: str) -> bool:
 def read_entry_takedowns(
     read: ReadSnapshot, subject: str, entry: int, files: Iterable[str]
 ) -> dict[str, Any]:
-    """Return the ``withholding`` of the entry at a position, if any, and its ``files_taken_down``."""
+    """Return the order that hides a log entry's text (``withholding``), if any, and its removed files (``files_taken_down``)."""
     authority = subject.partition("/")[0]
     rows = (read.first(files_taken_down, authority=authority, sha256=sha256) for sha256 in files)
     return {

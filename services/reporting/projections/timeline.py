@@ -237,7 +237,7 @@ def timeline_entries_at_positions(
 def timeline_entries_by_hash(
     read: ReadSnapshot, subject: str, hashes: Collection[str]
 ) -> dict[str, TimelineEntry]:
-    """Return the entries of one subject that have the given event hashes, by hash."""
+    """Return the timeline entries of one cycle or registry that have the given event hashes, by hash."""
     rows = read.values(timeline, "hash", "position", subject=subject) if hashes else []
     first = {event: position for event, position in sorted(rows, reverse=True) if event in hashes}
     entries = timeline_entries_at_positions(read, first.values())
@@ -255,7 +255,7 @@ class RecordedId(NamedTuple):
 def find_events_by_id_prefix(
     read: ReadSnapshot, source: str, subject: str, wire_type: str, prefix: str
 ) -> list[RecordedId]:
-    """Return a publisher's recorded events of one subject and type whose ids start with *prefix*, in log order."""
+    """Return a publisher's logged events of one type in one cycle or registry whose ids start with *prefix*, in log order."""
     columns = read.table(timeline).c
     query = select(columns.id, columns.position, columns.hash).where(
         columns.subject == subject,
@@ -282,7 +282,7 @@ def log_position_at_time(read: ReadSnapshot, moment: datetime) -> int:
 
 
 def subjects_after_position(read: ReadSnapshot, position: int) -> set[str]:
-    """Return the subjects of the events that were recorded after a log position."""
+    """Return the cycles and registries that have an accepted event after the given log position."""
     columns = read.table(timeline).c
     query = select(columns.subject).where(
         columns.position > position, columns.outcome == "recorded"

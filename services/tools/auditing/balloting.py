@@ -124,7 +124,7 @@ def _check_tally(
 def _explain_recorded_vote(
     chain: Explanation, recorded: RecordedEvent[b.VoteRecorded]
 ) -> dict[str, b.Answers]:
-    """Add a vote that was entered from its finished count to the explanation, and return that count."""
+    """Add to the explanation a vote that was entered afterwards from its final count, and return that count."""
     data = recorded.data
     if data.method == "hands":
         vi, en = "số ý kiến giơ tay", "the show of hands"

@@ -147,7 +147,7 @@ def _annotate_entries(
 
 
 def _describe_paper_source(record: Record) -> BilingualText:
-    """Describe the source of an event that was recorded from paper, and what its signature does not prove."""
+    """Describe the source document of an event that was entered from paper, and what the event's signature does not prove."""
     vi, en = f"văn bản gốc: {record.document}", f"source document: {record.document}"
     if record.unit:
         state = WORDS["record state"][record.state]

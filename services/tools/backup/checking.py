@@ -130,7 +130,7 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: LogToRestore)
     Check a backup's evidence files.
 
     Each file must be named after its hash, and every file that the log lists as stored must be present,
-    unless a tombstone follows.
+    unless a later entry records its deletion.
     """
     files = folder / EVIDENCE / "files"
     present = {path.name for path in files.rglob("*") if path.is_file()}
@@ -149,7 +149,7 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: LogToRestore)
 
 
 def _evidence_recorded_as_stored(restoration: LogToRestore) -> Iterable[tuple[int, str]]:
-    """Return the position and hash of each upload that the log announces and has no later tombstone for."""
+    """Return the log position and hash of each evidence file that the log records as stored and not as deleted since."""
     stored: dict[tuple[str, str, str], tuple[int, str]] = {}
     for position, raw in restoration.entries(0):
         entry = json.loads(raw)

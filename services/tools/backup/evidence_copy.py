@@ -21,8 +21,9 @@ class EvidenceCopy:
     A copy of the evidence store in *folder*, made in two passes so that deletions wait only for the second.
 
     Call :meth:`copy_contents` first. Then, within :meth:`pause_deletions`, take the snapshot of the log and
-    call :meth:`finish`. A file is stored before the log announces it and removed after its tombstone, so the
-    copy has every file that the snapshot lists. Without a folder, the methods do nothing.
+    call :meth:`finish`. A file is stored before the log records it, and is removed only after the log records
+    its deletion, so the copy has every file that the snapshot lists. Without a folder, the methods do
+    nothing.
     """
 
     def __init__(self, draft: AtomicFolderWriter, folder: Path | None) -> None:
@@ -58,14 +59,16 @@ class EvidenceCopy:
                 self._damaged.add(name)
 
     def pause_deletions(self) -> AbstractContextManager[None]:
-        """Return a context in which the door removes no file. Uploads continue."""
+        """Return a context manager that stops the ingestion gateway from deleting evidence files. Uploads continue."""
         # The door creates the spool folder when it starts.
         if self._folder is None or not (self._folder / SPOOL_FOLDER).is_dir():
             return nullcontext()
         return deletion_lock(self._folder / SPOOL_FOLDER)
 
     def finish(self) -> None:
-        """Copy the usage records, add the files uploaded since the first pass, and drop those deleted since."""
+        """
+        Complete the copy: add the upload records and the files uploaded since the first pass, and drop the files deleted since.
+        """
         # Records come first, so that each one's content is included even if uploads continue.
         for name, path in self._list("uses").items():
             self._draft.copy(path, name)

@@ -118,7 +118,7 @@ async def write_genesis_entries(
     """
     Write a new log's first entries and return their number. Raise :class:`LogInUseError` if the log is not empty.
 
-    The *invitation* for the first user follows them in the same write, so it needs no running service.
+    The first user's *invitation* is appended in the same write, so that no service has to be running.
     """
     client = new_client(redis_url)
     try:
@@ -147,7 +147,11 @@ async def write_genesis_entries(
 def _sign_first_invitation(
     founding: Founding, head: ChainHead, data: InvitationIssued
 ) -> FirstEntry:
-    """Return the entry that the units service would record for *data*; verifiers judge it like any other."""
+    """
+    Build the log entry for the first user's invitation, exactly as the units service would write it.
+
+    Verifiers check this entry like any other.
+    """
     source = f"/authorities/{founding.authority}"
     root = Publisher(founding.origin, source, founding.root_kid, founding.root, {"units": head})
     jws = root.sign(

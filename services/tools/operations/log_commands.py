@@ -1,4 +1,4 @@
-"""``thidua log``: operator commands that restore the log, trim its sealed entries, and clear the archive's alarm."""
+"""``thidua log``: operator commands that restore the log, remove archived entries from Redis, and clear the archive's alarm."""
 
 from __future__ import annotations
 

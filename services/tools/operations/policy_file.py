@@ -35,9 +35,9 @@ def show_policy(
 
 def prepare_paper_record(home: Path) -> list[str]:
     """
-    Save the policy file if it is missing, and return the console lines that announce it with the fingerprint.
+    Save the log's trust policy file if it is missing, and return console lines that give its path and the key fingerprint.
 
-    This runs at every start, which must not fail because an old record lacks a key or *home* is read-only.
+    This runs at every start, so it must not fail if an old genesis record lacks a key or *home* is read-only.
     """
     try:
         policy = GenesisRecord.read(home).policy()

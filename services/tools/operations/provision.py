@@ -305,9 +305,10 @@ class SecretsFolder:
 
     def populate_container_folders(self, origin: str | None, access: str | None = None) -> None:
         """
-        Store the log's name and the access mode, and fill each container's folder.
+        Store the log's name and the access mode, and give each container a folder with the secrets that it needs.
 
-        The name is *origin*, the existing log's or a random one. Without *access*, the stored mode is kept.
+        The name is *origin* if given, or else the existing log's name, or else a random one. If *access* is
+        omitted, the stored mode is kept.
         """
         home, stored = self.folder / FOUNDING, self.folder / ORIGIN_FILE
         if not origin and (home / RECORD).exists():

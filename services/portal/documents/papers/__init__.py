@@ -48,9 +48,9 @@ class DocumentKind:
 
     The function ``write`` builds a document, and the function ``subjects`` lists what it can be about: units,
     inspections, conferences, ballots, titles, offices or the whole year (:data:`subjects.YEAR`). If
-    ``is_list`` is true, the document is also offered as an Excel workbook. ``label`` names a subject that has
-    no display name of its own, and ``alias`` resolves a subject from an address of an earlier release.
-    ``sources`` returns the log entries on which the document rests, so that it can say who recorded them.
+    ``is_list`` is true, the document is also offered as an Excel workbook. ``label`` returns a display name
+    for such an item if it has none, and ``alias`` finds the item from a URL of an earlier release.
+    ``sources`` returns the log entries that the document is based on, so that it can say who entered them.
     """
 
     code: str
@@ -147,7 +147,7 @@ def available_documents(
 def subject_labels(
     read: ReadSnapshot, boxes: BallotArchiveCache, cycle: str, language: str
 ) -> dict[tuple[str, str], str]:
-    """Return the names of the subjects that have no display name of their own, by kind of document and subject."""
+    """Return display labels for documents whose topic, such as one award decision, has no name of its own, by kind and topic."""
     facts = DocumentData(read, cycle, subjects.YEAR, Formatter(language, read, cycle), boxes)
     return {
         (kind.code, subject): kind.label(facts, subject)

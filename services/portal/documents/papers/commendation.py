@@ -27,13 +27,17 @@ def proposal_codes(facts: DocumentData) -> list[str]:
 
 
 def latest_proposal_of_unit(facts: DocumentData) -> str | None:
-    """Return the latest proposal of the unit in ``facts.about``: earlier releases addressed these documents by unit."""
+    """
+    Return the latest commendation proposal of the unit ``facts.about``.
+
+    This keeps URLs of earlier releases working, which identified these documents by unit.
+    """
     proposals = reversed(_active_proposals(facts).values())
     return next((item.commendation for item in proposals if item.unit == facts.about), None)
 
 
 def proposal_label(facts: DocumentData, code: str) -> str:
-    """Return the recipient and the proposing unit, which tell one proposal's documents from another's."""
+    """Return a label for a commendation proposal's documents, made of the recipient and the proposing unit."""
     proposal = _active_proposals(facts)[code]
     return f"{proposal.name_vi} ({facts.formatter.name(proposal.unit)}, {facts.formatter.format_date(proposal.rx)})"
 

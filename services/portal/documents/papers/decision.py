@@ -16,18 +16,20 @@ if TYPE_CHECKING:
 
 
 def decision_codes(facts: DocumentData) -> list[str]:
-    """Return the subjects of the decisions: a title's code for its first decision, then ``<title>-lan-2`` and so on."""
+    """Return an identifier for each award decision: the title's code for its first decision, then ``<title>-lan-2`` and so on."""
     return list(_awards_by_decision(facts))
 
 
 def decision_label(facts: DocumentData, code: str) -> str:
-    """Return the title that a decision confers, with its number or the fact that it is still open."""
+    """Return the label of an award decision: the award's name, followed by the decision's number or by "not decided yet"."""
     award = _awards_by_decision(facts)[code][0]
     return f"{facts.formatter.title_or_office_name(award.award)} ({award.decision or facts.formatter.t('chưa quyết định', 'not decided yet')})"
 
 
 def _awards_by_decision(facts: DocumentData) -> dict[str, list[Award]]:
-    """Group the awards by title and decision, so that no draft pays an earlier decision's awards again."""
+    """
+    Group the awards by title and decision, so that a draft decision does not repeat the awards and rewards of an earlier one.
+    """
     titles: dict[str, dict[str | None, list[Award]]] = {}
     for award in sorted(facts.awards, key=lambda award: award.decision_position or sys.maxsize):
         if award.state != "refused":

@@ -91,16 +91,17 @@ class DocumentData:
 
     def as_of_date(self, moment: date | str | None, rulebook: int | None = None) -> DocumentData:
         """
-        Return the data with the names, members, officers, targets and rulebook of a date or timestamp.
+        Return a copy of this data source with the names, members, officers, targets and rulebook that applied at a given time.
 
-        ``None`` means that the act has not happened yet. Pass *rulebook* if the act cites a version of it.
+        Pass ``None`` as the time if the documented act has not happened yet. Pass *rulebook* if the act cites
+        a particular version of the rulebook.
         """
         return replace(
             self, signed_on=to_day(moment) if moment else None, rulebook_version=rulebook
         )
 
     def precedes_signing(self, moment: date | str | None) -> bool:
-        """Return whether something that is dated *moment* had happened when the document was signed."""
+        """Return whether the time *moment* is not later than the document's signing date."""
         return moment is not None and (self.signed_on is None or to_day(moment) <= self.signed_on)
 
     @cached_property
@@ -198,7 +199,7 @@ class DocumentData:
 
     @cached_property
     def ranking(self) -> Ranking | None:
-        """The ranking that the cluster reported, or else the latest that it approved, or else the latest."""
+        """The ranking to print: the one reported to the authority, or else the last one approved, or else the latest."""
         if report := cluster_report(self.read, self.cycle):
             return find_ranking(self.read, self.cycle, report["ranking"])
         rows = self.read.rows(rankings, cycle=self.cycle)
@@ -288,7 +289,7 @@ class DocumentData:
         self, sign: str, kind: str, subject: str, *, to: str | None = None, unit: str | None = None
     ) -> tuple[Block, ...]:
         """
-        Return the letterhead, title and legal bases that start a document issued by *unit*, by default its subject.
+        Return the letterhead, title and legal bases that start a document issued by *unit*, by default the one it is about.
 
         If the unit has not set its letterhead details, they are left blank.
         """

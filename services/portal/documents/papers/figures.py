@@ -72,7 +72,11 @@ def collect_reported_figures(facts: DocumentData) -> list[ReportedFigure]:
 def _year_figures(
     facts: DocumentData, cycle: str, is_known: Callable[[str], bool]
 ) -> tuple[dict[str, PledgeTarget], dict[str, dict[str, Decimal]]]:
-    """Return a year's targets, and its values by figure and unit. Of a report and a result, the later one counts."""
+    """
+    Return a year's pledge targets, and the reported values by figure and unit.
+
+    If a unit gave a value both in a report and as a target's result, the later one is used.
+    """
     agreed = find_pledge(facts.read, cycle)
     targets = {target.target: target for target in agreed.targets} if agreed else {}
     reported = [

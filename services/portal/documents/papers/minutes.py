@@ -270,7 +270,7 @@ def _conclusion_blocks(conference: Conference, items: list[_AgendaItem]) -> list
 
 def _changes_annex(facts: DocumentData, after: int) -> list[Block]:
     """
-    Return an annex with the corrections *after* a log position and the results that became outdated.
+    Return an annex that lists the corrections made after the log position *after*, and the results that they made outdated.
 
     Earlier corrections are left out, because the conference worked with the corrected data.
     """

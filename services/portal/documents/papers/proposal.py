@@ -69,7 +69,7 @@ def build_award_proposal_letter(facts: DocumentData) -> OfficialDocument | None:
 
 
 def _document_data_on_proposal_date(facts: DocumentData) -> DocumentData:
-    """Return the data on the day of the cluster's last proposal, with the rulebook of its ranking."""
+    """Return the document data as of the day of the cluster's last award proposal, with the rulebook that its ranking used."""
     last = max(award.proposed or "" for award in facts.proposed_awards)
     return facts.as_of_date(last, facts.ranking.rulebook if facts.ranking else None)
 

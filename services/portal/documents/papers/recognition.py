@@ -16,9 +16,9 @@ if TYPE_CHECKING:
 
 def year_if_officers_elected(facts: DocumentData) -> list[str]:
     """
-    List the subjects for which the decision that recognises a cluster's officers can be drafted.
+    List what the decision that recognises a cluster's chair and deputies can be drafted for.
 
-    The only possible subject is the whole year. It is listed if there is a chair or deputy to recognise.
+    The result is the whole year if there is a chair or deputy to recognise, and is empty otherwise.
     """
     return [YEAR] if _officers_to_recognise(facts) else []
 

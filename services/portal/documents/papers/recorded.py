@@ -1,7 +1,7 @@
 """
 The note that says which of a document's contents were entered from paper, and by whom.
 
-The functions named after a subject return the log positions on which one kind of document rests.
+The functions named ``*_log_positions`` return the log entries that one kind of document is based on.
 """
 
 from __future__ import annotations
@@ -29,7 +29,11 @@ Sources: TypeAlias = Callable[[DocumentData], Iterable[int | None]]
 def note_on_entries_recorded_from_paper(
     facts: DocumentData, positions: Iterable[int | None]
 ) -> Note | None:
-    """Return the note on the records among *positions*, or ``None`` if the units signed everything themselves."""
+    """
+    Return a note that says which of the log entries at *positions* were entered from paper, and by whom.
+
+    Return ``None`` if the units signed all of them themselves.
+    """
     wanted = set(positions)
     records = [
         record
@@ -70,7 +74,11 @@ def _unit_names(facts: DocumentData, records: Iterable[Record]) -> str:
 def position_reader_for_table(
     table: Table, *columns: str, about: str | None = None, **equals: str
 ) -> Sources:
-    """Return the positions in some *columns* of the cycle's rows. *about* is the column of the document's subject."""
+    """
+    Return a function that reads the log positions stored in the given *columns* of a cycle's rows in a table.
+
+    *about* names the column that identifies what the document is about, such as its unit.
+    """
 
     def read_positions(facts: DocumentData) -> list[int | None]:
         subject = {about: facts.about} if about else {}
@@ -81,7 +89,7 @@ def position_reader_for_table(
 
 
 def score_log_positions(facts: DocumentData) -> list[int | None]:
-    """Return the positions of the self-score and cross-check of the document's unit, or else of all units."""
+    """Return the log positions of the self-assessed and checked scores of the document's unit, or of all units if it has none."""
     found = facts.read.rows(steps, cycle=facts.cycle)
     scored = [row for row in found if row["step"] in ("self-score", "cross-check")]
     own = [row for row in scored if row["unit"] == facts.about]
@@ -89,18 +97,18 @@ def score_log_positions(facts: DocumentData) -> list[int | None]:
 
 
 def yearly_result_log_positions(facts: DocumentData) -> list[int | None]:
-    """Return the positions of all yearly reports and scores."""
+    """Return the log positions of all yearly reports and scores."""
     return [*position_reader_for_table(reports, kind="yearly")(facts), *score_log_positions(facts)]
 
 
 def pledge_response_log_positions(facts: DocumentData) -> list[int | None]:
-    """Return the positions of the pledge's text and of the members' answers."""
+    """Return the log positions of the pledge's text and of the members' signatures and refusals to sign."""
     agreed = find_pledge(facts.read, facts.cycle)
     return [agreed.position, *(item.position for item in agreed.signatures)] if agreed else []
 
 
 def ballot_log_positions(facts: DocumentData) -> list[int | None]:
-    """Return the positions that opened or recorded the document's ballot, or the ballots of its conference."""
+    """Return the log positions at which the document's ballot, or each ballot of its conference, was opened or entered."""
     return [
         ballot.recorded.position if ballot.recorded else ballot.position
         for ballot in list_ballots(facts.read, facts.cycle)
@@ -109,7 +117,7 @@ def ballot_log_positions(facts: DocumentData) -> list[int | None]:
 
 
 def conference_log_positions(facts: DocumentData) -> list[int | None]:
-    """Return the positions of the conferences' openings, the document's ballots and the scores."""
+    """Return the log positions that conference minutes are based on: the conference's opening, its ballots and the scores."""
     return [
         *position_reader_for_table(conferences, "opened_at")(facts),
         *ballot_log_positions(facts),

@@ -209,7 +209,7 @@ def ranking_table(
     """
     Build the table of points and ranks, optionally with the ranks of the *previous* year.
 
-    It shows the classes that were assigned *before* a log position.
+    The table includes the performance grades that were assigned before the log position *before*.
     """
     classes = read_performance_classes(facts.read, facts.cycle, ranked.version)
     classed = {

@@ -22,14 +22,19 @@ _TITLE_BY_KIND: Final = {
 
 
 class SignerTitle(NamedTuple):
-    """The head of a body: the *title* above the signature, and the title with the body's name."""
+    """The job title of a public body's head: as printed above a signature (*title*), and in full with the body's name."""
 
     title: str
     in_full: str
 
 
 def signer_title_for_organisation(body: str) -> SignerTitle:
-    """Return the head of a body. A name that already denotes the official, such as ``Thủ tướng Chính phủ``, is kept."""
+    """
+    Return the job title of the official who heads the named public body.
+
+    A name that already denotes the official, such as ``Thủ tướng Chính phủ`` (Prime Minister), is used as it
+    is.
+    """
     name = f"{body.casefold()} "
     for title in _TITLE_BY_KIND.values():
         if name.startswith(f"{title.casefold()} "):

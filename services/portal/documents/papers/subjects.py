@@ -36,7 +36,7 @@ def _without_duplicates(codes: Iterable[str]) -> list[str]:
 
 def year_if_campaign_launched(facts: DocumentData) -> list[str]:
     """
-    List the subjects of a document that needs the year's emulation campaign to have been launched.
+    List what a document about the year's emulation campaign can be generated for.
 
     The result is the whole year once the campaign is launched, and is empty before that.
     """
@@ -51,7 +51,7 @@ def registered_units(facts: DocumentData) -> list[str]:
 
 def year_if_pledge_exists(facts: DocumentData) -> list[str]:
     """
-    List the subjects of a document that needs the cluster's pledge.
+    List what a document about the cluster's pledge can be generated for.
 
     The result is the whole year once the pledge is drafted, and is empty before that.
     """
@@ -71,16 +71,16 @@ def units_with_scoring_table(facts: DocumentData) -> list[str]:
 
 def year_if_scores_exist(facts: DocumentData) -> list[str]:
     """
-    List the subjects of a document that needs member units and a scoring table.
+    List what a document about the units' scores can be generated for.
 
-    The result is the whole year if both exist, and is empty otherwise.
+    The result is the whole year if the cluster has member units and a scoring table, and is empty otherwise.
     """
     return _year_as_subject_if_true(units_with_scoring_table(facts))
 
 
 def year_if_cross_checks_planned(facts: DocumentData) -> list[str]:
     """
-    List the subjects of a document that needs the plan for units to check each other's scores.
+    List what the plan for units to check each other's scores can be printed for.
 
     The result is the whole year once that plan exists, and is empty before that.
     """
@@ -96,7 +96,7 @@ def cross_checked_units(facts: DocumentData) -> list[str]:
 
 def year_if_ranking_exists(facts: DocumentData) -> list[str]:
     """
-    List the subjects of a document that needs the ranking of units.
+    List what a document about the ranking of units can be generated for.
 
     The result is the whole year once there is a ranking, and is empty before that.
     """
@@ -130,7 +130,7 @@ def finished_ballots(facts: DocumentData) -> list[str]:
 
 def year_if_awards_proposed(facts: DocumentData) -> list[str]:
     """
-    List the subjects of a document that needs an award proposal.
+    List what a document about award proposals can be generated for.
 
     The result is the whole year once the cluster has proposed an award, and is empty before that.
     """
@@ -150,7 +150,7 @@ def units_with_returned_dossier(facts: DocumentData) -> list[str]:
 
 def year_if_awards_decided(facts: DocumentData) -> list[str]:
     """
-    List the subjects of a document that needs an award decision.
+    List what a document about award decisions can be generated for.
 
     The result is the whole year once the authority has decided on an award, and is empty before that.
     """
