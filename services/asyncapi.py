@@ -15,7 +15,9 @@ from urllib.parse import unquote
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from faststream.specification import AsyncAPI
 from pydantic import SecretStr
+from pydantic.json_schema import models_json_schema
 
+from services.archive.event_source import CURSOR
 from services.archive.settings import ReportingSettings
 from services.ballots.app import BallotsSettings
 from services.ballots.app import create_app as ballots_app
@@ -39,6 +41,7 @@ if TYPE_CHECKING:
 Json = dict[str, Any]
 
 DOCUMENT_PATH: Final = Path(__file__).with_suffix(".json")
+_DATA_PREFIX: Final = "data."
 NAMES: Final = Names()
 ORIGIN: Final = "sandbox/border-2020"
 RX_MS: Final = 1_584_669_600_123
@@ -78,10 +81,11 @@ _EXAMPLE_ENVELOPE: Final = {
 }
 
 DESCRIPTION: Final = (
-    "Sự kiện đã ký đi vào qua cổng, được dịch vụ xét và ghi vào nhật ký. Các luồng là Redis Streams; không dùng "
-    "consumer group. / Signed events enter through the door, are judged by the service that owns their type, and "
-    "are stored in the log. All streams are Redis Streams read without consumer groups; a message is the fields of one "
-    "stream entry. Publishers that use HTTP need none of this: POST /v1/events accepts the same JWS."
+    "Sự kiện đã ký đi vào qua cổng, được dịch vụ xét và ghi vào nhật ký; hệ thống nhận đọc luồng riêng của mình. / "
+    "Signed events enter through the door, are judged by the service that owns their type, and are stored in the log. "
+    "All streams are Redis Streams. Subscribers read the channel `events` with a consumer group; the other channels are "
+    "read without one, and their messages are the fields of one stream entry. Over HTTP, POST /v1/events accepts the "
+    "same JWS, and GET /v1/feed returns the same CloudEvents."
 )
 SERVER_DESCRIPTION: Final = (
     "Redis ≥ 6.2 or Valkey; the address is the deployment's (THIDUA_REDIS_URL)."
@@ -108,6 +112,11 @@ _CHANNELS: Final = {
         "The outcomes of a publisher's latest thousand events. They can also be read from the log.",
         ("receipt", "answer"),
     ),
+    "events": (
+        NAMES.events("{subscriber}"),
+        "A subscriber's copy of the latest accepted and sealed events, in log order. The id is `<epoch>-<position>`, and the message is the JSON in the field `__data__`.",
+        tuple(CONTRACTS),
+    ),
 } | {
     f"inbox-{service}": (
         NAMES.inbox(service),
@@ -120,6 +129,8 @@ _CHANNELS: Final = {
 
 _MANUAL_OPERATIONS: Final = (
     ("door", "receive", "in", "The door reads every registered publisher's stream."),
+    ("archive", "send", "events", "Each accepted event, once it is sealed."),
+    ("subscriber", "receive", "events", "With the group that `thidua access subscribe` creates."),
     ("door", "send", "receipts", "The door reports the events that it rejected."),
     *(("door", "send", f"inbox-{service}", "Admission, and wake-ups.") for service in SERVICES),
     *((service, "send", f"inbox-{service}", "Wake-ups at deadlines.") for service in SERVICES),
@@ -152,7 +163,10 @@ def build_asyncapi_document() -> Json:
             f"{process}-{action}-{channel}": _build_operation(action, channel, sentence)
             for process, action, channel, sentence in sorted(operations)
         },
-        "components": {"messages": _build_messages(), "schemas": _build_schemas()},
+        "components": {
+            "messages": _build_messages() | _build_outgoing_messages(),
+            "schemas": _build_schemas() | _build_outgoing_schemas(),
+        },
     }
 
 
@@ -220,6 +234,11 @@ def _build_channel(key: str, description: str, messages: tuple[str, ...]) -> Jso
         parameters["publisher"] = {
             "description": "Code of a unit or an authority that has a registered key.",
             "examples": ["LCA"],
+        }
+    if "{subscriber}" in key:
+        parameters["subscriber"] = {
+            "description": "The name given to `thidua access subscribe`.",
+            "examples": ["so-noi-vu"],
         }
     return {
         "address": key.replace(f"{{{NAMES.partition}}}", "{partition}"),
@@ -313,6 +332,62 @@ def _build_messages() -> Json:
             {"hash": HASH, "answer": json.dumps(answer, ensure_ascii=False)},
         ),
     }
+
+
+def _build_outgoing_messages() -> Json:
+    """Build one message for each event type that subscribers receive."""
+    messages = {}
+    for name, contract in CONTRACTS.items():
+        data = {"$ref": f"#/components/schemas/{_DATA_PREFIX}{contract.data.__name__}"}
+        own = {"type": "object", "properties": {"type": {"const": name}, "data": data}}
+        messages[name] = {
+            "name": name,
+            "contentType": "application/cloudevents+json",
+            "payload": {"allOf": [{"$ref": "#/components/schemas/OutgoingEvent"}, own]},
+        }
+    return messages
+
+
+def _build_outgoing_schemas() -> Json:
+    """Build the schemas of the attributes of an outgoing event, and of the data of every event type."""
+    _, data = models_json_schema(
+        [(contract.data, "validation") for contract in CONTRACTS.values()],
+        ref_template=f"#/components/schemas/{_DATA_PREFIX}{{model}}",
+    )
+    text, instant = {"type": "string"}, {"type": "string", "format": "date-time"}
+    cursor = {"type": "string", "pattern": f"^{CURSOR.pattern}$"}
+    event_hash = {"$ref": "#/components/schemas/EventHash"}
+    event = _object_schema(
+        {
+            "specversion": {"const": "1.0"},
+            "id": text,
+            "source": text | {"description": "The signer."},
+            "type": text,
+            "subject": text,
+            "time": instant,
+            "datacontenttype": {"const": "application/json"},
+            "position": {"type": "integer", "minimum": 1},
+            "cursor": cursor | {"description": "Identifies the log up to this position."},
+            "previous": cursor | {"description": "The cursor of the preceding accepted event."},
+            "eventhash": event_hash,
+            "recordedtime": instant | {"description": "The arrival time."},
+            "authority": text,
+            "data": {"type": "object"},
+        }
+    )
+    event["properties"] |= {
+        "cluster": text | {"description": "`<authority>/<cluster>`"},
+        "units": text | {"description": "The codes of the units concerned, separated by spaces."},
+        "cause": event_hash,
+        "correction": text | {"description": "The reason, if the event corrects an earlier one."},
+        "onbehalfof": text | {"description": "The unit whose paper the signer recorded."},
+        "document": text,
+        "stated": {"type": "string", "format": "date"},
+        "withheld": {"const": True, "description": "Some free text is masked."},
+    }
+    event["additionalProperties"] = True
+    contracts = {f"{_DATA_PREFIX}{name}": schema for name, schema in data["$defs"].items()}
+    return {"OutgoingEvent": event, **contracts}
 
 
 def _json_string_schema(schema: str) -> Json:

@@ -7,6 +7,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final, TypeAlias
+from urllib.parse import parse_qsl
 
 from starlette.datastructures import Headers, MutableHeaders
 from starlette.responses import JSONResponse, Response
@@ -92,13 +93,19 @@ class AccessControlMiddleware:
         send = _with_privacy_headers(send, level)
         if level in (AccessLevel.SIGNED, AccessLevel.OPERATOR):
             return await self._app(scope, receive, send)
-        reader = await self._identify_reader(credentials, level)
+        parameters = dict(parse_qsl(query))
+        if level is AccessLevel.CALENDAR and "token" in parameters:
+            reader = await self._identify_calendar(parameters["token"])
+        else:
+            reader = await self._identify_reader(credentials, level)
         if isinstance(reader, Reader):
             READER.set(reader)
         if level is AccessLevel.OPEN:
             return await self._app(scope, receive, send)
         if isinstance(reader, AccessDenial):
             return await (await self._build_denial_response(scope, reader))(scope, receive, send)
+        if "wait" in parameters:
+            send = self._recheck_access_after_waiting(scope, receive, send, credentials, level)
         try:
             await self._app(
                 scope, receive, self._recheck_access_while_streaming(send, credentials, level)
@@ -122,9 +129,39 @@ class AccessControlMiddleware:
             tokens=access.tokens,
             real_now=self._clock.now(),
         )
-        if isinstance(reader, Reader) and not reader.is_member and level is not AccessLevel.SENDER:
-            return AccessDenial(Code.SIGN_IN_REQUIRED, {})
+        if isinstance(reader, Reader) and not reader.is_member:
+            only_level = AccessLevel.CALENDAR if reader.is_calendar else AccessLevel.SENDER
+            return reader if level is only_level else AccessDenial(Code.SIGN_IN_REQUIRED, {})
         return reader
+
+    async def _identify_calendar(self, token: str) -> Reader | AccessDenial:
+        """Accept only a calendar token, because calendar services store the URL and show it to others."""
+        reader = await self._identify_reader(Credentials(token), AccessLevel.CALENDAR)
+        is_other = isinstance(reader, Reader) and not reader.is_calendar
+        return AccessDenial(Code.READ_TOKEN_INVALID, {}) if is_other else reader
+
+    def _recheck_access_after_waiting(
+        self,
+        scope: Scope,
+        receive: Receive,
+        send: Send,
+        credentials: Credentials,
+        level: AccessLevel,
+    ) -> Send:
+        """Replace the response to a long poll with a denial if the credentials were revoked while it waited."""
+        is_denied = False
+
+        async def send_unless_revoked(message: Message) -> None:
+            nonlocal is_denied
+            if message["type"] == "http.response.start":
+                reader = await self._identify_reader(credentials, level)
+                if isinstance(reader, AccessDenial):
+                    is_denied = True
+                    await (await self._build_denial_response(scope, reader))(scope, receive, send)
+            if not is_denied:
+                await send(message)
+
+        return send_unless_revoked
 
     async def _build_denial_response(self, scope: Scope, denied: AccessDenial) -> Response:
         response = await self._render_denial(scope, problem(denied.code, denied.facts))

@@ -17,6 +17,7 @@ class AccessLevel(Enum):
     OPEN = "nothing"
     MEMBER = "a session of a registered key, or a read token"
     SENDER = "the same, or a session of an invitation's key or a rotated key, which follow up their last event"
+    CALENDAR = "what a member presents, or a calendar token, which may be in the URL"
     SIGNED = (
         "its own signature, which the route verifies; sessions and read tokens count for nothing"
     )
@@ -55,7 +56,7 @@ POLICY: Final = (
         AccessLevel.OPEN, "/bo-phieu /bo-phieu/*.html /bo-phieu/*.js /bo-phieu/*.css", _READ
     ),
     AccessRule(AccessLevel.OPEN, "/bo-phieu/*.svg /v1/event-types/** /v1/refusals/**", _READ),
-    AccessRule(AccessLevel.OPEN, "/v1/openapi.json /v1/door/openapi.json", _READ),
+    AccessRule(AccessLevel.OPEN, "/v1/openapi.json /v1/door/openapi.json /v1/asyncapi.json", _READ),
     # The door.
     AccessRule(AccessLevel.SIGNED, "/v1/events", "POST"),
     AccessRule(AccessLevel.SIGNED, "/v1/drafts/** /v1/evidence/uploads/**"),
@@ -74,6 +75,7 @@ POLICY: Final = (
     AccessRule(AccessLevel.MEMBER, "/ban-lam-viec/** /dang-nhap/phien"),
     # The portal: the API and the archive.
     AccessRule(AccessLevel.MEMBER, "/v1/feed"),
+    AccessRule(AccessLevel.CALENDAR, "/v1/units/*/calendar.ics", _READ),
     AccessRule(
         AccessLevel.MEMBER, "/v1/cycles/** /v1/units/** /v1/clusters/** /v1/keys /v1/outcome"
     ),

@@ -50,11 +50,13 @@ class Reader(NamedTuple):
     """
     An identified reader: a key's id or a read token's name.
 
-    A reader who is not a member may only look up the outcome of an event that it sent.
+    A reader who is not a member may only look up the outcome of an event that it sent or, if ``is_calendar``
+    is true, only fetch calendars.
     """
 
     name: str
     is_member: bool = True
+    is_calendar: bool = False
 
 
 class AccessDenial(NamedTuple):
@@ -125,7 +127,8 @@ def _identify_token_holder(
         if digest in registry.read_tokens
     ]
     if issued and all(read_token.is_valid(today) for read_token in issued):
-        return Reader(issued[0].name)
+        is_calendar = any(read_token.purpose == "calendar" for read_token in issued)
+        return Reader(issued[0].name, is_member=not is_calendar, is_calendar=is_calendar)
     return AccessDenial(Code.READ_TOKEN_INVALID, {})
 
 

@@ -11,6 +11,7 @@ from fastapi.staticfiles import StaticFiles
 
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.archive.event_source import EventSource
+from services.portal.agenda_api import add_agenda_api
 from services.portal.api.feed import add_feed
 from services.portal.api.routes import add_api
 from services.portal.archive_files import ArchiveFiles
@@ -75,6 +76,7 @@ def add_site(
     add_pages(app, read_models, archive, boxes, renderer)
     app.state.ledger = LiveLedger(archive, engine=engine)
     add_workspace_routes(app, read_models, renderer, app.state.ledger)
+    add_agenda_api(app, read_models, renderer, app.state.ledger)
     # Before the first entry is sealed there is nothing to serve yet.
     app.mount("/archive", ArchiveFiles(directory=archive.public, check_dir=False), name="archive")
 

@@ -13,9 +13,12 @@ import pytest_asyncio
 from fastapi import FastAPI
 from fastapi.routing import iter_route_contexts
 from starlette.datastructures import Headers
+from starlette.responses import JSONResponse
 from starlette.routing import Mount
 
+from services.access.guard import AccessConfiguration, AccessControlMiddleware
 from services.access.policy import AccessLevel, find_rule
+from services.access.readers import KeyDirectory
 from services.archive.store import Archive
 from services.ballots.app import BallotsSettings
 from services.portal.app import create_web
@@ -47,11 +50,12 @@ pytestmark = pytest.mark.asyncio(loop_scope="module")
 MEMBER, REVOKED, DISSOLVED, WITH_BEARER = "M0001", "M0002", "M0003", "M0004"
 BEARER = "a-token-of-sixteen-characters"
 AUDITOR, FORMER_AUDITOR = "thidua-read-current", "thidua-read-revoked"
+CALENDAR, FORMER_CALENDAR = "thidua-read-calendar", "thidua-read-calendar-revoked"
 FILE = "a" * 64
 OPEN_TO_ANYBODY = {
     *("/ket-qua", "/tro-giup", "/v1/archive", "/v1/status", "/cai-dat"),
     *("/dang-nhap", "/dang-nhap/khoa/{spki}", "/tham-gia", "/tham-gia/{reference}.json"),
-    *("/static", "/static/logo", "/v1/openapi.json", "/v1/door/openapi.json"),
+    *("/static", "/static/logo", "/v1/openapi.json", "/v1/door/openapi.json", "/v1/asyncapi.json"),
     *("/v1/event-types", "/v1/event-types/{wire_type}", "/v1/refusals", "/v1/refusals/{code}"),
 }
 """The routes that the policy may open, besides the voting page's files. Adding one is a decision about privacy."""
@@ -85,10 +89,12 @@ async def register_visitors(stack):
         await publish(stack, KEY_REGISTERED, **stack.registration(stack.publishers[code]))
     await publish(stack, u.KeyRevoked.TYPE, kid=f"{REVOKED}/1", reason="Mất máy tính")
     await publish(stack, u.UnitDissolved.TYPE, unit=DISSOLVED, on="2020-01-01", basis="QĐ 3")
-    for token in (AUDITOR, FORMER_AUDITOR):
-        issued = {"digest": read_token_digest(token), "name": "Thanh tra", "purpose": "auditor"}
+    for token in (AUDITOR, FORMER_AUDITOR, CALENDAR, FORMER_CALENDAR):
+        purpose = "calendar" if "calendar" in token else "auditor"
+        issued = {"digest": read_token_digest(token), "name": "Thanh tra", "purpose": purpose}
         await publish(stack, u.ReadTokenIssued.TYPE, **issued)
-    await publish(stack, u.ReadTokenRevoked.TYPE, digest=read_token_digest(FORMER_AUDITOR))
+    for token in (FORMER_AUDITOR, FORMER_CALENDAR):
+        await publish(stack, u.ReadTokenRevoked.TYPE, digest=read_token_digest(token))
 
 
 async def seal_and_project(stack, folder, database_url):
@@ -348,3 +354,42 @@ async def test_a_service_downloads_the_archive_with_a_read_token(installation):
     assert await SealedSite("http://site/archive", REAL, transport, read_token=AUDITOR).bundle(0)
     with pytest.raises(ArchiveUnreadableError):
         await SealedSite("http://site/archive", REAL, transport).bundle(0)
+
+
+async def test_a_calendar_token_opens_calendars_only_and_no_other_token_works_in_a_url(
+    installation,
+):
+    calendar, session = f"/v1/units/{MEMBER}/calendar.ics", installation.session(MEMBER)
+    async with installation.client("web") as client:
+        for token in (CALENDAR, FORMER_CALENDAR, AUDITOR, session["thidua-access"], "x"):
+            response = await client.get(calendar, params={"token": token})
+            assert response.status_code == (200 if token == CALENDAR else 401), token
+        for path in ("/v1/feed", f"/v1/units/{MEMBER}/tasks", "/archive/tile/entries/000"):
+            response = await client.get(
+                path, params={"token": CALENDAR}, headers={"thidua-access": CALENDAR}
+            )
+            assert response.status_code == 401, path
+        home = await client.get(f"/ban-lam-viec/{MEMBER}", headers=session)
+        assert 'id="calendar-token"' in home.text
+    head = f"/v1/keys/{MEMBER}/1/head"
+    response = await installation.stack.http.get(head, headers={"thidua-access": CALENDAR})
+    assert response.status_code == 401
+
+
+async def test_a_long_poll_is_denied_if_its_token_was_revoked_while_it_waited(installation):
+    ledger = installation.apps["web"].state.ledger.latest_snapshot()
+    directory = KeyDirectory([ledger.registry(AUTHORITY)], ledger.clock)
+
+    async def current_directory():
+        return directory
+
+    async def long_poll(scope, receive, send):
+        nonlocal directory
+        directory = KeyDirectory([], ledger.clock)
+        await JSONResponse({"events": ["private"]})(scope, receive, send)
+
+    access = AccessConfiguration(members_only=True, origin=REAL)
+    transport = httpx.ASGITransport(AccessControlMiddleware(long_poll, access, current_directory))
+    async with httpx.AsyncClient(transport=transport, headers={"thidua-access": AUDITOR}) as client:
+        response = await client.get("http://site/v1/feed?wait=25")
+    assert (response.status_code, response.json()["code"]) == (401, "READ_TOKEN_INVALID")

@@ -15,6 +15,7 @@ from tests.bench.archives import archives_written
 from tests.bench.auditing import audited
 from tests.bench.desk import Crowd, desk_used
 from tests.bench.door import door_measured, door_memory
+from tests.bench.feed import feed_measured
 from tests.bench.figures import Report
 from tests.bench.imports import units_imported
 from tests.bench.load import JUDGES, Signed
@@ -44,7 +45,7 @@ from thidua.testing.servers import postgres_server
 T = TypeVar("T")
 
 PARTS: Final = ("start", "excel", "door", "log", "votes", "desk")
-LONG: Final = ("peers", "years", "archive", "pages", "import", "parsers")
+LONG: Final = ("peers", "years", "archive", "pages", "import", "parsers", "feed")
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
 SHORT: Final = (1, 3_000, 6_000, 4.0)
@@ -56,6 +57,8 @@ SHORT_DESK: Final = Crowd(units=8, seconds=20, every=10)
 FULL_YEARS: Final = 1_000_000
 FULL_PROVINCE: Final = (10, 100)
 SHORT_PROVINCE: Final = (1, 2)
+FULL_FEED: Final = (20.0, 8_000)
+SHORT_FEED: Final = (4.0, 2_000)
 SHORT_YEARS: Final = 4_000
 FULL_ARCHIVE: Final = (100_000, 10_000_000)
 SHORT_ARCHIVE: Final = (3_000, 10_000)
@@ -103,6 +106,10 @@ def main() -> int:
             if "pages" in parts:
                 sizes = SHORT_PROVINCE if options.short else FULL_PROVINCE
                 pages_measured(report, options.province or folder, *sizes)
+            if "feed" in parts:
+                feed_measured(
+                    report, folder / "feed", *(SHORT_FEED if options.short else FULL_FEED)
+                )
             if "import" in parts:
                 units_imported(report, folder / "import", 2 if options.short else 100)
     print(report.table())

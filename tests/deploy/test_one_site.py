@@ -78,6 +78,10 @@ def test_each_path_is_answered_by_its_process(site: Site) -> None:
         assert (told["process"], told["target"]) == (wanted, path)
 
 
+def test_the_feed_is_served_at_every_address(site: Site) -> None:
+    assert site.told("GET", "/v1/feed?wait=25")["process"] == "web"
+
+
 def test_what_the_processes_say_of_themselves_stays_inside(site: Site) -> None:
     for path in INSIDE:
         inside = site.kind == "loopback" and path != "/asyncapi"

@@ -244,6 +244,7 @@ def test_every_role_may_look_at_the_log_and_ask_for_its_gate(
 MAY = {
     ("xadd", "{p0}:log"): {"init", *DECIDING},
     ("xtrim", "{p0}:log"): {"archive"},
+    **{(name, "{p0}:events:so-noi-vu"): {"archive"} for name in ("xadd", "xtrim", "xdel")},
     ("hset", "{p0}:heads"): {"init", *DECIDING},
     ("hset", "{p0}:chains"): {"init", *DECIDING},
     ("hset", "{p0}:ids:5"): {"init", *DECIDING},

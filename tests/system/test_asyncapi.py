@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import json
 import re
+from pathlib import Path
 from typing import Any
 
 from jsonschema import Draft202012Validator
 
 from services.asyncapi import DOCUMENT_PATH, KEY, asyncapi_json_text
+from tests.archive.growing_log import growing_log
+from tests.reporting.year import year_2020
 from thidua.contracts import CONTRACTS, SERVICES
 from thidua.contracts.envelope import read_envelope
 from thidua.log import Names, read_entry
@@ -22,7 +25,7 @@ ADDRESSES = {
 EXAMPLES = [
     (name, example["payload"])
     for name, message in SAID["components"]["messages"].items()
-    for example in message["examples"]
+    for example in message.get("examples", ())
 ]
 FOLLOWS = {name for name, one in SAID["operations"].items() if one["action"] == "receive"}
 
@@ -51,7 +54,11 @@ def test_the_kept_document_is_what_the_apps_say_today() -> None:
 def test_every_stream_of_the_log_is_a_channel() -> None:
     names = Names()
     inboxes = {names.inbox(service) for service in SERVICES}
-    own = {names.incoming("{publisher}"), names.receipts("{publisher}")}
+    own = {
+        names.incoming("{publisher}"),
+        names.receipts("{publisher}"),
+        names.events("{subscriber}"),
+    }
     assert {names.log, names.answers, *inboxes, *own} == ADDRESSES
 
 
@@ -60,6 +67,7 @@ def test_every_process_follows_what_it_must() -> None:
         *(f"{service}-receive-inbox-{service}" for service in SERVICES),
         *(f"{who}-receive-log" for who in (*SERVICES, "door", "projector", "archive")),
         "door-receive-in",
+        "subscriber-receive-events",
         "door-receive-answers",
     } == FOLLOWS
 
@@ -107,3 +115,15 @@ def test_the_example_answer_names_a_code_of_the_catalogue() -> None:
 def test_the_document_names_every_event_type_and_who_may_publish_it() -> None:
     told = SAID["components"]["schemas"]["Event"]["x-published-by"]
     assert told == {name: list(one.data.ROLES) for name, one in CONTRACTS.items()}
+
+
+def test_every_outgoing_event_matches_the_message_of_its_type(tmp_path: Path) -> None:
+    with growing_log(tmp_path, year_2020()) as log:
+        events = [json.loads(event.json) for event in log.source.read("0", limit=500).events]
+    components = SAID["components"]
+    assert SAID["channels"]["events"]["messages"].keys() == CONTRACTS.keys()
+    for event in {event["type"]: event for event in events}.values():
+        payload = components["messages"][event["type"]]["payload"] | {"components": components}
+        assert faults(payload, event) == []
+        assert faults(payload, event | {"data": {"unknown": 1}}) != []
+        assert event.keys() <= components["schemas"]["OutgoingEvent"]["properties"].keys()

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import asyncio
 from http import HTTPStatus
+from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from fastapi import APIRouter, FastAPI, Request
-from fastapi.responses import JSONResponse, Response
+from fastapi.responses import FileResponse, JSONResponse, Response
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from services.archive.event_source import CURSOR, EVERYTHING, LATEST, START
@@ -30,6 +31,7 @@ _TYPE_NAMES: Final = frozenset(
     for wire_type in CONTRACTS
     for name in (wire_type, wire_type.rpartition(".")[0], wire_type.split(".")[2])
 )
+_ASYNCAPI: Final = Path(__file__).parents[2] / "asyncapi.json"
 _REPEATABLE: Final = ("type", "cluster", "unit")
 _NO_STORE: Final = {"cache-control": "no-store"}
 
@@ -70,7 +72,7 @@ def _printable(value: object) -> str:
 
 
 def add_feed(app: FastAPI, source: EventSource) -> None:
-    """Add ``/v1/feed``, and let the server end its long polls on shutdown."""
+    """Add the feed and its AsyncAPI document, and let the server end its long polls on shutdown."""
     app.state.long_polls = polls = LongPolls(source)
     app.state.leave = polls.leave
     registered = EVERYTHING
@@ -104,6 +106,11 @@ def add_feed(app: FastAPI, source: EventSource) -> None:
         except HistoryLostError as error:
             return _problem_response(Code.HISTORY_LOST, {"given": error.cursor})
         return Response(batch.to_json(), media_type="application/json", headers=_NO_STORE)
+
+    @routes.get("/v1/asyncapi.json", summary="Mô tả các luồng sự kiện / the AsyncAPI document")
+    def asyncapi() -> FileResponse:
+        """Return the description of the Redis streams and of every event that subscribers and the feed deliver."""
+        return FileResponse(_ASYNCAPI, headers={"cache-control": "no-cache"})
 
     app.include_router(routes)
 

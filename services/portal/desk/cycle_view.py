@@ -25,9 +25,11 @@ from services.reporting.projections.ranking import find_ranking
 from services.reporting.projections.records import find_recorders_for_unit, read_paper_records
 from services.reporting.projections.scores import protests, reports, sheets, teams
 from services.reporting.stages import Stage, cycle_stages
+from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
 from thidua.contracts.base import Role
 from thidua.contracts.units import PaperAttached
+from thidua.deciding.duties import YEARS, subjects_of
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
@@ -309,3 +311,31 @@ def most_urgent_task(views: Sequence[CycleView]) -> tuple[CycleView, Task] | Non
         ((view, ordered[0]) for view in views if ordered and ordered[0] in view.required_tasks),
         None,
     )
+
+
+def registries_and_cycles_of_unit(request: DeskRequest) -> list[str]:
+    """Return the registries and the cycles of all years that concern a unit."""
+    fold = next(iter(request.ledger.folds.values()))
+    return list(subjects_of(fold, request.source, date.min))
+
+
+def current_cycle_views(request: DeskRequest) -> list[CycleView]:
+    """
+    Return the cycles for a unit's home screen: those in which it has tasks, or else its latest one.
+
+    Years that are still under way come first, the earliest first.
+    """
+    earliest = local_day(request.now).year - YEARS
+    cycles = sorted(
+        (name for name in registries_and_cycles_of_unit(request) if "/" in name),
+        key=lambda name: name[-4:],
+    )
+    views = [CycleView(request, cycle) for cycle in cycles]
+    active = [
+        view
+        for view in views
+        if view.cycle_row.year >= earliest and request.tasks(request.now, view.cycle)
+    ]
+    if not active:
+        return [view for view in views if view.cycle_row.opened][-1:]
+    return sorted(active, key=lambda view: "notified" in view.milestones)

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
-from datetime import date
 from functools import cached_property
 from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Query, Response
 
 from services.portal.desk.cluster_overview import OverdueCache, StateFilter, cluster_overview
-from services.portal.desk.cycle_view import CycleView, most_urgent_task
+from services.portal.desk.cycle_view import (
+    CycleView,
+    current_cycle_views,
+    most_urgent_task,
+    registries_and_cycles_of_unit,
+)
 from services.portal.desk.display_names import task_title
 from services.portal.desk.judge_upgrade import pending_rule_changes
 from services.portal.desk.next_year_setup import next_year_checklist
@@ -23,7 +27,6 @@ from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.projections.invitations import find_invitations
 from services.reporting.projections.timeline import timeline_entries
 from thidua.clock import local_day
-from thidua.deciding.duties import YEARS, subjects_of
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -91,7 +94,7 @@ class _HomePages(DeskPages):
             request = self.build_request_context(code, read)
             if request.source.startswith("/authorities/"):
                 return self._authority_home(request, year, state, page)
-            return self._unit_home(request, f"{ROOT}/{code}", _current_cycle_views(request))
+            return self._unit_home(request, f"{ROOT}/{code}", current_cycle_views(request))
 
     def show_cycle(self, code: given.Code, cycle: given.Cycle) -> Response:
         """
@@ -146,7 +149,7 @@ class _HomePages(DeskPages):
         *,
         is_single: bool = False,
     ) -> Response:
-        subjects = _registries_and_cycles_of_unit(request)
+        subjects = registries_and_cycles_of_unit(request)
         shown = {view.cycle for view in views}
         registry_tasks = [
             task
@@ -183,31 +186,3 @@ class _HomePages(DeskPages):
 
 def _tasks_with_titles(request: DeskRequest, tasks: Sequence[Task]) -> list[tuple[Task, str]]:
     return [(task, task_title(task, request.display_names(task))) for task in tasks]
-
-
-def _registries_and_cycles_of_unit(request: DeskRequest) -> list[str]:
-    """Return the registries and the cycles of all years that concern a unit."""
-    fold = next(iter(request.ledger.folds.values()))
-    return list(subjects_of(fold, request.source, date.min))
-
-
-def _current_cycle_views(request: DeskRequest) -> list[CycleView]:
-    """
-    Return the cycles for a unit's home screen: those in which it has tasks, or else its latest one.
-
-    Years that are still under way come first, the earliest first.
-    """
-    earliest = local_day(request.now).year - YEARS
-    cycles = sorted(
-        (name for name in _registries_and_cycles_of_unit(request) if "/" in name),
-        key=lambda name: name[-4:],
-    )
-    views = [CycleView(request, cycle) for cycle in cycles]
-    active = [
-        view
-        for view in views
-        if view.cycle_row.year >= earliest and request.tasks(request.now, view.cycle)
-    ]
-    if not active:
-        return [view for view in views if view.cycle_row.opened][-1:]
-    return sorted(active, key=lambda view: "notified" in view.milestones)

@@ -101,7 +101,8 @@ def redis_write_permissions(role: str) -> Grants:
                 ("+hset", (n.followed,)),
                 ("+set", (n.open,)),
                 ("+xtrim", (n.log,)),
-                ("+xadd +xtrim +xdel +acl|users", (n.events("*"),)),
+                ("+xadd +xtrim +xdel", (n.events("*"),)),
+                ("+acl|users", ()),
             )
         case "vault":
             return (("+hdel", (n.said,)),)

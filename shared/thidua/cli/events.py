@@ -1,4 +1,4 @@
-"""``thidua event sign|validate|send``: commands that validate, sign and send events from a JSON file."""
+"""``thidua event sign|validate|send|follow``: commands that validate, sign and send events, or print the feed."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from thidua.cli._follow import follow_events
 from thidua.cli.answers import (
     AsJson,
     Exit,
@@ -47,7 +48,10 @@ MAX_EVENTS = 1000
 MOST_EVENTS = MAX_EVENTS  # the name in 0.2.0
 _ATTRIBUTES = ("correction", "onbehalfof", "document", "stated")
 
-app = typer.Typer(help="Ký và gửi sự kiện. / Sign and send events.", no_args_is_help=True)
+app = typer.Typer(
+    help="Ký, gửi và theo dõi sự kiện. / Sign, send and follow events.", no_args_is_help=True
+)
+app.command("follow")(follow_events)
 
 File = Annotated[
     Path,

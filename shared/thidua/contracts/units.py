@@ -496,7 +496,8 @@ class ReadTokenIssued(RegistryEvent):
     An auditor or a program may read a members-only installation, until the end of *valid_to* if that is given.
 
     *digest* is the base64url SHA-256 digest of a secret token, which is handed over outside the log. A read
-    token can neither publish nor open evidence files.
+    token can neither publish nor open evidence files. One with the purpose ``calendar`` reads only the units'
+    calendars.
     """
 
     TYPE: ClassVar[str] = "thidua.units.read-token-issued.v1"
@@ -504,7 +505,7 @@ class ReadTokenIssued(RegistryEvent):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     digest: _TokenDigest
     name: Name
-    purpose: Literal["auditor", "program"]
+    purpose: Literal["auditor", "program", "calendar"]
     valid_to: date | None = None
 
 

@@ -1,0 +1,114 @@
+"""A unit's tasks as JSON, and its deadlines and meetings as a calendar. Both show what its home screen shows."""
+
+from __future__ import annotations
+
+from datetime import date, datetime
+from typing import TYPE_CHECKING, Annotated, Literal
+
+from fastapi import APIRouter, FastAPI, Query, Request, Response
+from pydantic import BaseModel, Field
+
+from services.portal.api.responses import ERROR_RESPONSES, Answer
+from services.portal.desk.cycle_view import current_cycle_views, registries_and_cycles_of_unit
+from services.portal.desk.display_names import task_title
+from services.portal.desk.request_context import ROOT, DeskPages
+from services.portal.desk.tasks import sort_by_urgency
+from services.portal.desk.unit_calendar import calendar_entries
+from services.portal.documents.calendar_file import MEDIA_TYPE, write_calendar
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import NotFoundError
+
+if TYPE_CHECKING:
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.desk.request_context import DeskRequest
+    from services.portal.desk.tasks import Task
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+    from services.reporting.snapshot import ReadSnapshot
+
+Language = Annotated[Literal["vi", "en"], Query(alias="lang")]
+
+
+class UnitTask(BaseModel):
+    """An event that a unit must or may submit now."""
+
+    id: str = Field(description="Stays the same until the task is done")
+    event: str = Field(description="The short name of the event type, such as `report-submitted`")
+    subject: str
+    title: str
+    required: bool
+    due: bool = Field(description="Whether it is required and should be done now")
+    overdue: bool
+    last_day: date | None = Field(description="The last day, unless the deadline is a time of day")
+    until: datetime | None = Field(description="The moment at which the deadline expires")
+    url: str = Field(description="The path of its form")
+
+
+def add_agenda_api(
+    app: FastAPI, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
+) -> None:
+    """Add the routes for a unit's tasks and calendar."""
+    routes = APIRouter()
+
+    def unit_request(code: str, language: str, read: ReadSnapshot) -> DeskRequest:
+        request = DeskPages(read_models, renderer, live, language).build_request_context(code, read)
+        if not request.source.startswith("/units/"):
+            raise NotFoundError(code)
+        return request
+
+    @routes.get("/units/{code}/tasks", summary="Việc của một đơn vị / a unit's tasks")
+    def tasks(code: given.Code, language: Language = "vi") -> Answer[list[UnitTask]]:
+        """List what a unit must or may submit now, in all of its clusters, the most urgent first."""
+        with read_models.open_snapshot() as read:
+            request = unit_request(code, language, read)
+            available = [task for view in current_cycle_views(request) for task in view.tasks]
+            for subject in registries_and_cycles_of_unit(request):
+                if "/" not in subject:
+                    available += request.tasks(request.now, subject)
+            data = [_describe_task(request, task) for task in sort_by_urgency(available)]
+            ledger = request.ledger
+            return Answer(position=ledger.position, sandbox=ledger.is_sandbox, data=data)
+
+    @routes.get(
+        "/units/{code}/calendar.ics",
+        summary="Lịch của một đơn vị / a unit's calendar",
+        response_class=Response,
+        responses={200: {"content": {"text/calendar": {}}}},
+    )
+    def calendar(code: given.Code, http: Request, language: Language = "vi") -> Response:
+        """Return a unit's deadlines and meetings. A members-only installation accepts a calendar token as `token`."""
+        is_tls = "https" in (http.url.scheme, http.headers.get("x-forwarded-proto"))
+        site = f"{'https' if is_tls else 'http'}://{http.url.netloc}"
+        with read_models.open_snapshot() as read:
+            request = unit_request(code, language, read)
+            words, ledger = request.formatter, request.ledger
+            content = write_calendar(
+                f"{words.t('Thi đua', 'Emulation')}: {words.name(code)}",
+                calendar_entries(request),
+                owner=f"{ledger.log_name}/{code}",
+                site=site,
+                changed=ledger.clock,
+            )
+        headers = {
+            "cache-control": "no-cache",
+            "content-disposition": f'attachment; filename="thi-dua-{code}.ics"',
+        }
+        return Response(content, media_type=MEDIA_TYPE, headers=headers)
+
+    app.include_router(routes, prefix="/v1", responses=ERROR_RESPONSES)
+
+
+def _describe_task(request: DeskRequest, task: Task) -> UnitTask:
+    is_required = task.offer.owed
+    return UnitTask(
+        id=task.name,
+        event=task.event_name,
+        subject=task.offer.subject,
+        title=task_title(task, request.display_names(task)),
+        required=is_required,
+        due=is_required and task.is_due,
+        overdue=is_required and task.is_late(request.now),
+        last_day=task.last_day,
+        until=task.until,
+        url=f"{request.formatter.root}{ROOT}/{request.code}/{task.name}",
+    )

@@ -1,0 +1,152 @@
+"""The deadlines and meetings of one unit, taken from the progress board, its tasks and the read models."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING, Final
+
+from services.portal.desk.cycle_view import CycleView, registries_and_cycles_of_unit
+from services.portal.desk.request_context import ROOT
+from services.portal.documents.calendar_file import CalendarEntry
+from services.reporting.progress import OUTSTANDING
+from services.reporting.projections.conferences import conferences
+from services.reporting.projections.inspections import inspections
+from thidua.clock import local_day, parse_instant
+from thidua.deciding.duties import YEARS
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from datetime import datetime
+
+    from services.portal.desk.request_context import DeskRequest
+
+_EVENTS_WITH_OWN_ENTRY: Final = frozenset(
+    {"pledge-sent", "cluster-report-submitted", "shortcoming-mended", "cross-check-recorded"}
+)
+"""The tasks whose deadline is already listed as a step of the cluster or as a meeting."""
+
+
+def calendar_entries(request: DeskRequest) -> Iterator[CalendarEntry]:
+    """Yield the entries of the requesting unit's recent and coming years, in all of its clusters."""
+    earliest = local_day(request.now).year - YEARS
+    for subject in registries_and_cycles_of_unit(request):
+        if "/" in subject and int(subject[-4:]) >= earliest:
+            view = CycleView(request, subject)
+            if view.cycle_row.opened and view.own_progress_row is not None:
+                cycle = _CycleCalendar(view)
+                yield from cycle.steps()
+                yield from cycle.other_deadlines()
+                yield from cycle.conferences()
+                yield from cycle.visits()
+
+
+class _CycleCalendar:
+    """The entries of one cycle."""
+
+    def __init__(self, view: CycleView) -> None:
+        self._view, self._code = view, view.request.code
+        self._words = view.request.formatter.for_cycle(view.cycle)
+        self._path = f"{self._words.root}{ROOT}/{self._code}/dieu-hanh/{view.cycle}"
+
+    def steps(self) -> Iterator[CalendarEntry]:
+        """Yield the deadlines of the unit's own steps. A step that is done stays, marked and without an alarm."""
+        row, words = self._view.own_progress_row, self._words
+        for cell in (*row.cells, *row.periods) if row else ():
+            is_done = cell.state not in OUTSTANDING
+            # Another unit does the cross-check, and only a proposed unit has a dossier.
+            is_others = cell.step == "cross-check" or (
+                cell.step == "dossier" and not (is_done or cell.due)
+            )
+            if cell.until is None or cell.state == "not-needed" or is_others:
+                continue
+            name = (
+                words.terms.period(cell.period) if cell.period else words.label("step", cell.step)
+            )
+            key = f"step/{cell.step}/{cell.period or ''}"
+            yield self._deadline(key, name, date.fromisoformat(cell.until), is_done=is_done)
+
+    def other_deadlines(self) -> Iterator[CalendarEntry]:
+        """Yield the outstanding deadlines of the officers, of inspection findings and of all other tasks."""
+        view, row = self._view, self._view.own_progress_row
+        if not view.is_running or row is None:
+            return
+        for step in view.progress_board.next:
+            is_own = step.step == "shortcoming" and self._code in step.units
+            if step.until and (is_own or (not step.units and view.is_officer)):
+                key = f"step/{step.step}/{step.until if is_own else ''}"
+                name = self._words.label("step", step.step)
+                yield self._deadline(key, name, date.fromisoformat(step.until))
+        listed = [view.task_for_own_step(cell) for cell in (*row.cells, *row.periods) if cell.until]
+        for task in view.required_tasks:
+            if task.until and task not in listed and task.event_name not in _EVENTS_WITH_OWN_ENTRY:
+                title = view.task_title(task)
+                yield self._deadline(f"task/{task.name}", title, task.last_day or task.until)
+
+    def conferences(self) -> Iterator[CalendarEntry]:
+        """Yield each conference, and its continuation if it was adjourned to a later time."""
+        t = self._words.t
+        for row in self._view.request.read.rows(conferences, cycle=self._view.cycle):
+            titles = {
+                "starts": t("Hội nghị", "Conference"),
+                "resumes": t("Hội nghị họp lại", "Conference resumes"),
+            }
+            for column, title in titles.items():
+                if row[column]:
+                    yield CalendarEntry(
+                        f"{self._view.cycle}/conference/{row['conference']}/{column}",
+                        self._title(title),
+                        parse_instant(row[column]),
+                        self._path,
+                        place=row["place"] or "",
+                        details="\n".join(row["agenda"] or ()),
+                    )
+
+    def visits(self) -> Iterator[CalendarEntry]:
+        """Yield the cross-checks and inspections that the unit carries out or receives."""
+        view, words = self._view, self._words
+        for team in view.cross_check_teams:
+            if self._code in (*team["members"], *team["checks"]):
+                title = (
+                    words.t("Đi chấm điểm chéo", "Cross-check of other units")
+                    if self._code in team["members"]
+                    else words.t("Đoàn chấm điểm chéo đến đơn vị", "Cross-check of your unit")
+                )
+                yield CalendarEntry(
+                    f"{view.cycle}/team/{team['team']}",
+                    self._title(title),
+                    date.fromisoformat(team["starts"][:10]),
+                    self._path,
+                    last_day=date.fromisoformat(team["ends"]) if team["ends"] else None,
+                    place=team["place"] or "",
+                    details=self._describe_visit(team["lead"], team["checks"]),
+                )
+        for row in view.request.read.rows(inspections, cycle=view.cycle):
+            if row["starts"] and self._code in (*row["members"], *row["inspected"], row["lead"]):
+                yield CalendarEntry(
+                    f"{view.cycle}/inspection/{row['inspection']}",
+                    self._title(words.t("Kiểm tra phong trào thi đua", "Inspection")),
+                    date.fromisoformat(row["starts"]),
+                    self._path,
+                    place=row["place"] or "",
+                    details=self._describe_visit(row["lead"], row["inspected"]),
+                )
+
+    def _describe_visit(self, lead: str, visited: list[str]) -> str:
+        t, name = self._words.t, self._words.name
+        units = ", ".join(map(name, visited))
+        return f"{t('Chủ trì', 'Led by')}: {name(lead)}\n{t('Đơn vị', 'Units')}: {units}"
+
+    def _deadline(
+        self, key: str, name: str, when: date | datetime, *, is_done: bool = False
+    ) -> CalendarEntry:
+        prefix = self._words.t("Đã xong", "Done") if is_done else self._words.t("Hạn cuối", "Due")
+        return CalendarEntry(
+            f"{self._view.cycle}/{key}",
+            self._title(f"{prefix}: {name}"),
+            when,
+            self._path,
+            has_alarm=not is_done and self._view.is_running,
+        )
+
+    def _title(self, text: str) -> str:
+        return f"{text} ({self._words.cycle_name(self._view.cycle)})"

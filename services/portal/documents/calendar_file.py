@@ -1,0 +1,87 @@
+"""iCalendar files (RFC 5545)."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from datetime import UTC, date, datetime, timedelta
+from typing import TYPE_CHECKING, Final
+from uuid import NAMESPACE_URL, uuid5
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+MEDIA_TYPE: Final = "text/calendar; charset=utf-8"
+_REFRESH_INTERVAL: Final = timedelta(hours=6)
+_ALARM_BEFORE: Final = timedelta(days=2, hours=16)
+"""For an all-day entry, this is 08:00 three days earlier."""
+_LINE_BREAK: Final = re.compile(r"\r\n|[\r\v\f\x85\u2028\u2029]")
+_CONTROL: Final = re.compile(r"[\x00-\x08\x0e-\x1f\x7f]")
+
+
+@dataclass(frozen=True, slots=True)
+class CalendarEntry:
+    """
+    A deadline or a meeting. ``key`` must stay the same when it moves, so that calendars update it.
+
+    An entry that starts on a date lasts whole days, up to and including ``last_day``.
+    """
+
+    key: str
+    title: str
+    starts: date | datetime
+    path: str
+    last_day: date | None = None
+    place: str = ""
+    details: str = ""
+    has_alarm: bool = False
+
+
+def write_calendar(
+    name: str, entries: Iterable[CalendarEntry], *, owner: str, site: str, changed: datetime
+) -> bytes:
+    """Return a calendar. *owner* makes its ids unique among all calendars, and *site* is the base of its links."""
+    # Imported here because it is slow to load and only calendar requests need it.
+    from icalendar import Alarm, Calendar, Event, vDuration, vText  # noqa: PLC0415 - see above
+
+    calendar = Calendar()
+    calendar.add("prodid", "-//thidua//calendar//VI")
+    calendar.add("version", "2.0")
+    for field in ("name", "x-wr-calname"):
+        # The library does not know that these are text, and would not escape a plain string.
+        calendar.add(field, vText(_plain(name)))
+    calendar.add("refresh-interval", vDuration(_REFRESH_INTERVAL), {"VALUE": "DURATION"})
+    for entry in entries:
+        event = Event()
+        event.add("uid", str(uuid5(NAMESPACE_URL, f"{owner}/{entry.key}")))
+        event.add("dtstamp", changed.astimezone(UTC))
+        event.add("summary", _plain(entry.title))
+        event.add("url", site + entry.path)
+        if isinstance(entry.starts, datetime):
+            event.add("dtstart", entry.starts.astimezone(UTC))
+        else:
+            event.add("dtstart", entry.starts)
+            event.add("dtend", (entry.last_day or entry.starts) + timedelta(days=1))
+            event.add("transp", "TRANSPARENT")
+        if entry.place:
+            event.add("location", _plain(entry.place))
+        if entry.details:
+            # Some calendar programs display a description as HTML.
+            event.add(
+                "description", _plain(entry.details).replace("<", "\N{FULLWIDTH LESS-THAN SIGN}")
+            )
+        if entry.has_alarm:
+            alarm = Alarm()
+            alarm.add("action", "DISPLAY")
+            alarm.add("description", _plain(entry.title))
+            alarm.add("trigger", -_ALARM_BEFORE)
+            event.add_component(alarm)
+        calendar.add_component(event)
+    return bytes(calendar.to_ical())
+
+
+def _plain(text: str) -> str:
+    """Return *text* without the characters that the format cannot escape."""
+    plain = _CONTROL.sub("", _LINE_BREAK.sub("\n", text))
+    # The library would turn the backslash and N in a path such as D:\Nop into a line break.
+    return plain.replace("\\N", "\\\N{WORD JOINER}N")

@@ -1,0 +1,208 @@
+"""The manual's example service, the feed's client and its command, against a real Redis with the deployed access list."""
+
+import asyncio
+import json
+import os
+import re
+import sys
+from contextlib import asynccontextmanager, suppress
+from pathlib import Path
+
+import pytest
+import redis
+import uvicorn
+from fastapi import FastAPI
+from typer.testing import CliRunner
+
+from services.archive.event_streams import StreamPublisher
+from services.portal.api.feed import add_feed
+from services.tools.operations import redis_access
+from services.tools.operations.provision import ACCESS_LIST, SecretsFolder
+from tests.archive.growing_log import adjustment, growing_log
+from tests.reporting.entries import Entries, unit
+from tests.reporting.year import year_2020
+from thidua.cli import events
+from thidua.client.feed import Feed, FeedFilter
+from thidua.log import Names
+from thidua.service.embedded_redis import LOOPBACK, free_port
+from thidua.service.stream_reader import new_client
+from thidua.testing.servers import own_redis, redis_binary
+from thidua.testing.waiting import until
+
+MANUAL = Path(__file__).parents[2] / "docs" / "consuming-events.md"
+EXAMPLE = re.findall(r"```python\n(.*?)```", MANUAL.read_text("utf-8"), re.DOTALL)[-1]
+NAME = "so-noi-vu"
+STREAM = Names().events(NAME)
+
+
+class Deployment:
+    """A Redis server that loads the access list which provisioning writes."""
+
+    def __init__(self, secrets, server):
+        self.secrets, self.server = secrets, server
+        (secrets / "operator").write_text(self.url("operator"))
+
+    def url(self, role):
+        url = (self.secrets / f"redis_url_{role}").read_text()
+        return url.replace("@redis:6379", f"@{LOOPBACK}:{self.server.port}")
+
+    def access(self, *words):
+        environment = {
+            "THIDUA_OPERATOR_URL_FILE": str(self.secrets / "operator"),
+            "THIDUA_ACCESS_LIST": str(self.secrets / ACCESS_LIST),
+        }
+        return CliRunner().invoke(redis_access.app, words, env=environment)
+
+    def subscribe(self, name=NAME):
+        """Subscribe, provision and reload as an upgrade does, and return the subscriber's URL."""
+        password = self.secrets / f"password-{name}"
+        result = self.access("subscribe", name, "--password-file", str(password))
+        assert result.exit_code == 0, result.exception
+        assert password.read_text() not in result.output
+        SecretsFolder(self.secrets, owned=False).create_missing_secrets()
+        self.load_access_list()
+        return f"redis://subscriber-{name}:{password.read_text()}@{LOOPBACK}:{self.server.port}"
+
+    def load_access_list(self):
+        with redis.Redis.from_url(self.url("operator")) as operator:
+            operator.acl_load()
+
+
+@pytest.fixture
+def deployment(tmp_path):
+    secrets = tmp_path / "secrets"
+    secrets.mkdir()
+    listed = secrets / ACCESS_LIST
+    listed.write_text("user default on nopass ~* &* +@all\n")
+    with own_redis(redis_binary("valkey-9"), aclfile=str(listed)) as server:
+        SecretsFolder(secrets, owned=False).create_missing_secrets()
+        with redis.Redis.from_url(server.url) as client, suppress(redis.RedisError):
+            client.acl_load()  # This closes the connection of the default user.
+        yield Deployment(secrets, server)
+
+
+@asynccontextmanager
+async def serving_feed(log, port=None):
+    app, port = FastAPI(), port or free_port()
+    add_feed(app, log.source)
+    server = uvicorn.Server(uvicorn.Config(app, LOOPBACK, port, ws="none", log_config=None))
+    serving = asyncio.create_task(server.serve())
+    await until(lambda: server.started, "the feed's server")
+    try:
+        yield f"http://{LOOPBACK}:{port}"
+    finally:
+        app.state.leave()
+        server.should_exit = True
+        await serving
+
+
+def test_the_example_is_short():
+    assert len(EXAMPLE.splitlines()) <= 25
+
+
+@pytest.mark.redis
+@pytest.mark.system
+async def test_the_example_receives_every_accepted_event_once_and_in_order(deployment, tmp_path):
+    year, entries = year_2020().raw, Entries()
+    entries.raw += year[:30]
+    redis_url = await asyncio.to_thread(deployment.subscribe)
+    (tmp_path / "service.py").write_text(EXAMPLE)
+    output = tmp_path / "output"
+
+    def received():
+        return re.findall(r"^event (\d+) (\w+)", output.read_text(), re.MULTILINE)
+
+    async def grow_to(size):
+        entries.raw[:] = year[:size]
+        log.commit()
+        await streams.publish()
+        await until(lambda: len(received()) >= len(log.accepted), output.read_text)
+
+    client = new_client(deployment.url("archive"))
+    with growing_log(tmp_path, entries) as log, output.open("w") as printed:
+        streams = StreamPublisher(log.source, client, Names(), length=20)
+        async with client, serving_feed(log) as site:
+            environment = os.environ | {"REDIS_URL": redis_url, "SITE_URL": site}
+            service = await asyncio.create_subprocess_exec(
+                sys.executable,
+                *("-m", "faststream", "run", "service:app"),
+                cwd=tmp_path,
+                env=environment,
+                stdout=printed,
+                stderr=printed,
+            )
+            try:
+                # From the feed at the start, then from the stream alone, then over a gap beyond its bound.
+                for size in (30, 45, len(year)):
+                    await grow_to(size)
+            finally:
+                service.terminate()
+                await service.wait()
+        assert [int(position) for position, _ in received()] == log.accepted
+        assert {"ChairElected", "UnitRegisteredV2"} <= {name for _, name in received()}
+    listed = await asyncio.to_thread(deployment.access, "list")
+    assert f"has read to {log.accepted[-1]} / {log.accepted[-1]}" in listed.output
+
+
+@pytest.mark.redis
+def test_a_subscriber_reads_only_its_own_stream_until_it_is_unsubscribed(deployment):
+    url = deployment.subscribe()
+    deployment.subscribe("other")
+    with redis.Redis.from_url(url) as client:
+        assert client.xreadgroup(NAME, "main", {STREAM: ">"}) in ([], {})
+        for forbidden in (
+            ("XRANGE", Names().log, "-", "+"),
+            ("XRANGE", Names().events("other"), "-", "+"),
+            ("XADD", STREAM, "*", "__data__", "{}"),
+            ("DEL", STREAM),
+        ):
+            with pytest.raises(redis.exceptions.NoPermissionError):
+                client.execute_command(*forbidden)
+        assert deployment.access("unsubscribe", NAME).exit_code == 0
+        deployment.load_access_list()
+        with pytest.raises(redis.exceptions.AuthenticationError):
+            client.ping()
+    again = deployment.access("unsubscribe", NAME)
+    assert isinstance(again.exception, redis_access.UnknownSubscriberError)
+
+
+@pytest.mark.parametrize("name", ["*", "a b", "LCA", "notifications", "so\n"])
+def test_a_name_that_could_widen_the_rights_is_refused(name):
+    with pytest.raises(redis_access.SubscriberNameError):
+        redis_access.check_subscriber_name(name)
+
+
+async def test_the_command_continues_from_its_cursor_file_and_reports_errors(tmp_path):
+    saved = tmp_path / "cursor"
+
+    async def follow(*more):
+        words = ["follow", "--url", site, "--once", "--cursor-file", str(saved), *more]
+        result = await asyncio.to_thread(CliRunner().invoke, events.app, words)
+        return result.exit_code, [
+            json.loads(line)["position"] for line in result.stdout.splitlines()
+        ]
+
+    with growing_log(tmp_path) as log:
+        async with serving_feed(log) as site:
+            assert await follow() == (0, log.accepted)
+            log.adjust(code="LCA")
+            position = log.adjust(code="HGI")
+            assert await follow("--unit", "HGI") == (0, [position])
+            assert await follow() == (0, [])
+            assert await follow("--type", "nothing") == (3, [])
+            saved.write_text("5-0123456789abcdef")
+            assert await follow() == (1, [])
+        assert await follow() == (7, [])
+
+
+async def test_the_iterator_waits_for_the_server_and_for_its_event(tmp_path):
+    port, failures = free_port(), []
+    with growing_log(tmp_path) as log, Feed(f"http://{LOOPBACK}:{port}") as feed:
+        after = log.source.page("latest").cursor
+        following = feed.follow(after, wanted=FeedFilter(units=["HGI"]), on_retry=failures.append)
+        first = asyncio.create_task(asyncio.to_thread(next, following))
+        await until(lambda: failures, "a failed attempt")
+        async with serving_feed(log, port):
+            log.entries.publish_event(unit("LCH"), adjustment(code="LCA"))
+            log.adjust(code="HGI")
+            assert (await first).data.unit == "HGI"
