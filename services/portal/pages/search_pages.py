@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
+from functools import cache
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 
@@ -187,12 +188,12 @@ def _find_documents(read: ReadSnapshot, query: SearchQuery) -> list[FoundDocumen
         (row["authority"], row["cluster"]): row["name_vi"] for row in read.rows(clusters)
     }
     cycles = {
-        cycle.cycle: tokenise(
-            f"{cluster_names.get((cycle.authority, cycle.cluster), '')} năm {cycle.year}"
-        )
+        cycle.cycle: f"{cluster_names.get((cycle.authority, cycle.cluster), '')} năm {cycle.year}"
         for cycle in all_cycles(read)
         if cycle.opened
     }
+    # Most queries never look at a cycle's name, so it is tokenised on first use.
+    words_of = cache(tokenise)
     found = []
     for kind in DOCUMENT_KINDS.values():
         name = tokenise(f"{kind.vi} {kind.en}")
@@ -202,8 +203,8 @@ def _find_documents(read: ReadSnapshot, query: SearchQuery) -> list[FoundDocumen
             continue
         matching = [
             cycle
-            for cycle, words in cycles.items()
-            if all(contains_phrase(words, phrase) for phrase in rest)
+            for cycle, title in cycles.items()
+            if not rest or all(contains_phrase(words_of(title), phrase) for phrase in rest)
         ]
         if matching:
             found.append(FoundDocument(kind, matching))

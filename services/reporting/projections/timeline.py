@@ -317,6 +317,7 @@ def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
     cycles = {row["subject"] for row in rows if "/" in (row["subject"] or "")}
     for table in (ballots, elections, drafts, extensions):
         read.preload(table, "cycle", cycles)
+    display_names.load({row["unit"] for row in rows if row["unit"]})
     found = replacements_at_positions(read, [row["position"] for row in rows]) if rows else []
     replaced, replaces = (
         {item.original: item for item in found},
