@@ -71,6 +71,7 @@ def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
                 invitation,
             )
             require("theo giấy mời" in _get(form).text, "the link does not lead to the first key")
+            require(b"key fingerprint: " in output.read_bytes(), "no key fingerprint was printed")
             notes.append(invitation["origin"])
         compose.terminate()
         compose.wait(120)

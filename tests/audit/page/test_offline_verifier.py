@@ -20,6 +20,7 @@ from tests.audit.played import PureDoor, sealed
 from tests.audit.zipped import repacked_zip, served_zip
 from tests.conftest import SEED
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
+from thidua.clock import format_ms
 from thidua.log.entry import read_entry
 from thidua.signing import parse_jws, sign
 from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
@@ -92,9 +93,10 @@ def backdated(tmp_path_factory):
     year = replace(seed, setup=setup, lines=tuple(lines), numbers=tuple(range(len(lines))))
     founding = plan_sandbox_log(year, home)
     door = PureDoor(founding)
-    ScenarioPlayer(year, door, founding.root, founding.root_kid).play()
+    player = ScenarioPlayer(year, door, founding.root, founding.root_kid)
+    player.play()
     folder, policy, signer = sealed(founding, list(enumerate(door.raw, 1)), home, home)
-    return Copy(folder, signer, policy), founding.services["door"]
+    return Copy(folder, signer, policy), founding.services["door"], player._publishers["DBN"]
 
 
 def test_the_committed_page_is_built_from_the_sources(tmp_path):
@@ -157,8 +159,9 @@ def test_an_altered_archive_fails_and_bad_input_is_no_accusation(inspect, page, 
     expect(row(page, "V06")).to_contain_text(f"KHÔNG ĐẠT tại mục số {position}")
 
 
-def test_an_archive_of_a_release_needs_its_policy_file(inspect, tmp_path):
-    with tarfile.open(TESTS / "released" / "0.1.0" / "seed-year.tar.xz") as packed:
+@pytest.mark.parametrize("release", ["0.1.0", "0.2.0"])
+def test_an_archive_of_a_release_needs_its_policy_file(inspect, release, tmp_path):
+    with tarfile.open(TESTS / "released" / release / "seed-year.tar.xz") as packed:
         packed.extractall(tmp_path)
     policy, path = tmp_path / "policy.txt", served_zip(tmp_path / "archive", tmp_path / "a.zip")
     fingerprint = key_fingerprint(read_policy(policy.read_text()))
@@ -170,7 +173,7 @@ def test_an_archive_of_a_release_needs_its_policy_file(inspect, tmp_path):
 def test_a_backdated_arrival_is_never_a_pass_and_receipts_decide(
     inspect, page, backdated, tmp_path
 ):
-    copy, door_key = backdated
+    copy, door_key, publisher = backdated
     copy = copy.copied(tmp_path / "archive")
     fingerprint, origin, entries = (
         key_fingerprint(copy.policy),
@@ -181,6 +184,13 @@ def test_a_backdated_arrival_is_never_a_pass_and_receipts_decide(
     last, earlier = read_entry(len(entries), entries[-1]), read_entry(30, entries[29])
     assert inspect(fingerprint, path) == "inconclusive"
     expect(row(page, "V10")).to_contain_text(f"Chưa kết luận tại mục số {last.position}")
+
+    confirmed = json.dumps(
+        {"origin": origin, "rx": format_ms(last.rx_ms), "hash": hash_in(last)}
+    ).encode()
+    for key, outcome in ((publisher.key, "warnings"), (door_key, "inconclusive")):
+        receipts.write_text(sign(confirmed, key, publisher.kid, "thidua-countersignature+jws"))
+        assert inspect(fingerprint, path, receipts) == outcome
 
     claims = {"origin": origin, "rx": "2020-06-10T02:00:01.000Z", "hashes": [hash_in(last)]}
     receipts.write_text(sign(json.dumps(claims).encode(), door_key, DOOR_KID, "thidua-arrival+jws"))
