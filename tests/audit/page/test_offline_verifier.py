@@ -17,15 +17,17 @@ from services.tools.scenarios.player import ScenarioPlayer
 from services.tools.scenarios.sandbox import plan_sandbox_log
 from tests.audit.copies import Copy
 from tests.audit.played import PureDoor, sealed
+from tests.audit.signed_log import signed_log
 from tests.audit.zipped import repacked_zip, served_zip
 from tests.conftest import SEED
 from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
-from thidua.log.entry import read_entry
+from thidua.log.entry import read_entry, write_recorded
 from thidua.signing import parse_jws, sign
+from thidua.signing.base64url import encode_base64url
 from thidua.tlog._key_fingerprint import LOG_KEY, key_fingerprint, write_log_key
-from thidua.tlog.policy import read_policy
-from thidua.tlog.tiles import bundle_path
+from thidua.tlog.policy import Policy, read_policy
+from thidua.tlog.tiles import WIDTH, TileFolder, bundle_path
 
 pytestmark = pytest.mark.page
 
@@ -201,3 +203,44 @@ def test_a_backdated_arrival_is_never_a_pass_and_receipts_decide(
     assert inspect(fingerprint, resealed(copy, entries[:-1]), receipts) == "warnings"
     expect(row(page, "V18")).to_contain_text("Đạt")
     assert inspect(fingerprint, resealed(copy, entries[:29]), receipts) == "inconclusive"
+
+
+def test_publishers_evidence_is_checked_in_a_log_of_several_tiles(inspect, page, tmp_path):
+    log = signed_log(tmp_path / "home", WIDTH + 10)
+    genesis, last = log.founding, read_entry(len(log.entries), log.entries[-1])
+    policy = Policy(log.signer.public, root_spki=genesis.root.verifying_key.spki)
+    copy, receipts = Copy(tmp_path / "archive", log.signer, policy), tmp_path / "receipts.txt"
+    copy.folder.mkdir()
+    fingerprint, previous = key_fingerprint(policy), parse_jws(last.jws)
+    payload = json.loads(previous.payload)
+
+    def next_event(**fields):
+        event = payload | {"id": "next", "seq": payload["seq"] + 1, "prev": previous.hash, **fields}
+        return sign(json.dumps(event).encode(), genesis.root, genesis.root_kid)
+
+    def with_entry(jws, rx_ms=last.rx_ms):
+        return resealed(copy, [*log.entries, write_recorded(rx_ms, last.by, jws.encode())])
+
+    whole = resealed(copy, log.entries)
+    root = encode_base64url(TileFolder(copy.folder, copy.size).root(WIDTH + 3))
+    assert inspect(fingerprint, whole) == "warnings"
+    assert (
+        inspect(fingerprint, with_entry(next_event(seen={"size": WIDTH + 3, "root": root})))
+        == "warnings"
+    )
+    expect(row(page, "V11")).to_contain_text("Đạt")
+    assert inspect(fingerprint, with_entry(next_event(seen={"size": 1, "root": root}))) == "fails"
+    expect(row(page, "V11")).to_contain_text("KHÔNG ĐẠT")
+
+    dropped = next_event(id="dropped")
+    claims = {
+        "origin": genesis.origin,
+        "rx": format_ms(last.rx_ms + 1),
+        "hashes": [parse_jws(dropped).hash],
+    }
+    arrival = sign(
+        json.dumps(claims).encode(), genesis.services["door"], DOOR_KID, "thidua-arrival+jws"
+    )
+    receipts.write_text(f"{arrival}\r\n{dropped}\r\n")
+    assert inspect(fingerprint, with_entry(next_event(), last.rx_ms + 2), receipts) == "fails"
+    expect(page.locator(".caveats")).to_contain_text("sổ không có nội dung này")

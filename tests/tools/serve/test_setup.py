@@ -54,6 +54,8 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
         make_key(page)
         expect(page.locator("#joined")).to_be_visible()
         expect(page.locator("#next")).to_have_attribute("href", "/ban-lam-viec/SNVLC/thiet-lap")
+        fingerprint = page.locator("#key-file code").inner_text()
+        wait_until(lambda: f"key fingerprint: {fingerprint}" in served.output(), "the fingerprint")
 
         with httpx.Client(
             base_url=site, verify=ssl.create_default_context(cafile=certificate)
