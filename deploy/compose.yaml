@@ -287,8 +287,35 @@ services:
       THIDUA_VOTING_PAGE: ${THIDUA_VOTING_PAGE:-/}
       THIDUA_SITE_LOGO: ${THIDUA_SITE_LOGO:-}
       THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
+      THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}
     volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/web:/run/secrets:ro"]
     networks: [database, edge]
+    depends_on:
+      <<: *projected
+      projector: {condition: service_healthy}
+
+  # E-mail and webhooks; idle until they are configured. Nothing waits for it. `edge` gives it outbound access.
+  notifications:
+    <<: *service
+    command: [run, notifications, --host, 0.0.0.0, --port, "8000"]
+    environment:
+      <<: *environment
+      THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_notifications
+      THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
+      THIDUA_PUBLISHER_TOKENS_FILE: /run/secrets/publisher_tokens
+      THIDUA_SMTP_URL_FILE: /run/secrets/smtp_url
+      THIDUA_WEBHOOKS_FILE: /run/secrets/webhooks.toml
+      THIDUA_NOTIFICATION_ROOTS_FILE: /run/secrets/notification_roots.pem
+      THIDUA_NOTIFICATIONS_DIR: /notifications
+      THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}
+      THIDUA_MAIL_QUIET_SECONDS: ${THIDUA_MAIL_QUIET_SECONDS:-120}
+      THIDUA_PUBLIC_URL: ${THIDUA_PUBLIC_URL:-}
+      THIDUA_SITE_CONTACT: ${THIDUA_SITE_CONTACT:-}
+    volumes:
+      - notifications:/notifications
+      - archive:/archive:ro
+      - ${THIDUA_SECRETS:-./secrets}/mounts/notifications:/run/secrets:ro
+    networks: [backend, database, edge]
     depends_on:
       <<: *projected
       projector: {condition: service_healthy}
@@ -446,6 +473,7 @@ services:
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url
       THIDUA_ARCHIVE_DIR: /archive
       THIDUA_EVIDENCE_FOLDER: /evidence
+      THIDUA_NOTIFICATIONS_DIR: /notifications
       # Lets `status` know whether to probe the TLS proxy.
       COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
     secrets: [redis_url_operator, database_url]
@@ -453,6 +481,7 @@ services:
     volumes:
       - archive:/archive
       - evidence:/evidence
+      - notifications:/notifications
       - ${THIDUA_SECRETS:-./secrets}:/secrets
       - ${THIDUA_BACKUPS:-./backups}:/backups
       - ${THIDUA_BACKUP_KEYS:-./backup-keys}:/keys
@@ -501,6 +530,7 @@ volumes:
   postgres-17-data: {}
   archive: {}
   evidence: {}
+  notifications: {}
   vault: {}
   prometheus-data: {}
 

@@ -41,6 +41,9 @@ APART: Final = {
 }
 """The application factories for running ``reporting`` as three separate processes."""
 
+OPTIONAL: Final = {"notifications": "services.notifications.app:create_app"}
+"""The application factories of the processes that ``all`` leaves out, because nothing else needs them."""
+
 PORTS: Final = {
     "door": 8081,
     "units": 8082,
@@ -50,6 +53,7 @@ PORTS: Final = {
     "web": 8080,
     "projector": 8085,
     "archive": 8086,
+    "notifications": 8087,
 }
 """The default port of each process."""
 
@@ -66,7 +70,7 @@ def run(
     name: Annotated[
         str,
         typer.Argument(
-            help="door, units, ballots, pledges, reporting (or projector, archive, web) or all"
+            help="door, units, ballots, pledges, reporting (or projector, archive, web), notifications or all"
         ),
     ],
     host: Annotated[str, typer.Option(help="Address to listen on.")] = "127.0.0.1",
@@ -75,7 +79,7 @@ def run(
     """Run one process until it receives a stop signal."""
     if name == "all":
         raise typer.Exit(_run_all_processes())
-    factories = {**PROCESSES, **APART}
+    factories = {**PROCESSES, **APART, **OPTIONAL}
     if name not in factories:
         known = ", ".join((*factories, "all"))
         raise typer.BadParameter(f"{name!r}: chọn một trong / choose one of: {known}")

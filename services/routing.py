@@ -9,7 +9,7 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Final, Literal, NamedTuple, TypeAlias
 
-Process: TypeAlias = Literal["web", "door", "ballots"]
+Process: TypeAlias = Literal["web", "door", "ballots", "notifications"]
 
 
 class Route(NamedTuple):
@@ -32,6 +32,8 @@ ROUTES: Final = (
     Route("/v1/status", "door"),
     Route("/v1/door", "door"),
     Route("/bo-phieu", "ballots"),
+    Route("/v1/notifications", "notifications"),
+    Route("/thu-bao", "notifications"),
     Route("/metrics", None),
     Route("/health", None),
     Route("/asyncapi", None),

@@ -16,3 +16,4 @@ scrape_configs:
       - {targets: ["projector:8000"], labels: {process: projector}}
       - {targets: ["archive:8000"], labels: {process: archive}}
       - {targets: ["web:8000"], labels: {process: web}}
+      - {targets: ["notifications:8000"], labels: {process: notifications}}

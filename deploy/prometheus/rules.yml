@@ -139,3 +139,17 @@ groups:
         labels: {urgency: today}
         annotations:
           summary: "{{ $value }} dòng gửi thẳng bị kẹt / publishers' own streams are not drained"
+
+      - alert: MailFailing
+        expr: thidua_smtp_failures > 0
+        for: 15m
+        labels: {urgency: today}
+        annotations:
+          summary: "Không gửi được thư / the mail server cannot be used"
+
+      - alert: WebhookFailing
+        expr: thidua_webhook_failures > 0 or thidua_webhook_suspended == 1
+        for: 15m
+        labels: {urgency: today}
+        annotations:
+          summary: "Webhook {{ $labels.endpoint }} không nhận sự kiện / the endpoint does not accept events"

@@ -63,6 +63,8 @@ POLICY: Final = (
     AccessRule(AccessLevel.SIGNED, "/v1/evidence/*/**", "GET POST DELETE"),
     AccessRule(AccessLevel.SENDER, "/v1/keys/**/head /v1/receipts/*"),
     AccessRule(AccessLevel.MEMBER, "/v1/evidence/** /v1/publishers/**"),
+    # The notification service. An unsubscribe link carries its own secret.
+    AccessRule(AccessLevel.SIGNED, "/v1/notifications/** /thu-bao/ngung-nhan/*"),
     # The voting page's data.
     AccessRule(AccessLevel.MEMBER, "/bo-phieu/*.json"),
     # The portal: pages, the desk, exports and documents.

@@ -114,6 +114,11 @@ class EventSource:
                 units={code for (code,) in read.values(units, "unit")},
             )
 
+    def mask(self, read: ReadSnapshot) -> TextMask:
+        """Return the mask for the withholdings that a snapshot of the read models lists."""
+        files = self.archive.tile_folder()
+        return self._mask_for(_head(read, files.size), files)
+
     def contains(self, cursor: str) -> bool:
         """Return whether a cursor belongs to the archive's history."""
         return _is_in_history(self.archive.tile_folder(), cursor)

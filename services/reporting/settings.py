@@ -31,6 +31,9 @@ class ArchiveReaderSettings(AccessSettings):
     site_contact: Annotated[str, Field(max_length=300)] = ""
     """Whom users can ask for help, shown on every page. If empty, the pages refer to the authority."""
 
+    mail_from: Annotated[str, Field(max_length=254)] = ""
+    """The address from which notifications are sent. If empty, the pages state that no mail is sent."""
+
     @field_validator("site_logo")
     @classmethod
     def _require_image_file(cls, path: str) -> str:

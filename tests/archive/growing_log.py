@@ -21,7 +21,7 @@ class GrowingLog:
         self.archive = archive_in(folder / "archive")
         self.engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
         self.source = EventSource(SealedLog(folder / "archive"), self.engine)
-        self._projector, self._projected = Projector(self.engine), 0
+        self._projector = Projector(self.engine)
         self._projector.start()
         self.commit()
 
@@ -33,8 +33,7 @@ class GrowingLog:
         self.archive.seal(self.entries.raw)
 
     def project(self):
-        self._projector.apply(self.entries.raw[self._projected :])
-        self._projected = len(self.entries.raw)
+        self._projector.apply(self.entries.raw[self._projector.position :])
 
     def commit(self):
         self.project()

@@ -49,6 +49,7 @@ _UNLINKED_PAGES: Final = (
     f"{ROOT}/{AUTHORITY}/phien-ban",
     f"{ROOT}/{unit_code(0, 1)}/hoi-nghi/{_CYCLE}",
     f"{ROOT}/hoi-nghi/{_CYCLE}",
+    f"{ROOT}/{unit_code(0, 3)}/den-viec/{_CYCLE}/report",
     f"{ROOT}/{AUTHORITY}/cung-luc/cycle-opened.2026",
     f"{ROOT}/{AUTHORITY}/cung-luc/officer-recognised.2024",
     f"/nam/{_CYCLE}/nhap-thay",

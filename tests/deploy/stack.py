@@ -24,7 +24,16 @@ DEPLOY: Final = Path(__file__).parents[2] / "deploy"
 BACK_SECONDS: Final = 240.0
 PORTS: Final = ("PAGES_PORT", "DOOR_PORT", "VOTING_PORT", "PAGES_TLS_PORT", "DOOR_TLS_PORT")
 STORES: Final = ("redis", "postgres")
-OURS: Final = ("door", "units", "ballots", "pledges", "projector", "archive", "web")
+OURS: Final = (
+    "door",
+    "units",
+    "ballots",
+    "pledges",
+    "projector",
+    "archive",
+    "web",
+    "notifications",
+)
 
 KILL: Final = "import os, sys; os.kill(int(sys.argv[1]), 9)"
 READ_LOG: Final = """

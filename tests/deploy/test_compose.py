@@ -111,15 +111,15 @@ def test_the_stores_are_reached_by_who_needs_them_alone_and_never_by_what_the_wo
         return {name for name, one in SERVICES.items() if network in one.get("networks", [])}
 
     follow = {"projector", "archive"}
-    assert on("database") == {"postgres", "web", "operator", *follow}
+    assert on("database") == {"postgres", "web", "notifications", "operator", *follow}
     assert on("backend") == {
-        *("redis", "init", "door", "access", "vault", "operator", "prometheus"),
+        *("redis", "init", "door", "access", "vault", "operator", "prometheus", "notifications"),
         *DECIDING,
         *follow,
     }
     assert on("edge") == {
         *("door", "ballots", "web", "archive", "operator", "prometheus"),
-        *("site", "proxy"),
+        *("site", "proxy", "notifications"),
     }
     assert on("setup") == {"init", "site"}
 
@@ -177,6 +177,7 @@ DATABASE = {
     "projector": "database_url",
     "archive": "database_url_reader",
     "web": "database_url_reader",
+    "notifications": "database_url_reader",
 }
 
 
@@ -190,6 +191,8 @@ def test_a_service_gets_its_own_key_and_address_and_nobody_elses() -> None:
             expected |= {"access", "publisher_tokens"}
         if name == "archive":
             expected |= {"root_spki", "witnesses"}
+        if name == "notifications":
+            expected |= {"publisher_tokens", "smtp_url", "webhooks.toml", "notification_roots.pem"}
         assert given == expected
 
 
@@ -198,6 +201,8 @@ def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> No
         volumes = {"archive:/archive" if name == "archive" else "archive:/archive:ro"}
         if name == "door":
             volumes.add("evidence:/evidence")
+        if name == "notifications":
+            volumes.add("notifications:/notifications")
         if name == "archive":
             volumes.add("redis-data:/redis:ro")
         assert {
@@ -214,7 +219,12 @@ def test_secrets_come_from_files_alone() -> None:
         for variable, value in service.get("environment", {}).items():
             # Where the doors, the page and the vault's own file are is no secret.
             secret = re.search("PASSWORD|KEY|SECRET|URL", variable)
-            if secret and variable not in ("THIDUA_URL", "THIDUA_VAULT_URL", "THIDUA_DOOR_URL"):
+            if secret and variable not in (
+                "THIDUA_URL",
+                "THIDUA_VAULT_URL",
+                "THIDUA_DOOR_URL",
+                "THIDUA_PUBLIC_URL",
+            ):
                 assert str(value).startswith("/run/secrets/"), f"{name}: {variable}"
 
 

@@ -10,9 +10,10 @@ from typing import Any, Final
 import pytest
 import yaml
 
-from services.__main__ import APART, PORTS, PROCESSES
+from services.__main__ import APART, OPTIONAL, PORTS, PROCESSES
 from services.combined import ReportingMetrics
 from services.door.metrics import DoorMetrics
+from services.notifications.metrics import NotificationMetrics
 from services.portal.metrics import WebMetrics
 from services.tools.operations.health import PROCESSES as ASKED
 from services.tools.operations.status import PORTS as ASKED_ON
@@ -39,7 +40,7 @@ def registries() -> list[Metrics]:
     door.watch_disk({"evidence": Path()})
     door.watch_evidence(lambda: False, lambda: 0)
     reporting.watch_disk({"archive": Path()})
-    return [door, DecidingMetrics(), reporting, WebMetrics()]
+    return [door, DecidingMetrics(), reporting, WebMetrics(), NotificationMetrics()]
 
 
 def shown() -> set[str]:
@@ -132,4 +133,4 @@ def test_the_panels_of_the_dashboard_lie_beside_each_other() -> None:
 def test_the_screen_asks_every_process_where_it_listens_when_nothing_else_is_said() -> None:
     assert {name: PORTS[name] for name in ASKED} == ASKED_ON
     assert PORTS["web"] == PORTS["reporting"]
-    assert set(ASKED) == (PROCESSES | APART).keys() - {"reporting"}
+    assert set(ASKED) == (PROCESSES | APART | OPTIONAL).keys() - {"reporting"}

@@ -21,6 +21,7 @@ from services.tools.operations.provision import (
     password_digest,
     publisher_acl_rule,
     redis_write_permissions,
+    subscriber_grants,
 )
 from tests.deploy.rights import known_rights
 from thidua.log import Names
@@ -32,7 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 DECIDING = ("units", "ballots", "pledges")
-READS = ("init", "door", *DECIDING, "projector", "archive", "vault")
+READS = ("init", "door", *DECIDING, "projector", "archive", "notifications", "vault")
 
 
 def contents(folder: Path) -> dict[str, bytes]:
@@ -215,6 +216,8 @@ FORBIDDEN = [
     ("init", "XTRIM", "{p0}:log", "MAXLEN", "0"),
     ("door", "CONFIG", "SET", "appendfsync", "no"),
     ("units", "FLUSHALL"),
+    ("notifications", "XADD", "{p0}:log", "*", "e", "x"),
+    ("notifications", "XGROUP", "CREATE", "{p0}:events:other", "g", "$", "MKSTREAM"),
     ("units", "KEYS", "*"),
     ("archive", "ACL", "LIST"),
 ]
@@ -297,7 +300,8 @@ def test_every_command_that_changes_something_is_in_the_table_of_who_may() -> No
         for commands, keys in redis_write_permissions(role):
             for command in commands.replace("|", " ").split(" +"):
                 name = command.removeprefix("+")
-                if name in ("eval", "evalsha"):
+                # The commands of a consumer group change no entry.
+                if name in ("eval", "evalsha") or (commands, keys) in subscriber_grants(role):
                     continue
                 for key in keys:
                     known = {one for one, may in MAY.items() if role in may and one[0] == name}

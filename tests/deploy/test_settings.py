@@ -14,6 +14,7 @@ import yaml
 from services.archive.settings import ReportingSettings
 from services.ballots.app import BallotsSettings
 from services.door.app import DoorSettings
+from services.notifications.settings import NotificationSettings
 from services.tools.backup.commands import backup
 from services.tools.operations.doctor import doctor
 from services.tools.operations.init import init
@@ -28,7 +29,14 @@ ROOT = DEPLOY.parent
 PAGES = [(ROOT / "docs" / page).read_text("utf-8") for page in ("settings.md", "vi/thiet-lap.md")]
 FIELDS = {
     f"THIDUA_{name}".upper()
-    for kind in (Settings, DoorSettings, ServiceSettings, BallotsSettings, ReportingSettings)
+    for kind in (
+        Settings,
+        DoorSettings,
+        ServiceSettings,
+        BallotsSettings,
+        ReportingSettings,
+        NotificationSettings,
+    )
     for name in kind.model_fields
 }
 ONLY_COMPOSE = {

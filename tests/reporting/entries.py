@@ -54,6 +54,7 @@ class Entries:
         at: str | None = None,
         *,
         correction: str | None = None,
+        **attributes: str,
     ) -> str:
         """Add a recorded event from *source*. *subject* defaults to the 2020 cycle or the registry."""
         jws, kid = self._sign(
@@ -63,6 +64,7 @@ class Entries:
             self._subject_for(data, subject),
             at,
             correction,
+            **attributes,
         )
         self._add(write_recorded(self._now_ms, self._judge_label(data.TYPE), jws.encode()))
         return self._advance_chain(kid, data.TYPE, jws)
@@ -118,6 +120,7 @@ class Entries:
         subject: str,
         at: str | None,
         correction: str | None = None,
+        **attributes: str,
     ) -> tuple[str, str]:
         self.at = at or self.at
         self._event_count += 1
@@ -139,6 +142,7 @@ class Entries:
             "seq": seq + 1,
             "prev": prev,
             **({} if correction is None else {"correction": correction}),
+            **attributes,
             "data": data,
         }
         header = {"alg": "EdDSA", "kid": kid, "typ": "thidua-event+jws"}

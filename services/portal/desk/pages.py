@@ -20,6 +20,7 @@ from services.portal.desk.invitation_pages import invitation_pages
 from services.portal.desk.judge_upgrade import judge_upgrade_pages
 from services.portal.desk.keys import key_pages
 from services.portal.desk.pickers import picker_routes
+from services.portal.desk.mail_pages import mail_pages
 from services.portal.desk.recorded_workbooks_page import recorded_workbook_pages
 from services.portal.desk.recording_pages import recording_pages
 from services.portal.desk.registry_pages import registry_pages
@@ -68,6 +69,7 @@ def add_workspace_routes(
         dossier_pages(read_models, renderer, live),
         takedown_pages(read_models, renderer, live),
         correction_pages(read_models, renderer, live),
+        mail_pages(read_models, renderer, live),
         home_pages(read_models, renderer, live),
         form_pages(read_models, renderer, live),
     )

@@ -1,4 +1,4 @@
-"""The installation-specific details shown on every page: the logo and whom to contact."""
+"""The installation-specific details shown on pages: the logo, whom to contact and the sender of mails."""
 
 from __future__ import annotations
 
@@ -15,12 +15,15 @@ _DEFAULT_LOGO: Final = Path(__file__).parent / "static" / "emblem.svg"
 
 @dataclass(frozen=True, slots=True)
 class Branding:
-    """The image in the page header and the contact details in the footer."""
+    """The image in the page header, the contact details in the footer, and the sender's address if mail is sent."""
 
     logo: Path = _DEFAULT_LOGO
     contact: str = ""
+    mail_from: str = ""
 
     @classmethod
     def from_settings(cls, settings: ArchiveReaderSettings) -> Branding:
         """Return the configured branding, with the default logo if none is set."""
-        return cls(Path(settings.site_logo or _DEFAULT_LOGO), settings.site_contact)
+        return cls(
+            Path(settings.site_logo or _DEFAULT_LOGO), settings.site_contact, settings.mail_from
+        )

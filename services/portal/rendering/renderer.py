@@ -126,6 +126,7 @@ class Renderer:
                 "voting_page": self._voting_page,
                 "logo_url": LOGO_URL,
                 "contact": self.branding.contact,
+                "mail_from": self.branding.mail_from,
                 "members_only": self._members_only,
                 "reader": reader,
                 "is_anonymous": is_anonymous,

@@ -73,6 +73,7 @@ class BackupSettings(Settings):
     archive_dir: Path = Path("thidua-archive")
     evidence_folder: Path | None = None
     evidence_bucket: str = ""
+    notifications_dir: Path | None = None
     vault_url: SecretStr | None = None
 
     @classmethod
@@ -193,6 +194,7 @@ async def back_up_from_settings(
             bucket=settings.evidence_bucket,
             vault=settings.vault_url is not None,
             configuration=configuration,
+            notifications=settings.notifications_dir,
         )
         manifest, sha256 = await create_backup(sources, folder, WallClock().now(), _report_waiting)
         try:

@@ -27,6 +27,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.snapshot import archive_paths
 from services.archive.trimming import NotTrimmedError, latest_final_checkpoint
+from services.notifications.backup import export_subscriptions
 from services.reporting.database import all_generations, read_transaction
 from services.reporting.fingerprint import fingerprints_of_snapshot, is_built_by_this_release
 from services.reporting.projection import ProjectionPlan
@@ -67,6 +68,7 @@ if TYPE_CHECKING:
     from thidua.tlog.policy import Policy
 
 ARCHIVE: Final = "archive"
+SUBSCRIPTIONS: Final = "notifications/subscriptions.json"
 CONFIGURATION: Final = "configuration"
 SEAL_SECONDS: Final = 120.0
 POLL_SECONDS: Final = 0.1
@@ -125,6 +127,7 @@ class BackupSources:
     - ``engine``: the database from which the read models' content hashes are read.
     - ``evidence``: the folder of evidence files.
     - ``bucket``: the object store for evidence files, if that is used instead of a folder.
+    - ``notifications``: the folder of the notification service's store, which holds the mail addresses.
     - ``configuration``: the configuration files, which must contain no secrets.
     """
 
@@ -136,6 +139,7 @@ class BackupSources:
     bucket: str = ""
     vault: bool = False
     configuration: tuple[Path, ...] = ()
+    notifications: Path | None = None
 
 
 async def create_backup(
@@ -161,6 +165,9 @@ async def create_backup(
     with AtomicFolderWriter(target) as draft:
         evidence = EvidenceCopy(draft, sources.evidence)
         await asyncio.to_thread(evidence.copy_contents)
+        # Before the checkpoint, so that no webhook's cursor is ahead of the log in the backup.
+        if sources.notifications and (saved := export_subscriptions(sources.notifications)):
+            draft.write(SUBSCRIPTIONS, saved)
         public = archive_folder(sources.archive)
         checkpoint, final = await asyncio.to_thread(_latest_checkpoint, public, sources.policy)
         figures = await asyncio.to_thread(_read_fingerprints, sources.engine)

@@ -159,7 +159,7 @@ async def _count_contents(log: RedisLog, settings: BackupSettings) -> LogContent
 
 
 def _delete_stored_data(settings: BackupSettings) -> None:
-    """Delete the read models, the archive and the evidence files, keeping their folders."""
+    """Delete the read models, the archive, the evidence files and the mail addresses, keeping their folders."""
     if (engine := settings.open_database()) is not None:
         try:
             tables = MetaData()
@@ -167,7 +167,11 @@ def _delete_stored_data(settings: BackupSettings) -> None:
             tables.drop_all(engine)
         finally:
             engine.dispose()
-    for folder in (settings.archive_dir, settings.local_evidence_folder):
+    for folder in (
+        settings.archive_dir,
+        settings.local_evidence_folder,
+        settings.notifications_dir,
+    ):
         for path in folder.iterdir() if folder and folder.is_dir() else ():
             if path.is_dir():
                 shutil.rmtree(path)

@@ -158,6 +158,7 @@ class _RestorePlan:
                 engine,
                 self.settings.local_evidence_folder,
                 self.home,
+                self.settings.notifications_dir,
             )
             await check_empty(target)
             answers = await self._check_witnesses()

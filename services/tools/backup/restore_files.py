@@ -16,14 +16,15 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import inspect
 
 from services.archive.store import PUBLIC
+from services.notifications.backup import has_addresses, import_subscriptions
 from services.reporting.database import all_generations, read_transaction
 from services.reporting.database import generations as generations_table
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.rebuild import rebuild
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.backup.checking import read_log_page
-from services.tools.backup.create import ARCHIVE
 from services.tools.backup.evidence_copy import EVIDENCE
+from services.tools.backup.create import ARCHIVE, SUBSCRIPTIONS
 from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
 from services.tools.backup.redis_state import restore_pending_events, restore_snapshot
 from services.tools.operations.init import CHECKPOINT_KEY, PRIVATE, RECORD, SIGNING_SERVICES
@@ -77,6 +78,7 @@ class RestoreTarget:
     engine: Engine
     evidence: Path | None
     home: Path
+    notifications: Path | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,6 +99,8 @@ async def check_empty(place: RestoreTarget) -> None:
     for path in (place.archive / PUBLIC, *_evidence_folders(place.evidence)):
         if path.is_dir() and any(path.iterdir()):
             raise NotEmptyError(str(path))
+    if place.notifications and has_addresses(place.notifications):
+        raise NotEmptyError(str(place.notifications))
     if inspect(place.engine).has_table(generations_table.name):
         with read_transaction(place.engine) as connection:
             if all_generations(connection):
@@ -169,6 +173,11 @@ async def restore_backup(
         evidence = _copy_tree(backup / EVIDENCE / "files", place.evidence / "files", PRIVATE)
         _copy_tree(backup / EVIDENCE / "uses", place.evidence / "uses", PRIVATE)
         _chown_to_folder_owner(place.evidence)
+    if place.notifications is not None:
+        saved = backup / SUBSCRIPTIONS
+        import_subscriptions(place.notifications, saved.read_bytes() if saved.exists() else None)
+        if place.notifications.exists():
+            _chown_to_folder_owner(place.notifications)
     place.archive.mkdir(parents=True, exist_ok=True)
     draft = place.archive / f".{PUBLIC}.part"
     shutil.rmtree(draft, ignore_errors=True)

@@ -16,7 +16,9 @@ DECIDING: Final = ("units", "ballots", "pledges")
 REPORTING: Final = ("projector", "archive", "web")
 COMBINED_REPORTING: Final = "reporting"
 """The process name used when the projector, the archive and the web pages run as one process."""
-PROCESSES: Final = ("door", *DECIDING, *REPORTING)
+NOTIFICATIONS: Final = "notifications"
+"""An optional process, which is listed only if it responds or is expected to."""
+PROCESSES: Final = ("door", *DECIDING, *REPORTING, NOTIFICATIONS)
 FOLLOWERS: Final = (*DECIDING, "projector", "archive")
 MIN_DISK_FREE: Final = 0.10
 """The minimum free fraction of a disk."""
@@ -26,6 +28,8 @@ MAX_MEMORY_USED: Final = 0.85
 BACKUP_HOURS: Final = 26
 CLOCK_SECONDS: Final = 2.0
 CERTIFICATE_DAYS: Final = 14
+DELIVERY_FAILURES: Final = 6
+"""The number of consecutive failures of a mail server or webhook, about half a minute's worth, that is reported."""
 
 Figures = Mapping[tuple[str, str], float]
 """Values from ``/metrics``, keyed by metric name and label value (empty for a metric without a label)."""
@@ -137,9 +141,9 @@ def assess_health(
     The argument *expected* lists the processes that must respond. If any other process does not respond, it
     is reported as ``unseen``, which does not count as a problem.
     """
-    names = (
-        ("door", *DECIDING, COMBINED_REPORTING) if COMBINED_REPORTING in now.ready else PROCESSES
-    )
+    reporting = (COMBINED_REPORTING,) if COMBINED_REPORTING in now.ready else REPORTING
+    optional = {NOTIFICATIONS} & {*now.ready, *expected}
+    names = ("door", *DECIDING, *reporting, *optional)
     processes = tuple(_process_status(name, now, expected) for name in names)
     lag, waiting = _lag_by_consumer(now), _inbox_sizes(now)
     door, archive = now.door or {}, now.archive or {}
@@ -160,6 +164,7 @@ def assess_health(
         *_describe_stuck_processes(before, now),
         *_parked_entry_problems(now.parked),
         *_store_problems(now, memory),
+        *_delivery_problems(now.figures.get(NOTIFICATIONS, {})),
         *_backup_problems(now),
     ]
     return HealthReport(
@@ -317,6 +322,23 @@ def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> list[str]
     elif offset > CLOCK_SECONDS or last > snapshot.now + CLOCK_SECONDS:
         needs.append("đồng hồ sai / a clock is wrong: `date -u`, `timedatectl`")
     return needs
+
+
+def _delivery_problems(figures: Figures) -> list[str]:
+    limits = {
+        "thidua_smtp_failures": DELIVERY_FAILURES,
+        "thidua_webhook_failures": DELIVERY_FAILURES,
+        "thidua_webhook_suspended": 1,
+    }
+    failing = {
+        f"webhook {endpoint}" if endpoint else "SMTP"
+        for (name, endpoint), value in figures.items()
+        if name in limits and value >= limits[name]
+    }
+    return [
+        f"{target}: không gửi được / deliveries fail: `thidua notifications status`"
+        for target in sorted(failing)
+    ]
 
 
 def _backup_problems(snapshot: HealthSnapshot) -> list[str]:

@@ -62,6 +62,14 @@ SIGNATURE_ROOTS: Final = (
     "# Root certificates (PEM) of the authorities whose digital signatures in files are trusted.\n"
 )
 
+WEBHOOKS: Final = (
+    "# The receivers of webhooks, one [endpoints.NAME] table each; see docs/notifications.md.\n"
+)
+
+NOTIFICATION_ROOTS: Final = (
+    "# Certificates (PEM) of private CAs used to verify the mail server and webhook receivers.\n"
+)
+
 CONNECT: Final = "+ping +hello +auth +info +time +client|setinfo +client|setname +client|id"
 READ_COMMANDS: Final = (
     "+get +getrange +hget +hmget +hgetall +exists +hexists +xread +xrange +xrevrange +xinfo|stream"
@@ -104,6 +112,8 @@ def redis_write_permissions(role: str) -> Grants:
                 ("+xadd +xtrim +xdel", (n.events("*"),)),
                 ("+acl|users", ()),
             )
+        case "notifications":
+            return subscriber_grants(role)
         case "vault":
             return (("+hdel", (n.said,)),)
         case _:
@@ -164,7 +174,7 @@ def parse_acl_subscribers(access: str) -> dict[str, str]:
     return dict(_SUBSCRIBER_LINE.findall(access))
 
 
-ROLES: Final = ("init", "door", *SERVICES, "projector", "archive", "vault")
+ROLES: Final = ("init", "door", *SERVICES, "projector", "archive", "notifications", "vault")
 
 
 def parse_acl_publishers(access: str) -> dict[str, str]:
@@ -289,6 +299,9 @@ class SecretsFolder:
         )
         self._read_or_create("publisher_tokens", APPLICATION_UID, lambda: TOKENS)
         self._read_or_create("witnesses", APPLICATION_UID, lambda: WITNESSES)
+        self._read_or_create("smtp_url", APPLICATION_UID, lambda: "")
+        self._read_or_create("webhooks.toml", APPLICATION_UID, lambda: WEBHOOKS)
+        self._read_or_create("notification_roots.pem", APPLICATION_UID, lambda: NOTIFICATION_ROOTS)
         self._read_or_create("postgres_password", STORE_UID, new_password)
         self._read_or_create(
             "store_authorities.pem", APPLICATION_UID, lambda: AUTHORITIES, READABLE

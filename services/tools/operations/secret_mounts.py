@@ -44,6 +44,15 @@ SECRETS_BY_MOUNT: Final = {
         "root_spki",
         "witnesses",
     ),
+    "notifications": (
+        *_COMMON,
+        "publisher_tokens",
+        "redis_url_notifications",
+        "database_url_reader",
+        "smtp_url",
+        "webhooks.toml",
+        "notification_roots.pem",
+    ),
     "web": (*_GUARDED, "database_url_reader"),
 }
 

@@ -43,6 +43,7 @@ PORTS: Final = {
     "web": 8080,
     "projector": 8085,
     "archive": 8086,
+    "notifications": 8087,
 }
 PUBLISHED: Final = frozenset({"door", "web"})
 """The processes whose ports Compose publishes on the host."""

@@ -100,6 +100,7 @@ def _run(
 ) -> dict[str, Any]:
     # These imports take seconds, so they come after the first progress message.
     from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
+    from services.tools.scenarios.mail_preview import ENVIRONMENT, start_preview  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
         describe_next_lines,
         describe_next_steps,
@@ -116,7 +117,7 @@ def _run(
         (scenario, ()) if until is None else split_scenario_at_day_or_line(scenario, until)
     )
     ensure_server(progress.print_message)
-    with sandbox(year, folder, port=port, say=progress.print_message) as box:
+    with sandbox(year, folder, port=port, say=progress.print_message, settings=ENVIRONMENT) as box:
         box.play(progress.report_lines_played)
         progress.print_message(
             "Kiểm tra lại sổ và số liệu / checking the log and the figures once more"
@@ -129,6 +130,8 @@ def _run(
         if remaining:
             progress.print_message(describe_next_lines(remaining))
         if port is not None:
+            progress.print_message("Soạn các thư báo trong năm / writing the year's mails")
+            start_preview(box)
             typer.echo(describe_next_steps(box, folder), err=True)
             with suppress(KeyboardInterrupt):
                 threading.Event().wait()

@@ -31,6 +31,8 @@ DECIDING: Final = ("units", "ballots", "pledges")
 ALL: Final = ("door", *DECIDING, "reporting")
 APART: Final = ("door", *DECIDING, "projector", "archive", "web")
 """The same processes, with reporting split into its three parts."""
+NOTIFICATIONS: Final = "notifications"
+"""The process that is started only where mail or webhooks are configured."""
 _KEYS: Final = {"archive": "reporting"}
 SLOW_SECONDS: Final = 10.0
 """The interval between reports of the processes that are not ready yet."""
@@ -66,8 +68,8 @@ class System:
         return f"http://{LOOPBACK}:{self.ports[name]}"
 
     def upstream_url(self, process: Process) -> str:
-        """Return the URL to which the site forwards the requests for *process*."""
-        return self.url("reporting" if process == "web" else process)
+        """Return the URL to which the site forwards the requests for *process*; the portal answers for an absent one."""
+        return self.url(process if process in self.ports and process != "web" else "reporting")
 
     @property
     def redis_url(self) -> str:
@@ -86,6 +88,7 @@ class System:
         """Start one process without waiting for it."""
         defaults = {
             "THIDUA_ARCHIVE_DIR": str(self.folder / "archive"),
+            "THIDUA_NOTIFICATIONS_DIR": str(self.folder / NOTIFICATIONS),
             "THIDUA_VOTING_PAGE": "/",
         }
         environment = {**os.environ, **defaults, **self.environment}

@@ -11,6 +11,7 @@ from rich.console import Console
 from rich.table import Table
 
 from services.archive.store import PUBLIC
+from services.notifications.pages import PREVIEW_PATH
 from services.tools.operations.init import CHECKPOINT_KEY
 from services.tools.scenarios.practice import EVENT, create_practice_folder
 from thidua.client.identity import read_key
@@ -119,6 +120,7 @@ def describe_next_steps(box: Sandbox, folder: Path) -> str:
 Mở bằng trình duyệt / open in a browser:  {box.site}
   Bàn làm việc / the desk:                {box.site}/ban-lam-viec
   Bỏ phiếu kín / voting page:             {box.site}/bo-phieu
+  Thư báo trong năm / the year's mails:   {box.site}{PREVIEW_PATH}
   Khóa của từng bên / everybody's keys:   {folder / "keys"}  (LCA.pem, {authority}.pem, …)
 Cho phần mềm / for programs, the door:    {box.system.url("door")}
   Gửi thử một sự kiện / try one event:    {practice}

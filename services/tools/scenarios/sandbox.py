@@ -33,7 +33,7 @@ from thidua.service.embedded_redis import RedisServer
 from thidua.service.stream_reader import new_client
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Callable, Iterator, Mapping
     from pathlib import Path
 
     from services.tools.scenarios.format import Scenario
@@ -150,13 +150,14 @@ def sandbox(
     port: int | None = None,
     database_url: str | None = None,
     say: Callable[[str], None] = lambda _text: None,
+    settings: Mapping[str, str] | None = None,
 ) -> Iterator[Sandbox]:
     """
     Run a complete local system with a new test log for a scenario, and stop it on exit.
 
     The log is stored in an embedded Valkey server. If *port* is given (0 for any free port), the web pages
     and the ingestion gateway are also served on that port as one site. The callback *say* receives progress
-    messages.
+    messages, and *settings* are further environment variables for the processes.
     """
     say("Khởi động kho dữ liệu, lập sổ / starting the store, initialising the log")
     founding = plan_sandbox_log(scenario, folder)
@@ -168,6 +169,7 @@ def sandbox(
         "THIDUA_ROOT_SPKI": founding.root.verifying_key.spki,
         "THIDUA_DATABASE_URL": database_url or f"sqlite:///{folder / 'reporting.sqlite3'}",
         "THIDUA_EVIDENCE_FOLDER": str(folder / "evidence"),
+        **(settings or {}),
     }
     system = System(folder, environment, valkey, say=say)
     with (

@@ -19,17 +19,23 @@ from services.access.settings import ACCESS, Mode
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.scenarios.forwarder import serve_proxy
+from services.tools.scenarios.processes import NOTIFICATIONS
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.serve.deployment import deployment
 from services.tools.serve.genesis import ensure_log
-from services.tools.serve.settings import operator_environment, read_settings, service_environment
+from services.tools.serve.settings import (
+    has_notifications,
+    operator_environment,
+    read_settings,
+    service_environment,
+)
 from services.tools.serve.site_address import CERTIFICATE, KEY, LISTEN, PUBLIC_URL, site_address
 from services.tools.serve.supervisor import Supervisor
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.form import ask_in_browser
 from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN
 from thidua.cli.answers import note
-from thidua.service.embedded_redis import LOOPBACK
+from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
@@ -120,7 +126,9 @@ def serve(
             return ask_in_browser(pages, link, given, lambda: typer.echo(message))
 
         link = ensure_log(folder, system.redis_url, identity, ask_for_identity)
-        system.environment = service_environment(folder)
+        system.environment = service_environment(folder) | {PUBLIC_URL: site}
+        if has_notifications(os.environ | system.environment):
+            system.ports[NOTIFICATIONS] = free_port()
         write_whole(folder.public_url_file, site.encode())
         write_whole(folder.addresses_file, json.dumps(_process_urls(system)).encode())
         stack.callback(folder.addresses_file.unlink, missing_ok=True)

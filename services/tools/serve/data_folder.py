@@ -84,6 +84,10 @@ class DataFolder:
         return self.path / "evidence"
 
     @property
+    def notifications_dir(self) -> Path:
+        return self.path / "notifications"
+
+    @property
     def logs_dir(self) -> Path:
         return self.path / "logs"
 

@@ -21,6 +21,9 @@ OPTIONAL_SECRETS: Final = {
     "THIDUA_WITNESSES": "witnesses",
     "THIDUA_PUBLISHER_TOKENS_FILE": "publisher_tokens",
     "THIDUA_SIGNATURE_ROOTS": "signature_roots.pem",
+    "THIDUA_SMTP_URL_FILE": "smtp_url",
+    "THIDUA_WEBHOOKS_FILE": "webhooks.toml",
+    "THIDUA_NOTIFICATION_ROOTS_FILE": "notification_roots.pem",
 }
 """Settings that name a file, and the file in ``secrets`` that is used if it exists."""
 
@@ -49,6 +52,7 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_VAULT_URL": _sqlite_url(folder, "vault.sqlite3"),
         "THIDUA_ARCHIVE_DIR": str(folder.archive_dir),
         "THIDUA_EVIDENCE_FOLDER": str(folder.evidence_dir),
+        "THIDUA_NOTIFICATIONS_DIR": str(folder.notifications_dir),
         "THIDUA_REDIS_FOLDER": str(folder.redis_dir),
     }
     if folder.genesis_record_file.exists():
@@ -58,6 +62,12 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
     unset = {f"{name}_FILE": "" for name in fixed}
     redis = {"THIDUA_REDIS_URL_FILE": str(folder.redis_url_file)}
     return defaults | files | read_settings(folder) | unset | fixed | redis
+
+
+def has_notifications(environment: Mapping[str, str]) -> bool:
+    """Return whether the environment configures mail or webhooks."""
+    names = ("THIDUA_MAIL_FROM", "THIDUA_SMTP_URL", "THIDUA_WEBHOOKS")
+    return any(environment.get(name) or environment.get(f"{name}_FILE") for name in names)
 
 
 def operator_environment(folder: DataFolder, addresses: Mapping[str, str]) -> dict[str, str]:

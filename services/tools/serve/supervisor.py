@@ -9,7 +9,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NoReturn
 
-from services.tools.scenarios.processes import ALL
 from thidua.errors import ThiduaError
 from thidua.service.embedded_redis import NotStartedError
 
@@ -82,7 +81,7 @@ class Supervisor:
         """Supervise until interrupted; call *on_ready* when all processes are ready for the first time."""
         system, now = self._system, time.monotonic()
         children = [_ChildProcess(REDIS, system.valkey.folder / "server.log", now)]
-        for name in ALL:
+        for name in system.ports:
             system.launch(name)
             children.append(_ChildProcess(name, system.folder / f"{name}.log", now))
         slow_at = now + SLOW_SECONDS
@@ -91,7 +90,7 @@ class Supervisor:
                 self._check_child(child, time.monotonic())
                 rotate_log_file(child.log)
             if not self._was_ready:
-                waiting = [name for name in ALL if not system.is_ready(name)]
+                waiting = [name for name in system.ports if not system.is_ready(name)]
                 if not waiting:
                     self._was_ready = True
                     on_ready()

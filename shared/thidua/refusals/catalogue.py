@@ -1320,14 +1320,12 @@ _ROWS: Final = (
         403,
         vi=(
             "Khóa này không làm được việc đó",
-            "Địa chỉ thư do chính cơ quan quản lý; Cụm trưởng, Cụm phó và bên nhập thay chỉ quản lý giúp đơn vị "
-            "chưa có khóa. Thư nhắc do các bên đó hoặc cơ quan chủ trì gửi, khi năm thi đua đang mở.",
+            "Địa chỉ thư do chính cơ quan quản lý; Cụm trưởng, Cụm phó và bên nhập thay chỉ quản lý giúp đơn vị chưa có khóa. Thư nhắc do các bên đó hoặc cơ quan chủ trì gửi, khi năm thi đua đang mở.",
             "Mở khóa ký của cơ quan có quyền; khóa chỉ để soạn không dùng được.",
         ),
         en=(
             "This key may not do that",
-            "An office manages its own addresses; officers and recorders do so only for a unit without a key. "
-            "They and the authority send reminders while the year is open.",
+            "An office manages its own addresses; officers and recorders do so only for a unit without a key. They and the authority send reminders while the year is open.",
             "Open a signing key of an entitled office; a key for drafts only is not enough.",
         ),
     ),

@@ -15,6 +15,7 @@ from services.archive.store import Archive, SealedLog
 from services.door.responses import logged_event_response
 from services.portal.desk.dry_run import run_event
 from services.portal.desk.ledger import LiveLedger
+from services.portal.rendering.branding import Branding
 from services.portal.site import add_site
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
@@ -60,6 +61,7 @@ class OpenDesk(Served):
     voting_page = ""
     """The URL of the voting page, which this server does not have."""
     members_only = False
+    mail_from = ""
 
     def __init__(
         self,
@@ -129,7 +131,13 @@ class OpenDesk(Served):
         self._ledger = LiveLedger(archive)
         access = AccessConfiguration(self.members_only, origin)
         add_site(
-            self._site, engine, archive, sandbox=self.is_sandbox, voting_page=page, access=access
+            self._site,
+            engine,
+            archive,
+            sandbox=self.is_sandbox,
+            voting_page=page,
+            access=access,
+            branding=Branding(mail_from=self.mail_from),
         )
 
     def url(self, path: str) -> str:

@@ -1,12 +1,7 @@
 /** The client for drafts stored at the door until they are signed; each request is signed with a key of the unit. */
 
-import { Refused, Unanswered } from "./faults.js";
-import { signDocument } from "./signing.js";
-import { hashOf } from "./uploading.js";
+import { signedRequest } from "./signed_request.js";
 
-const GOOD_SECONDS = 600;
-/** The delays between retries; a network change drops requests in flight. */
-const AGAIN_MS = [500, 2000, 5000];
 const AWAY = {
   code: "DOOR_AWAY",
   title_vi: "Cổng tiếp nhận chưa trả lời",
@@ -25,27 +20,6 @@ export const waitingDraft = (origin, signer, id) => request(origin, signer, "GET
 export const putDraft = (origin, signer, id, draft) => request(origin, signer, "PUT", `/${id}`, JSON.stringify(draft));
 export const removeDraft = (origin, signer, id) => request(origin, signer, "DELETE", `/${id}`);
 
-async function request(origin, signer, method, name = "", body = "") {
-  const path = `/v1/drafts${name}`;
-  const hash = await hashOf(new TextEncoder().encode(body));
-  const pauses = method === "GET" ? [...AGAIN_MS] : [];
-  let ahead = 0;
-  for (;;) {
-    const exp = Math.floor((Date.now() + ahead) / 1000) + GOOD_SECONDS;
-    const { token } = await signDocument(signer, "thidua-request+jws", { aud: origin, request: `${method} ${path}`, hash, exp });
-    const headers = { "thidua-authorization": `Thidua ${token}`, "content-type": "application/json" };
-    const response = await fetch(path, { method, headers, body: body || undefined, cache: "no-store", credentials: "same-origin" }).catch(() => null);
-    if (response === null && pauses.length > 0) {
-      await new Promise((resolve) => setTimeout(resolve, pauses.shift()));
-      continue;
-    }
-    if (response?.status === 204) return null;
-    const result = await response?.json().catch(() => null);
-    if (!result) throw new Unanswered(AWAY);
-    if (response.ok) return result;
-    // Use the door's clock if the local one is wrong.
-    const now = Date.parse(response.headers.get("date"));
-    if (result.code !== "STATEMENT_EXPIRED" || ahead !== 0 || Number.isNaN(now)) throw new Refused(result);
-    ahead = now - Date.now();
-  }
+function request(origin, signer, method, name = "", body = "") {
+  return signedRequest({ origin, signer, unanswered: AWAY }, method, `/v1/drafts${name}`, body);
 }

@@ -1,0 +1,78 @@
+"""Identification of the key that signed a request, from the read models."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.access.credentials import read_credentials
+from services.access.readers import AccessDenial, check_client_token
+from services.access.statements import check_request, check_statement
+from services.notifications.rules import code_of
+from services.reporting.projections.keys import keys
+from services.reporting.projections.units import units
+from thidua.client.evidence import RequestStatement, heard
+from thidua.clock import local_day
+from thidua.deciding.registry import Key
+from thidua.errors import MalformedError, RejectError
+from thidua.refusals import Code
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from fastapi import Request
+
+    from services.access.guard import AccessConfiguration
+    from services.reporting.snapshot import ReadSnapshot
+
+
+class RequestRefusedError(RejectError):
+    """A request is answered with the problem document for a refusal code."""
+
+    def __init__(self, code: Code, facts: dict[str, object] | None = None) -> None:
+        super().__init__(code)
+        self.code, self.facts = code, facts or {}
+
+
+def authenticate(
+    request: Request,
+    body: bytes,
+    read: ReadSnapshot,
+    access: AccessConfiguration,
+    *,
+    now: datetime,
+    log_time: datetime,
+) -> Key:
+    """Return the key that signed exactly this request, in either access mode; raise :class:`RequestRefusedError`."""
+    credentials = read_credentials(request.headers)
+    header = credentials.statement or request.headers.get("authorization")
+    try:
+        statement, jws = heard(header, RequestStatement)
+    except MalformedError as error:
+        facts: dict[str, object] = {
+            "path": error.path,
+            "given": error.given,
+            "expected": error.expected,
+        }
+        raise RequestRefusedError(error.code, facts) from None
+    row = read.first(keys, kid=jws.kid)
+    if row is None or row["owner"].startswith("/services/"):
+        raise RequestRefusedError(Code.KEY_UNKNOWN, {"kid": jws.kid})
+    key = Key(*(row[name] for name in ("kid", "owner", "alg", "spki", "status", "use")))
+    if denied := (
+        check_statement(statement, jws, key, origin=access.origin, now=int(now.timestamp()))
+        or check_request(statement, f"{request.method} {request.url.path}", body)
+        or _check_unit_exists(read, key, log_time)
+        or check_client_token(key.owner, access.tokens, credentials.client_token)
+    ):
+        raise RequestRefusedError(*denied)
+    if request.method != "GET" and key.use != "sign":
+        raise RequestRefusedError(Code.MAIL_FORBIDDEN)
+    return key
+
+
+def _check_unit_exists(read: ReadSnapshot, key: Key, log_time: datetime) -> AccessDenial | None:
+    code = code_of(key.owner)
+    unit = read.first(units, unit=code) if key.owner.startswith("/units/") else None
+    if unit and unit["ended"] and unit["ended"] <= local_day(log_time).isoformat():
+        return AccessDenial(Code.UNIT_ENDED, {"given": code, "date": unit["ended"]})
+    return None

@@ -1,0 +1,94 @@
+"""The queries on the read models that decide who belongs to a group and who may act for a unit."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.cycles import Cycle, all_cycles, cycles
+from services.reporting.projections.keys import keys
+from services.reporting.projections.leadership import acting_officers
+from services.reporting.projections.organisations import read_cluster_terminology
+from services.reporting.projections.timeline import timeline
+from services.reporting.projections.unit_queries import get_name_lookup
+from services.reporting.projections.units import memberships
+from thidua.clock import local_day, parse_instant
+from thidua.contracts import wire_names
+from thidua.contracts.recording import RecordingEnded, RecordingGranted
+
+if TYPE_CHECKING:
+    from datetime import date, datetime
+
+    from services.reporting.snapshot import ReadSnapshot
+
+
+def running_cycles(read: ReadSnapshot) -> list[Cycle]:
+    """Return the cycles that are opened and not closed."""
+    return [cycle for cycle in all_cycles(read) if cycle.opened and not cycle.closed]
+
+
+def opening_day(read: ReadSnapshot, cycle: str) -> date | None:
+    """Return the day on which the log received the opening of a cycle, whatever date its paper states."""
+    row = read.first(cycles, cycle=cycle)
+    entry = row and row["opened_at"] and read.first(timeline, position=row["opened_at"])
+    return local_day(parse_instant(entry["rx"])) if entry else None
+
+
+def subject_name(read: ReadSnapshot, subject: str) -> str:
+    """Return the display name of a cycle, or of the authority whose registry *subject* is."""
+    cluster, _, year = subject.rpartition("/")
+    if not cluster:
+        return get_name_lookup(read).authority_or_cluster_name(subject)
+    return f"{get_name_lookup(read).authority_or_cluster_name(cluster)}, năm {read_cluster_terminology(read, subject).year(int(year))}"
+
+
+def members_of(read: ReadSnapshot, cycle: str, now: datetime) -> list[str]:
+    """Return the units on a cycle's progress board."""
+    return [row.unit for row in read_progress_board(read, cycle, now).rows]
+
+
+def officers_of(read: ReadSnapshot, cycle: str, now: datetime) -> list[str]:
+    """Return the acting chair and deputy of a cycle."""
+    officers = acting_officers(read, cycle, local_day(now))
+    return [unit for unit in (officers.chair, officers.deputy) if unit]
+
+
+def represented_by(read: ReadSnapshot, cycle: str, recorder: str) -> set[str]:
+    """Return the units for which *recorder* may record in a cycle."""
+    grants, ends = wire_names(RecordingGranted), wire_names(RecordingEnded)
+    changes = read.values(
+        timeline,
+        "position",
+        "type",
+        "facts",
+        subject=cycle,
+        outcome="recorded",
+        type={*grants, *ends},
+    )
+    units: set[str] = set()
+    for _, wire_type, facts in sorted(changes):
+        if facts["recorder"] == recorder:
+            units = units | {*facts["units"]} if wire_type in grants else units - {*facts["units"]}
+    return units
+
+
+def units_in_care_of(read: ReadSnapshot, cycle: str, code: str, now: datetime) -> set[str]:
+    """Return the members that *code* leads as an officer of a cycle, or for which it may record."""
+    if code in officers_of(read, cycle, now):
+        return set(members_of(read, cycle, now))
+    return represented_by(read, cycle, code)
+
+
+def managed_owners(read: ReadSnapshot, code: str, now: datetime) -> list[str]:
+    """Return whose addresses *code* may read and change: its own, then those of the units in its care without a key."""
+    clusters = {(row["authority"], row["cluster"]) for row in read.rows(memberships, unit=code)}
+    units = {
+        unit
+        for cycle in running_cycles(read)
+        if cycle.authority == code or (cycle.authority, cycle.cluster) in clusters
+        for unit in units_in_care_of(read, cycle.cycle, code, now)
+    }
+    owners = {f"/units/{unit}" for unit in units}
+    with_key = {owner for (owner,) in read.values(keys, "owner", owner=owners, status="active")}
+    without_key = {unit for unit in units if f"/units/{unit}" not in with_key}
+    return [code, *get_name_lookup(read).sort_by_name(without_key - {code})]

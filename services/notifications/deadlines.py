@@ -1,0 +1,120 @@
+"""The writing of mails about deadlines: the daily digest, and the reminder that a person sends."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from datetime import date, timedelta
+from typing import TYPE_CHECKING, Final, Literal
+
+from services.notifications.address_book import find_addresses
+from services.notifications.cluster_roles import (
+    officers_of,
+    opening_day,
+    running_cycles,
+    subject_name,
+)
+from services.notifications.letters import Item, describe_deadline, digest_letter, reminder_letter
+from services.notifications.outbox import enqueue
+from services.notifications.rules import task_link
+from services.notifications.store import set_variable
+from services.reporting.projections.board import read_progress_board, read_progress_boards
+from services.reporting.projections.organisations import read_cluster_terminology
+from services.reporting.projections.scores import teams
+from services.reporting.projections.unit_queries import get_name_lookup
+from thidua.clock import LOCAL, local_day
+from thidua.words.codes import WORDS
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from datetime import datetime
+
+    from services.notifications.store import Store
+    from services.reporting.progress import PendingStep
+    from services.reporting.snapshot import ReadSnapshot
+
+DIGEST_HOUR: Final = 7
+"""The local hour from which a day's digest is sent."""
+OVERDUE_PERIOD: Final = timedelta(days=14)
+"""A missed deadline is left out of the digest after this long."""
+_DIGEST_DAY: Final = "digest_day"
+
+
+def is_digest_due(store: Store, log_time: datetime) -> bool:
+    """Return whether the digests for the day of *log_time* should be written now."""
+    is_daytime = log_time.astimezone(LOCAL).hour >= DIGEST_HOUR
+    return is_daytime and store.variable(_DIGEST_DAY) != local_day(log_time).isoformat()
+
+
+def belongs_in_digest(step: PendingStep, today: date, opened: date) -> bool:
+    """Return whether a step's deadline is near or recently missed. One that passed before the year was *opened* is history."""
+    if step.until is None or not step.due:
+        return False
+    return date.fromisoformat(step.until) >= max(today - OVERDUE_PERIOD, opened)
+
+
+def write_digests(store: Store, read: ReadSnapshot, log_time: datetime, now: datetime) -> None:
+    """Queue one mail for each unit with a deadline to be reminded of, covering all of its clusters and years."""
+    today, cycles = local_day(log_time), running_cycles(read)
+    due: dict[str, list[tuple[Item, bool]]] = defaultdict(list)
+    progress = read_progress_boards(read, [cycle.cycle for cycle in cycles], log_time)
+    for cycle, cycle_board in zip(cycles, progress, strict=True):
+        opened = opening_day(read, cycle.cycle) or today
+        for step in cycle_board.next:
+            if belongs_in_digest(step, today, opened):
+                item = _deadline_item(read, cycle.cycle, step, today)
+                for unit in set(_responsible_units(read, cycle.cycle, step, log_time)):
+                    due[unit].append((item, step.overdue))
+    with store.writing() as connection:
+        for unit, steps in due.items():
+            items, overdue = [item for item, _ in steps], sum(is_late for _, is_late in steps)
+            letter = digest_letter(
+                unit, get_name_lookup(read).full_name(unit), today, items, overdue
+            )
+            enqueue(connection, "digest", today.isoformat(), letter, now)
+        set_variable(connection, _DIGEST_DAY, today.isoformat())
+
+
+def write_reminder(
+    store: Store,
+    read: ReadSnapshot,
+    *,
+    cycle: str,
+    unit: str,
+    sender: str,
+    log_time: datetime,
+    now: datetime,
+) -> Literal["queued", "already-sent", "no-address", "nothing-due"]:
+    """Queue a reminder of a unit's due steps in a cycle, once a day at most, and return the outcome."""
+    today = local_day(log_time)
+    steps = read_progress_board(read, cycle, log_time).due_steps_of(unit)
+    if not steps:
+        return "nothing-due"
+    items = [_deadline_item(read, cycle, step, today) for step in steps]
+    name = get_name_lookup(read).full_name
+    letter = reminder_letter(unit, name(unit), name(sender), subject_name(read, cycle), items)
+    with store.writing() as connection:
+        is_new = enqueue(connection, "reminder", f"{cycle} {today}", letter, now)
+        if not find_addresses(connection, owner=unit, is_subscribed=True, error=None):
+            return "no-address"
+    return "queued" if is_new else "already-sent"
+
+
+def _responsible_units(
+    read: ReadSnapshot, cycle: str, step: PendingStep, log_time: datetime
+) -> Iterator[str]:
+    if step.step == "cross-check":
+        for team in read.rows(teams, cycle=cycle):
+            if set(team["checks"]) & set(step.units):
+                yield from team["members"]
+    else:
+        yield from step.units or officers_of(read, cycle, log_time)
+
+
+def _deadline_item(read: ReadSnapshot, cycle: str, step: PendingStep, today: date) -> Item:
+    terms = read_cluster_terminology(read, cycle)
+    label = terms.period(step.period) if step.period else terms.say(WORDS["step"][step.step].vi)
+    return Item(
+        heading=subject_name(read, cycle),
+        text=describe_deadline(label, step, today),
+        link=task_link(cycle, step.step),
+    )

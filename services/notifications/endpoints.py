@@ -1,0 +1,124 @@
+"""
+The delivery of events to one webhook endpoint: in log order, at least once, and independently of the others.
+
+An endpoint has a cursor instead of a queue. Its backlog therefore takes no space, text that was withheld
+meanwhile is not sent, and a replay only moves the cursor.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final
+
+import structlog
+from sqlalchemy import select, update
+from sqlalchemy.dialects.sqlite import insert
+
+from services.archive.event_source import position_of
+from services.notifications.back_off import retry_delay
+from services.notifications.intake import position_after_loss
+from services.notifications.store import endpoints
+from services.notifications.webhook import WebhookError, send_webhook
+from thidua.client.feed import HistoryLostError
+from thidua.clock import to_ms
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from datetime import datetime
+
+    import httpx
+
+    from services.archive.event_source import EventSource
+    from services.notifications.settings import Endpoint
+    from services.notifications.store import Store
+    from thidua.client.feed import FeedPage
+
+log = structlog.get_logger(__name__)
+
+HEALTHY: Final = {"failures": 0, "retry_at": 0, "error": None}
+_BATCH: Final = 20
+
+
+def reset_endpoint(store: Store, name: str, after: int | None = None) -> bool:
+    """Make an endpoint due now, optionally from the event after a position; return whether it is known."""
+    changes = HEALTHY if after is None else {**HEALTHY, "cursor": str(after)}
+    with store.writing() as connection:
+        statement = update(endpoints).where(endpoints.c.name == name).values(changes)
+        return bool(connection.execute(statement).rowcount)
+
+
+@dataclass(frozen=True, slots=True)
+class EndpointWorker:
+    """The sender for the endpoint *name*."""
+
+    name: str
+    endpoint: Endpoint
+    store: Store
+    source: EventSource
+    client: httpx.AsyncClient
+    now: Callable[[], datetime]
+
+    def begin(self) -> None:
+        """Start a new endpoint at the end of the log."""
+        statement = insert(endpoints).values(
+            name=self.name, cursor=str(self.source.archive.position)
+        )
+        with self.store.writing() as connection:
+            connection.execute(statement.on_conflict_do_nothing())
+
+    async def deliver(self) -> bool:
+        """Send a batch of events if an attempt is due, and return whether more can be sent at once."""
+        query = select(endpoints).where(endpoints.c.name == self.name)
+        [state] = await asyncio.to_thread(self.store.rows, query)
+        if state.retry_at is None or state.retry_at > to_ms(self.now()):
+            return False
+        cursor, failures = state.cursor, state.failures
+        try:
+            page = await asyncio.to_thread(self._next_page, cursor)
+            for event in page.events if page else ():
+                message_id = f"evt_{event.eventhash}"
+                await send_webhook(
+                    self.client, self.endpoint, message_id, event.to_json().encode(), self.now()
+                )
+                if not await self._save(cursor, cursor=event.cursor, **HEALTHY):
+                    return True
+                cursor, failures = event.cursor, 0
+        except HistoryLostError:
+            log.warning("history_lost", endpoint=self.name, cursor=cursor)
+            await self._save(
+                cursor, cursor=await asyncio.to_thread(position_after_loss, self.source)
+            )
+            return False
+        except WebhookError as error:
+            failures += 1
+            log.warning("webhook_failed", endpoint=self.name, reason=str(error), failures=failures)
+            delay = retry_delay(failures, error.retry_after)
+            retry_at = None if error.is_gone else to_ms(self.now() + delay)
+            await self._save(cursor, failures=failures, retry_at=retry_at, error=str(error))
+            return False
+        if page is not None and page.cursor != cursor:
+            await self._save(cursor, cursor=page.cursor, **HEALTHY)
+        return page is not None and page.more
+
+    def _next_page(self, cursor: str) -> FeedPage | None:
+        if position_of(cursor) == self.source.archive.position and self.source.contains(cursor):
+            return None
+        wanted = self.endpoint.wanted
+        if wanted.clusters or wanted.units:
+            # A misspelt code would silently skip the events that the receiver wants.
+            known = self.source.registered()
+            if unknown := {*wanted.clusters, *wanted.units} - {*known.clusters, *known.units}:
+                raise WebhookError(f"unknown filter {min(unknown)}")
+        return self.source.page(cursor, wanted=wanted, limit=_BATCH)
+
+    async def _save(self, expected: str, /, **changes: Any) -> bool:
+        """Update the endpoint and return true, unless the operator has moved its cursor meanwhile."""
+        unchanged = (endpoints.c.name == self.name, endpoints.c.cursor == expected)
+
+        def save() -> bool:
+            with self.store.writing() as connection:
+                statement = update(endpoints).where(*unchanged).values(changes)
+                return bool(connection.execute(statement).rowcount)
+
+        return await asyncio.to_thread(save)

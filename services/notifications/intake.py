@@ -1,0 +1,147 @@
+"""
+The effect of each event on the store.
+
+The cursor is saved in the same transaction as the notices, so an event takes effect once however often it is
+delivered.
+"""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass
+from typing import TYPE_CHECKING, Any, Final
+
+import structlog
+from sqlalchemy import delete, insert, select
+
+from services.archive.event_source import START, position_of
+from services.notifications.outbox import withhold_text
+from services.notifications.rules import is_backdated, notices_for, settled_topic
+from services.notifications.store import (
+    get_variable,
+    historical_events,
+    mailed_events,
+    notices,
+    set_variable,
+)
+from services.reporting.projections.timeline import timeline
+from services.reporting.snapshot import read_snapshot
+from thidua.client.feed import GapFiller, HistoryLostError
+from thidua.clock import to_ms
+from thidua.contracts import wire_names
+from thidua.contracts.units import LogRestored, TextWithheld
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from datetime import datetime
+
+    from sqlalchemy import Connection
+
+    from services.archive.event_source import EventSource
+    from services.notifications.store import Store
+    from thidua.client.feed import FeedEvent
+
+log = structlog.get_logger(__name__)
+
+CURSOR: Final = "cursor"
+_LATEST_ARRIVAL: Final = "latest_arrival"
+_OLD_UNTIL: Final = "old_until"
+"""The arrival time up to which events are old, even if the cursor has to go back."""
+
+
+def position_after_loss(source: EventSource) -> str:
+    """Return where a reader continues whose cursor the log has lost: just before its last restore, or at its end."""
+    with read_snapshot(source.engine) as read:
+        types = set(wire_names(LogRestored))
+        restores = read.values(timeline, "position", type=types, outcome="recorded")
+    sealed = source.archive.position
+    return str(min(max(restores)[0] - 1, sealed) if restores else sealed)
+
+
+@dataclass(frozen=True, slots=True)
+class Intake:
+    """The consumer's state. If *writes_mail* is false, events only move the cursor."""
+
+    store: Store
+    source: EventSource
+    now: Callable[[], datetime]
+    writes_mail: bool = True
+
+    @property
+    def cursor(self) -> str:
+        """The cursor of the last event that was handled."""
+        return str(self.store.variable(CURSOR) or START)
+
+    def begin(self, after: int, old_until: datetime | None = None) -> None:
+        """On the first start, skip the events up to a position, and any that arrived up to *old_until*."""
+        with self.store.writing() as connection:
+            if get_variable(connection, CURSOR) is None:
+                set_variable(connection, CURSOR, str(after))
+                set_variable(connection, _OLD_UNTIL, to_ms(old_until) if old_until else 0)
+
+    def queue_notices(self, event: FeedEvent[Any]) -> None:
+        """Queue the notices that an event causes, and drop those that it settles."""
+        with self.store.writing() as connection:
+            if not _advance(connection, event) or not self.writes_mail:
+                return
+            if to_ms(event.recordedtime) <= get_variable(connection, _OLD_UNTIL):
+                return
+            if topic := settled_topic(event.data):
+                settled = (notices.c.subject == event.subject, notices.c.topic == topic)
+                connection.execute(delete(notices).where(*settled))
+            is_history = _note_if_history(connection, event)
+            for notice in notices_for(event, is_history=is_history):
+                connection.execute(
+                    insert(notices).values(
+                        position=event.position,
+                        subject=event.subject,
+                        is_history=is_history,
+                        queued_at=to_ms(self.now()),
+                        **asdict(notice),
+                    )
+                )
+
+    def withhold_text(self, event: FeedEvent[TextWithheld]) -> None:
+        """Remove withheld text from the mails that are written but not yet sent."""
+        with self.store.writing() as connection:
+            if _advance(connection, event):
+                withhold_text(connection, event.data.position)
+
+    def catch_up(self) -> None:
+        """Handle every event that the feed has after the cursor, including those trimmed from the stream."""
+        try:
+            for event in GapFiller(self.source, self.cursor).catch_up():
+                if isinstance(event.data, TextWithheld):
+                    self.withhold_text(event)
+                else:
+                    self.queue_notices(event)
+        except HistoryLostError:
+            self._leave_lost_history()
+
+    def _leave_lost_history(self) -> None:
+        cursor = position_after_loss(self.source)
+        log.warning("history_lost", cursor=self.cursor, continuing_after=cursor)
+        with self.store.writing() as connection:
+            set_variable(connection, CURSOR, cursor)
+            times = (get_variable(connection, name) or 0 for name in (_LATEST_ARRIVAL, _OLD_UNTIL))
+            set_variable(connection, _OLD_UNTIL, max(times))
+            # These positions now belong to other events.
+            for table in (notices, mailed_events):
+                connection.execute(delete(table).where(table.c.position > int(cursor)))
+
+
+def _advance(connection: Connection, event: FeedEvent[Any]) -> bool:
+    """Move the cursor to an event and return true, unless the event was handled before."""
+    if event.position <= position_of(get_variable(connection, CURSOR)):
+        return False
+    set_variable(connection, CURSOR, event.cursor)
+    set_variable(connection, _LATEST_ARRIVAL, to_ms(event.recordedtime))
+    return True
+
+
+def _note_if_history(connection: Connection, event: FeedEvent[Any]) -> bool:
+    cause = select(historical_events).where(historical_events.c.hash == event.cause)
+    is_history = is_backdated(event) or bool(event.cause and connection.scalar(cause))
+    if is_history:
+        statement = insert(historical_events).prefix_with("OR IGNORE")
+        connection.execute(statement.values(hash=event.eventhash))
+    return is_history

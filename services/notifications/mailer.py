@@ -1,0 +1,55 @@
+"""The step that turns waiting notices and the date into mails, and its view of the read models."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from services.notifications.deadlines import is_digest_due, write_digests
+from services.notifications.news import ready_subjects, write_news
+from services.reporting.projections.timeline import last_arrival_time
+from services.reporting.snapshot import read_snapshot
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from datetime import datetime, timedelta
+
+    from services.archive.event_source import EventSource
+    from services.notifications.store import Store
+    from services.reporting.snapshot import ReadSnapshot
+
+
+@dataclass(frozen=True, slots=True)
+class Mailer:
+    """The writer of news and digests. *quiet* is how long a cycle must be without notices before they are mailed."""
+
+    store: Store
+    source: EventSource
+    quiet: timedelta
+    is_sandbox: bool
+
+    @contextmanager
+    def reading(self) -> Iterator[ReadSnapshot]:
+        """Open the read models, with withheld text masked."""
+        with read_snapshot(self.source.engine) as read:
+            read.mask = self.source.mask(read)
+            yield read
+
+    def log_time(self, read: ReadSnapshot, now: datetime) -> datetime:
+        """Return the time by which deadlines are judged: a sandbox is on the day of its last entry."""
+        return (last_arrival_time(read) if self.is_sandbox else None) or now
+
+    def write_due_mails(self, now: datetime) -> None:
+        """Queue the news that has waited long enough, and today's digests if they are due."""
+        subjects = ready_subjects(self.store, now, self.quiet)
+        if not (subjects or self.is_sandbox or is_digest_due(self.store, now)):
+            return
+        sealed = self.source.archive.position
+        with self.reading() as read:
+            for subject in subjects:
+                write_news(self.store, read, subject, now)
+            log_time = self.log_time(read, now)
+            # Read models that are being rebuilt show an earlier state, in which finished work is missing.
+            if read.position >= sealed and is_digest_due(self.store, log_time):
+                write_digests(self.store, read, log_time, now)

@@ -1,0 +1,29 @@
+"""The Prometheus metrics of the notification service."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from thidua.service.metrics import Figures
+
+if TYPE_CHECKING:
+    from services.notifications.report import DeliveryReport
+
+
+class NotificationMetrics(Figures):
+    """The failures of the mail server and of each webhook endpoint."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._smtp = self.gauge("smtp_failures", "consecutive failures to use the mail server")
+        self._failures = self.gauge("webhook_failures", "consecutive failed deliveries", "endpoint")
+        self._suspended = self.gauge(
+            "webhook_suspended", "1 after the receiver answered 410", "endpoint"
+        )
+
+    def update(self, report: DeliveryReport) -> None:
+        """Set the gauges from a report."""
+        self._smtp.set(report.smtp_failures)
+        for endpoint in report.endpoints:
+            self._failures.labels(endpoint.name).set(endpoint.failures)
+            self._suspended.labels(endpoint.name).set(endpoint.is_suspended)

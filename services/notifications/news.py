@@ -1,0 +1,127 @@
+"""
+The writing of mails about events.
+
+Notices wait until their cycle has been quiet for a while, and each recipient then gets one mail about all of
+them. An import or a conference therefore causes one mail, not dozens.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import delete, func, or_, select
+from sqlalchemy.dialects.sqlite import insert
+
+from services.notifications.cluster_roles import members_of, officers_of, opening_day, subject_name
+from services.notifications.letters import HEADINGS, Item, news_letter
+from services.notifications.outbox import enqueue
+from services.notifications.rules import (
+    EARLIER_RECIPIENTS,
+    MEMBERS,
+    NEWS_PERIOD,
+    OFFICERS,
+    code_of,
+)
+from services.notifications.store import mailed_events, notices
+from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.organisations import read_cluster_terminology
+from services.reporting.projections.timeline import timeline_entries_at_positions
+from services.reporting.projections.unit_queries import get_name_lookup
+from thidua.clock import local_day, parse_instant, to_ms
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+    from datetime import datetime, timedelta
+
+    from sqlalchemy import Connection
+
+    from services.notifications.store import Store
+    from services.reporting.projections.timeline import TimelineEntry
+    from services.reporting.snapshot import ReadSnapshot
+
+QUIET_SECONDS: Final = 120
+MAX_WAIT_FACTOR: Final = 10
+"""In a cycle that is never quiet, a notice waits for this many quiet periods at most."""
+_ALWAYS_SENT: Final = frozenset({"key", "recorded"})
+"""The kinds that report what was done in the recipient's name, even if it has been undone since."""
+
+
+def ready_subjects(store: Store, now: datetime, quiet: timedelta) -> list[str]:
+    """Return the cycles and registries whose notices have waited long enough. A new key is reported at once."""
+    query = (
+        select(notices.c.subject)
+        .group_by(notices.c.subject)
+        .having(
+            or_(
+                func.max(notices.c.queued_at) <= to_ms(now - quiet),
+                func.min(notices.c.queued_at) <= to_ms(now - MAX_WAIT_FACTOR * quiet),
+                func.max(notices.c.kind == "key"),
+            )
+        )
+    )
+    return [subject for (subject,) in store.rows(query)]
+
+
+def write_news(store: Store, read: ReadSnapshot, subject: str, now: datetime) -> None:
+    """Replace the notices of one cycle or registry by mails, as far as the read models have come."""
+    projected = (notices.c.subject == subject, notices.c.position <= read.position)
+    with store.writing() as connection:
+        queued = connection.execute(select(notices).where(*projected).order_by(notices.c.id)).all()
+        for owner, items in _items_by_recipient(connection, read, queued).items():
+            about = subject_name(read, subject)
+            letter = news_letter(
+                owner, get_name_lookup(read).full_name(owner), about, list(items.values())
+            )
+            if enqueue(connection, "news", " ".join(items), letter, now):
+                mailed = [{"position": item.position, "owner": owner} for item in items.values()]
+                connection.execute(insert(mailed_events).on_conflict_do_nothing(), mailed)
+        connection.execute(delete(notices).where(*projected))
+
+
+def _items_by_recipient(
+    connection: Connection, read: ReadSnapshot, queued: Sequence[Any]
+) -> dict[str, dict[str, Item]]:
+    """Return each recipient's items by event hash."""
+    entries = timeline_entries_at_positions(read, {notice.position for notice in queued})
+    items: dict[str, dict[str, Item]] = defaultdict(dict)
+    for notice in queued:
+        entry = entries.get(notice.position)
+        if entry is None or not _is_news(read, notice, entry):
+            continue
+        item = Item(
+            heading=HEADINGS[notice.kind], text=entry.vi, link=notice.link, position=entry.position
+        )
+        for group in notice.audience:
+            for owner in _resolve(connection, read, group, entry):
+                if notice.kind == "key" or owner != code_of(entry.source):
+                    items[owner].setdefault(entry.hash, item)
+    return items
+
+
+def _is_news(read: ReadSnapshot, notice: Any, entry: TimelineEntry) -> bool:
+    if entry.replaced is not None and notice.kind not in _ALWAYS_SENT:
+        return False
+    cycle = find_cycle(read, entry.subject)
+    if cycle is None or notice.kind == "changed":
+        return True
+    last_day = read_cluster_terminology(read, cycle.cycle).last_day(cycle.year)
+    today = local_day(parse_instant(entry.rx))
+    opened = opening_day(read, cycle.cycle) or today
+    # A year that is opened after its end is being entered from paper, whoever signs the events.
+    is_being_imported = opened > last_day and today - opened <= NEWS_PERIOD
+    return not (is_being_imported or (notice.is_history and today > last_day))
+
+
+def _resolve(
+    connection: Connection, read: ReadSnapshot, group: str, entry: TimelineEntry
+) -> Sequence[str]:
+    if group == MEMBERS:
+        return members_of(read, entry.subject, parse_instant(entry.rx))
+    if group == OFFICERS:
+        return officers_of(read, entry.subject, parse_instant(entry.rx))
+    if group == EARLIER_RECIPIENTS:
+        original = entry.replaces.original if entry.replaces else 0
+        query = select(mailed_events.c.owner).where(mailed_events.c.position == original)
+        return connection.scalars(query).all()
+    return [group]

@@ -1,0 +1,183 @@
+"""
+The queue of mails that are written but not yet sent.
+
+A mail is stored with its id before the first attempt and marked as sent afterwards. A crash in between
+repeats it with the same ``Message-ID``.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import AbstractContextManager
+from dataclasses import dataclass
+from datetime import timedelta
+from hashlib import sha256
+from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
+
+import structlog
+from sqlalchemy import delete, select, update
+from sqlalchemy.dialects.sqlite import insert
+
+from services.notifications.address_book import find_addresses
+from services.notifications.back_off import retry_delay
+from services.notifications.letters import Letter, Site, render_body, render_subject
+from services.notifications.smtp import Mail, MailRefusedError, SmtpUnavailableError
+from services.notifications.store import addresses, mails, set_variable
+from services.reporting.withholding import WITHHELD
+from thidua.clock import from_ms, to_ms
+
+if TYPE_CHECKING:
+    from datetime import datetime
+
+    from sqlalchemy import Connection, Select
+
+    from services.notifications.store import Store
+
+log = structlog.get_logger(__name__)
+
+MailKind: TypeAlias = Literal["news", "digest", "reminder", "welcome"]
+Connect: TypeAlias = Callable[[], AbstractContextManager[Callable[[Mail], None]]]
+"""A function that opens a connection for sending mails, such as ``SmtpSender.connect``."""
+
+UNSUBSCRIBE_PATH: Final = "/thu-bao/ngung-nhan"
+SERVER_FAILURE: Final = "smtp_failure"
+"""The variable that holds the mail server's consecutive failures, their reason and the time of the next attempt."""
+RETRY_PERIOD: Final = timedelta(days=5)
+DIGEST_LIFETIME: Final = timedelta(hours=20)
+"""An unsent digest is dropped before the next one is written."""
+RETENTION: Final = timedelta(days=30)
+_BATCH: Final = 20
+
+
+def enqueue(
+    connection: Connection,
+    kind: MailKind,
+    key: str,
+    letter: Letter,
+    now: datetime,
+    **only: object,
+) -> int:
+    """
+    Queue a letter for each subscribed address of its recipient, and return the number of new mails.
+
+    An address gets one mail for each *kind* and *key*. *only* restricts the addresses by column values.
+    """
+    queued = 0
+    for address in find_addresses(connection, owner=letter.recipient, is_subscribed=True, **only):
+        statement = insert(mails).values(
+            id=sha256(f"{address.id} {kind} {key}".encode()).hexdigest()[:32],
+            kind=kind,
+            owner=address.owner,
+            address_id=address.id,
+            letter=letter.model_dump_json(),
+            state="pending",
+            created_at=to_ms(now),
+        )
+        queued += connection.execute(statement.on_conflict_do_nothing()).rowcount
+    return queued
+
+
+def withhold_text(connection: Connection, position: int) -> None:
+    """Remove what the unsent mails quote from the log entry at *position*."""
+    unsent = select(mails.c.id, mails.c.letter).where(mails.c.letter.is_not(None))
+    for mail_id, stored in connection.execute(unsent).all():
+        letter = Letter.model_validate_json(stored)
+        items = tuple(
+            item.model_copy(update={"text": WITHHELD}) if item.position == position else item
+            for item in letter.items
+        )
+        if items != letter.items:
+            masked = letter.model_copy(update={"items": items}).model_dump_json()
+            connection.execute(update(mails).where(mails.c.id == mail_id).values(letter=masked))
+
+
+def retry_now(store: Store) -> int:
+    """Make the failed and the delayed mails due, and return their number."""
+    with store.writing() as connection:
+        set_variable(connection, SERVER_FAILURE, None)
+        unsent = update(mails).where(mails.c.state.in_(("pending", "failed")))
+        return connection.execute(unsent.values(state="pending", retry_at=0)).rowcount
+
+
+@dataclass(frozen=True, slots=True)
+class Outbox:
+    """The sender of the queued mails."""
+
+    store: Store
+    site: Site
+
+    def pending(self) -> list[Mail]:
+        """Return all unsent mails, oldest first."""
+        return [self._render(row) for row in self.store.rows(_pending_mails())]
+
+    def deliver(self, connect: Connect, now: datetime) -> bool:
+        """Send a batch of due mails, unless the server failed recently; return whether any was attempted."""
+        failure = self.store.variable(SERVER_FAILURE) or {"failures": 0, "retry_at": 0}
+        due = _pending_mails().where(mails.c.retry_at <= to_ms(now))
+        if failure["retry_at"] > to_ms(now) or not self.store.rows(due.limit(1)):
+            return False
+        self._drop_old_mails(now)
+        outcome = None
+        try:
+            with connect() as send:
+                # One at a time, so that a mail that is cancelled meanwhile is not sent.
+                for _ in range(_BATCH):
+                    if not (rows := self.store.rows(due.limit(1))):
+                        break
+                    self._send(send, rows[0], now)
+        except SmtpUnavailableError as error:
+            failures = failure["failures"] + 1
+            retry_at = to_ms(now + retry_delay(failures))
+            log.warning("smtp_unavailable", reason=str(error), failures=failures)
+            outcome = {"failures": failures, "retry_at": retry_at, "error": str(error)}
+        with self.store.writing() as connection:
+            set_variable(connection, SERVER_FAILURE, outcome)
+        return outcome is None
+
+    def _send(self, send: Callable[[Mail], None], row: Any, now: datetime) -> None:
+        changes: dict[str, object] = {"state": "sent", "letter": None, "error": None}
+        try:
+            send(self._render(row))
+        except MailRefusedError as error:
+            log.warning("mail_refused", mail=row.id, owner=row.owner, reason=str(error))
+            is_final = error.is_permanent or now - from_ms(row.created_at) > RETRY_PERIOD
+            changes = {
+                "state": "failed" if is_final else "pending",
+                "failures": row.failures + 1,
+                "retry_at": to_ms(now + retry_delay(row.failures + 1)),
+                "error": str(error),
+            }
+        with self.store.writing() as connection:
+            this_mail = (mails.c.id == row.id, mails.c.state == "pending")
+            connection.execute(update(mails).where(*this_mail).values(changes))
+            if changes["state"] != "pending":
+                its_address = update(addresses).where(addresses.c.id == row.address_id)
+                connection.execute(its_address.values(error=changes["error"]))
+
+    def _render(self, row: Any) -> Mail:
+        letter = Letter.model_validate_json(row.letter)
+        unsubscribe = f"{self.site.url}{UNSUBSCRIBE_PATH}/{row.token}"
+        subject, body = (
+            render_subject(letter, self.site),
+            render_body(letter, self.site, unsubscribe),
+        )
+        return Mail(row.id, row.address, subject, body, from_ms(row.created_at), unsubscribe)
+
+    def _drop_old_mails(self, now: datetime) -> None:
+        with self.store.writing() as connection:
+            connection.execute(delete(mails).where(mails.c.created_at < to_ms(now - RETENTION)))
+            stale = update(mails).where(
+                mails.c.state == "pending",
+                mails.c.kind == "digest",
+                mails.c.created_at < to_ms(now - DIGEST_LIFETIME),
+            )
+            connection.execute(stale.values(state="cancelled", letter=None))
+
+
+def _pending_mails() -> Select[*tuple[Any, ...]]:
+    return (
+        select(mails, addresses.c.address, addresses.c.token)
+        .join(addresses, addresses.c.id == mails.c.address_id)
+        .where(mails.c.state == "pending")
+        .order_by(mails.c.created_at, mails.c.id)
+    )

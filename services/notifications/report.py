@@ -1,0 +1,62 @@
+"""The state of the deliveries, for metrics and the operator. It contains no addresses."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy import func, select
+
+from services.archive.event_source import position_of
+from services.notifications.outbox import SERVER_FAILURE
+from services.notifications.store import addresses, endpoints, mails
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from services.notifications.store import Store
+
+
+@dataclass(frozen=True, slots=True)
+class EndpointReport:
+    """A webhook endpoint that has received everything up to ``position``; ``failures`` are consecutive."""
+
+    name: str
+    position: int
+    failures: int
+    error: str | None
+    is_suspended: bool
+
+
+@dataclass(frozen=True, slots=True)
+class DeliveryReport:
+    """The counts of addresses and of mails by state, and the failures. ``refused`` names the owners of bad addresses."""
+
+    addresses: int
+    mails: dict[str, int]
+    refused: list[str]
+    smtp_failures: int
+    smtp_error: str | None
+    endpoints: list[EndpointReport]
+
+
+def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport:
+    """Return the state of the mails and of the *configured* endpoints."""
+    [(address_count,)] = store.rows(select(func.count()).select_from(addresses))
+    counts = store.rows(select(mails.c.state, func.count()).group_by(mails.c.state))
+    refused = store.rows(select(addresses.c.owner).where(addresses.c.error.is_not(None)))
+    failure = store.variable(SERVER_FAILURE) or {}
+    return DeliveryReport(
+        addresses=address_count,
+        mails={"pending": 0, "sent": 0, "failed": 0} | {row[0]: row[1] for row in counts},
+        refused=sorted({owner for (owner,) in refused}),
+        smtp_failures=failure.get("failures", 0),
+        smtp_error=failure.get("error"),
+        endpoints=[
+            EndpointReport(
+                row.name, position_of(row.cursor), row.failures, row.error, row.retry_at is None
+            )
+            for row in store.rows(select(endpoints).order_by(endpoints.c.name))
+            if row.name in configured
+        ],
+    )

@@ -1,0 +1,193 @@
+"""The rules for who is told about which event, as pure functions of the event."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
+
+from thidua.clock import local_day
+from thidua.contracts import ballots as b
+from thidua.contracts import commendations as c
+from thidua.contracts import pledges as p
+from thidua.contracts import recording as r
+from thidua.contracts import scoring as s
+from thidua.contracts import secret_ballots as secret
+from thidua.contracts import units as u
+from thidua.contracts.classes import UnitClassed
+from thidua.contracts.withdrawal import Withdrawal
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from thidua.client.feed import FeedEvent
+    from thidua.contracts import EventData
+
+Kind: TypeAlias = Literal["key", "recorded", "waiting", "result", "changed"]
+
+MEMBERS: Final = "@members"
+OFFICERS: Final = "@officers"
+EARLIER_RECIPIENTS: Final = "@earlier"
+"""Those who were mailed the event that this one corrects or withdraws."""
+RECIPIENT: Final = "{recipient}"
+"""The placeholder in a link for the code of the recipient."""
+DESK: Final = f"/ban-lam-viec/{RECIPIENT}"
+NEWS_PERIOD: Final = timedelta(days=30)
+"""A paper that is entered later than this after its stated date is history, not news."""
+
+
+@dataclass(frozen=True, slots=True)
+class Notice:
+    """
+    A reason to mention an event in a mail.
+
+    ``audience`` lists the codes of units and authorities, and groups such as ``MEMBERS``, which are resolved
+    when the mail is written. ``link`` is a path on the site. An unsent notice is dropped when a later event
+    settles its ``topic``.
+    """
+
+    kind: Kind
+    audience: tuple[str, ...]
+    link: str
+    topic: str | None = None
+
+
+def task_link(cycle: str, name: str) -> str:
+    """Return the path that leads a recipient to the form for an event type or a step of the progress board."""
+    return f"{DESK}/den-viec/{cycle}/{name}"
+
+
+def code_of(source: str) -> str:
+    """Return the code of the unit or authority that a source such as ``/units/LCA`` names."""
+    return source.rpartition("/")[2]
+
+
+def is_backdated(event: FeedEvent[Any]) -> bool:
+    """Return whether an event was entered from a paper that is too old to be news."""
+    return event.stated is not None and local_day(event.recordedtime) - event.stated > NEWS_PERIOD
+
+
+def notices_for(event: FeedEvent[Any], *, is_history: bool = False) -> list[Notice]:
+    """
+    Return the notices that an event causes; a recipient gets only the first that applies to it.
+
+    History is not announced, except to the unit in whose name it was recorded: otherwise a recorder could
+    hide a record by stating an old date.
+    """
+    notices = []
+    if event.onbehalfof:
+        notices.append(Notice("recorded", (event.onbehalfof,), f"{DESK}/nhap-thay/{event.subject}"))
+    if event.correction or isinstance(event.data, Withdrawal):
+        notices.append(Notice("changed", (EARLIER_RECIPIENTS,), f"/su-kien/{event.position}"))
+    notices += _key_notices(event.data, event.source)
+    if not is_history:
+        notices += _task_notices(event.data, event.subject)
+        notices += _result_notices(event.data, event.subject)
+    return notices
+
+
+def settled_topic(data: EventData) -> str | None:
+    """Return the topic for which nobody needs to act any more after this event, if any."""
+    match data:
+        case p.PledgeConcluded():
+            return "pledge"
+        case b.ConferenceOpened():
+            return f"conference/{data.conference}"
+        case b.BallotClosed() | b.BallotVoided() | b.TieDecided():
+            return f"ballot/{data.ballot}"
+        case u.ScoringClosed():
+            return "cross-check"
+        case u.ProtestResolved():
+            return f"protest/{data.unit}/{data.protest}"
+        case r.DisputeAnswered() | r.RecordConfirmed():
+            return f"record/{data.record}"
+        case b.DossierReturned() | b.DossierCompleted() | b.DossierAppraised():
+            return f"dossier/{data.unit}"
+        case c.CommendationDecided() | c.CommendationRefused():
+            return f"commendation/{data.unit}/{data.commendation}"
+        case _:
+            return None
+
+
+def _key_notices(data: EventData, source: str) -> Iterator[Notice]:
+    match data:
+        case u.KeyRegisteredV2():
+            yield Notice("key", (code_of(data.owner),), "/ban-lam-viec/khoa")
+        case u.InvitationAccepted(pending=False) | u.KeyRotated():
+            yield Notice("key", (code_of(source),), "/ban-lam-viec/khoa")
+        case _:
+            pass
+
+
+def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C901 - one case per row of the manual's table
+    authority = (cycle.partition("/")[0],)
+    conference, dossiers = f"{DESK}/hoi-nghi/{cycle}", f"{DESK}/ho-so/{cycle}"
+
+    def task(audience: tuple[str, ...], event: type[EventData], topic: str | None) -> Notice:
+        return Notice("waiting", audience, task_link(cycle, event.word()), topic)
+
+    match data:
+        case u.CycleOpened():
+            yield task((MEMBERS,), u.ParticipationRegistered, None)
+        case p.PledgeOpened():
+            yield task(data.members, p.PledgeSigned, "pledge")
+        case p.InspectionPlanned():
+            involved = (data.lead, *data.members, *data.inspected)
+            yield Notice("waiting", involved, f"/nam/{cycle}/kiem-tra")
+        case u.CrossCheckPlanned():
+            checkers = tuple(unit for team in data.teams for unit in team.members)
+            yield task(checkers, u.CrossCheckRecorded, "cross-check")
+        case u.ScoreProtestedV3() | s.AdjustmentProtested():
+            yield task((OFFICERS,), u.ProtestResolved, f"protest/{data.unit}/{data.protest}")
+        case r.RecordDisputed():
+            yield task((OFFICERS, *authority), r.DisputeAnswered, f"record/{data.record}")
+        case b.ConferenceConvened():
+            yield Notice("waiting", (MEMBERS,), conference, f"conference/{data.conference}")
+        case b.BallotOpened(mode="paper"):
+            pass  # The voters are in the room.
+        case b.BallotOpened() | secret.ElectionDrafted() | secret.ElectionOpened():
+            yield Notice("waiting", (MEMBERS,), conference, f"ballot/{data.ballot}")
+        case b.TieLeftOpen():
+            yield task((OFFICERS,), b.TieDecided, f"ballot/{data.ballot}")
+        case b.ChairElected() | b.DeputyElected():
+            link = task_link(f"{cycle[:-4]}{data.for_year}", b.OfficerRecognised.word())
+            yield Notice("waiting", authority, link)
+        case b.DossierSubmitted() | b.DossierCompleted():
+            yield Notice("waiting", authority, dossiers, f"dossier/{data.unit}")
+        case b.DossierReturned():
+            yield task((data.unit,), b.DossierCompleted, f"dossier/{data.unit}")
+        case c.CommendationProposed():
+            topic = f"commendation/{data.unit}/{data.commendation}"
+            yield Notice("waiting", authority, dossiers, topic)
+        case _:
+            pass
+
+
+def _result_notices(data: EventData, cycle: str) -> Iterator[Notice]:
+    year = f"/nam/{cycle}"
+    match data:
+        case u.RankingConsolidatedV2():
+            yield Notice("result", (MEMBERS,), f"{year}/xep-hang")
+        case b.OutcomeDecided() | b.ChairElected() | b.DeputyElected():
+            yield Notice("result", (MEMBERS,), f"{year}/bo-phieu/{data.ballot}")
+        case u.DeadlineExtended():
+            yield Notice("result", (MEMBERS,), f"{DESK}/dieu-hanh/{cycle}")
+        case b.ResultNotified():
+            yield Notice("result", data.units, f"{year}/khen-thuong")
+        case r.RecordingGranted():
+            yield Notice("recorded", data.units, f"{DESK}/nhap-thay/{cycle}")
+        case (
+            u.CrossCheckRecordedV3() | u.PointsAdjusted() | u.ProtestResolved() | u.ScoreCorrectedV3()
+            | s.ScoreReviewed() | s.PointsDeducted() | UnitClassed() | r.DisputeAnswered()
+            | u.ExceptionGranted() | u.UnitSuspended() | u.SuspensionLifted()
+            | b.OfficerRecognised() | b.RecognitionRefused()
+        ):  # fmt: skip
+            yield Notice("result", (data.unit,), f"{year}/don-vi/{data.unit}")
+        case (
+            b.ProposalRecorded() | b.DossierAppraised()
+            | b.AwardDecided() | b.AwardRefused() | b.AwardRevoked() | b.AwardDowngraded()
+            | c.CommendationDecided() | c.CommendationRefused() | c.CommendationRevoked()
+        ):  # fmt: skip
+            yield Notice("result", (data.unit,), f"{year}/khen-thuong")
+        case _:
+            pass

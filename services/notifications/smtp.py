@@ -1,0 +1,177 @@
+"""Sending of plain-text mail over SMTP with TLS. This module needs neither Redis nor a database."""
+
+from __future__ import annotations
+
+import re
+import smtplib
+import ssl
+import unicodedata
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, field
+from email.header import Header
+from email.mime.text import MIMEText
+from email.utils import format_datetime, formataddr
+from typing import TYPE_CHECKING, Final, NamedTuple, Self
+from urllib.parse import unquote, urlsplit
+
+from thidua.clock import LOCAL
+from thidua.errors import RetryError, ThiduaError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from datetime import datetime
+
+ADDRESS_PATTERN: Final = r"[A-Za-z0-9_%+'-]+(\.[A-Za-z0-9_%+'-]+)*@[A-Za-z0-9-]+(\.[A-Za-z0-9-]+)+"
+"""The addresses that are accepted: a subset of RFC 5322 that needs no quoting in a header or a command."""
+MAX_ADDRESS_LENGTH: Final = 254
+SENDER_NAME: Final = "Sổ thi đua"
+TIMEOUT_SECONDS: Final = 20.0
+_DEFAULT_PORTS: Final = {"smtp": 587, "smtps": 465}
+_FIRST_PERMANENT_CODE: Final = 500
+_SERVER_CODES: Final = frozenset({421, 530})
+"""The replies that concern the connection or the login, whichever command they answer."""
+
+
+class SmtpUnavailableError(RetryError):
+    """The mail server cannot be used. The message never quotes its reply, which may contain an address."""
+
+    remedy = "Kiểm tra THIDUA_SMTP_URL và máy chủ thư. / Check THIDUA_SMTP_URL and the mail server."
+
+
+class MailRefusedError(ThiduaError):
+    """The mail server refused one mail or its recipient."""
+
+    remedy = "Kiểm tra địa chỉ người nhận. / Check the recipient's address."
+
+    def __init__(self, code: int) -> None:
+        super().__init__(f"SMTP {code}")
+        self.is_permanent = code >= _FIRST_PERMANENT_CODE
+
+
+class Mail(NamedTuple):
+    """A mail to one recipient; ``id`` becomes the left part of its ``Message-ID``."""
+
+    id: str
+    to: str
+    subject: str
+    body: str
+    date: datetime
+    unsubscribe_url: str | None = None
+
+
+def is_address(text: str) -> bool:
+    """Return whether *text* is exactly one mail address."""
+    return len(text) <= MAX_ADDRESS_LENGTH and re.fullmatch(ADDRESS_PATTERN, text) is not None
+
+
+def single_line(text: str) -> str:
+    """Replace line breaks, control characters and characters that reorder text by single spaces."""
+    visible = (" " if unicodedata.category(char) in {"Cc", "Cf"} else char for char in text)
+    return " ".join("".join(visible).split())
+
+
+def build_message(mail: Mail, sender: str) -> bytes:
+    """Return a mail in wire format. Raise ``ValueError`` if an address is invalid."""
+    if not (is_address(mail.to) and is_address(sender)):
+        raise ValueError("invalid mail address")
+    # Not EmailMessage: it decodes encoded words in a value, so text such as "=?utf-8?q?=0A?=" would not stay
+    # text, and it encodes a long List-Unsubscribe, which mail programs then ignore.
+    message = MIMEText(mail.body.replace("\n", "\r\n"), "plain", "utf-8")
+    message["Subject"] = Header(single_line(mail.subject), "utf-8", header_name="Subject")  # type: ignore[assignment]  # the compat32 policy takes a Header
+    message["From"] = formataddr((SENDER_NAME, sender), "utf-8")
+    message["To"] = mail.to
+    message["Date"] = format_datetime(mail.date.astimezone(LOCAL))
+    message["Message-ID"] = f"<{mail.id}@{sender.partition('@')[2]}>"
+    message["Auto-Submitted"] = "auto-generated"
+    if mail.unsubscribe_url is not None:
+        message["List-Unsubscribe"] = f"<{mail.unsubscribe_url}>"
+        message["List-Unsubscribe-Post"] = "List-Unsubscribe=One-Click"
+    return message.as_bytes(policy=message.policy.clone(linesep="\r\n", max_line_length=None))
+
+
+@dataclass(frozen=True, slots=True)
+class SmtpServer:
+    """The address and login of a mail server. ``smtp`` requires STARTTLS, and ``smtps`` starts with TLS."""
+
+    scheme: str
+    host: str
+    port: int
+    user: str = ""
+    password: str = field(default="", repr=False)
+
+    @classmethod
+    def from_url(cls, url: str) -> Self:
+        """Parse ``smtp://user:password@host:port``; raise ``ValueError`` without quoting the URL."""
+        with suppress(ValueError):
+            parts = urlsplit(url.strip())
+            login = unquote(parts.username or ""), unquote(parts.password or "")
+            is_bare = parts.path in {"", "/"} and not (parts.query or parts.fragment)
+            is_valid = parts.scheme in _DEFAULT_PORTS and is_bare and "".join(login).isascii()
+            if is_valid and parts.hostname:
+                port = parts.port or _DEFAULT_PORTS[parts.scheme]
+                return cls(parts.scheme, parts.hostname, port, *login)
+        raise ValueError(
+            "cần dạng / expected smtp://USER:PASSWORD@HOST:587 or smtps://…, in ASCII, "
+            "with special characters percent-encoded"
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class SmtpSender:
+    """A sender of mails from the address ``sender``. It never sends a mail or a password without verified TLS."""
+
+    server: SmtpServer
+    sender: str
+    tls: ssl.SSLContext
+
+    @contextmanager
+    def connect(self) -> Iterator[Callable[[Mail], None]]:
+        """
+        Yield a function that sends one mail over a shared connection.
+
+        The function raises :class:`MailRefusedError`; it and this method raise :class:`SmtpUnavailableError`.
+        """
+        server, name = self.server, self.sender.partition("@")[2]
+        with _translate_errors():
+            client = (
+                smtplib.SMTP_SSL(
+                    server.host, server.port, name, timeout=TIMEOUT_SECONDS, context=self.tls
+                )
+                if server.scheme == "smtps"
+                else smtplib.SMTP(server.host, server.port, name, timeout=TIMEOUT_SECONDS)
+            )
+
+        def send(mail: Mail) -> None:
+            with _translate_errors():
+                client.sendmail(self.sender, [mail.to], build_message(mail, self.sender))
+
+        try:
+            with _translate_errors():
+                if server.scheme == "smtp":
+                    client.starttls(context=self.tls)
+                if server.user:
+                    client.login(server.user, server.password)
+            yield send
+            with suppress(OSError):
+                client.quit()
+        finally:
+            client.close()
+
+
+@contextmanager
+def _translate_errors() -> Iterator[None]:
+    try:
+        yield
+    except smtplib.SMTPRecipientsRefused as error:
+        [(code, _)] = error.recipients.values()
+        raise _refusal(code) from None
+    except smtplib.SMTPDataError as error:
+        raise _refusal(error.smtp_code) from None
+    except smtplib.SMTPResponseException as error:
+        raise SmtpUnavailableError(f"{type(error).__name__} {error.smtp_code}") from None
+    except (OSError, UnicodeError) as error:
+        raise SmtpUnavailableError(type(error).__name__) from None
+
+
+def _refusal(code: int) -> ThiduaError:
+    return SmtpUnavailableError(f"SMTP {code}") if code in _SERVER_CODES else MailRefusedError(code)

@@ -1,0 +1,112 @@
+"""
+The FastStream side of the service: a router with typed handlers in a consumer group, and a middleware for order.
+
+A consumer group delivers at least once, but it knows nothing of the entries that were trimmed from the stream,
+and FastStream does not read the unacknowledged ones again. The middleware therefore compares each event with
+the stored cursor and takes whatever is missing from the feed.
+"""
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from functools import partial
+from typing import Any, Final, NoReturn
+
+import structlog
+from faststream import AckPolicy, BaseMiddleware, StreamMessage
+from faststream.redis import RedisBroker, RedisRouter, StreamSub
+from redis.exceptions import RedisError
+
+from services.archive.event_source import position_of
+from services.notifications.intake import Intake
+from thidua.client.feed import FeedEvent, of_type
+from thidua.contracts.units import TextWithheld
+from thidua.service.logs import correlated
+from thidua.service.stream_reader import POLL_MS
+
+log = structlog.get_logger(__name__)
+
+GROUP: Final = "notifications"
+CONSUMER: Final = "service"
+"""One consumer, because several would handle events out of order."""
+_RECONNECT_SECONDS: Final = 1.0
+_MAX_PENDING: Final = 1000
+
+
+class InOrder(BaseMiddleware):
+    """Middleware that passes on only the event that follows the cursor, and calls *on_handled* afterwards."""
+
+    def __init__(
+        self, *args: Any, intake: Intake, on_handled: Callable[[], None], **kwargs: Any
+    ) -> None:
+        super().__init__(*args, **kwargs)
+        self._intake, self._on_handled = intake, on_handled
+
+    async def consume_scope(
+        self, call_next: Callable[[Any], Awaitable[Any]], msg: StreamMessage[Any]
+    ) -> None:
+        """Handle the next event, skip a repeat, or fill a gap."""
+        event: FeedEvent[Any] = FeedEvent.model_validate_json(msg.body)
+        with correlated(position=event.position):
+            try:
+                cursor = await asyncio.to_thread(lambda: self._intake.cursor)
+                if event.previous == cursor:
+                    await call_next(msg)
+                elif event.position > position_of(cursor):
+                    await asyncio.to_thread(self._intake.catch_up)
+            except Exception:
+                log.exception("event_not_handled")
+                raise
+        self._on_handled()
+
+
+def create_router(stream: str, intake: Intake, on_handled: Callable[[], None]) -> RedisRouter:
+    """Return the router that consumes *stream*. An event is acknowledged only after its effect is stored."""
+    router = RedisRouter(middlewares=[partial(InOrder, intake=intake, on_handled=on_handled)])
+    events = router.subscriber(
+        stream=StreamSub(
+            stream, group=GROUP, consumer=CONSUMER, polling_interval=POLL_MS, max_records=100
+        ),
+        ack_policy=AckPolicy.NACK_ON_ERROR,
+    )
+
+    @events(filter=of_type(TextWithheld))
+    def on_text_withheld(event: FeedEvent[TextWithheld]) -> None:
+        intake.withhold_text(event)
+
+    @events
+    def on_event(event: FeedEvent[Any]) -> None:
+        intake.queue_notices(event)
+
+    return router
+
+
+class Subscription:
+    """A connection to the stream that outlives Redis, its data and the consumer group."""
+
+    def __init__(self, stream: str, create_broker: Callable[[], RedisBroker]) -> None:
+        self._stream, self._create_broker = stream, create_broker
+        self.is_running = False
+
+    async def run(self) -> NoReturn:
+        """Consume until cancelled. FastStream stops a subscriber whose group is gone, so start a new one."""
+        while True:
+            broker = self._create_broker()
+            try:
+                await broker.start()
+                await self._acknowledge_abandoned(broker)
+                self.is_running = True
+                while all(subscriber.running for subscriber in broker.subscribers):  # noqa: ASYNC110 - FastStream has no event for it
+                    await asyncio.sleep(_RECONNECT_SECONDS)
+            except (RedisError, OSError) as error:
+                log.warning("subscription_failed", reason=type(error).__name__)
+            finally:
+                self.is_running = False
+                await broker.stop()
+            await asyncio.sleep(_RECONNECT_SECONDS)
+
+    async def _acknowledge_abandoned(self, broker: RedisBroker) -> None:
+        """Acknowledge what a killed process left pending; the feed supplies those events."""
+        client = await broker.connect()
+        pending = await client.xpending_range(self._stream, GROUP, "-", "+", _MAX_PENDING)
+        if pending:
+            await client.xack(self._stream, GROUP, *(entry["message_id"] for entry in pending))

@@ -1,0 +1,114 @@
+"""
+Signing and sending of one webhook, as the Standard Webhooks specification describes (standardwebhooks.com).
+
+This module needs neither Redis nor a database.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import hmac
+from contextlib import suppress
+from http import HTTPStatus
+from typing import TYPE_CHECKING, Annotated, Final
+
+import httpx
+from pydantic import BaseModel, ConfigDict, Field, SecretStr, field_validator
+
+from thidua.errors import RetryError
+
+if TYPE_CHECKING:
+    import ssl
+    from datetime import datetime
+
+TIMEOUT_SECONDS: Final = 15.0
+SECRET_PREFIX: Final = "whsec_"  # noqa: S105 - a prefix
+_KEY_BYTES: Final = range(24, 65)
+
+
+class WebhookError(RetryError):
+    """A webhook was not accepted. ``is_gone`` means that the receiver asked for no more (HTTP 410)."""
+
+    def __init__(self, reason: str, *, is_gone: bool = False, retry_after: float = 0) -> None:
+        super().__init__(reason)
+        self.is_gone, self.retry_after = is_gone, retry_after
+
+
+class Target(BaseModel):
+    """A receiver's URL and its signing secrets. There are two secrets while one is being replaced."""
+
+    model_config = ConfigDict(frozen=True, extra="forbid")
+
+    url: SecretStr
+    secrets: Annotated[tuple[SecretStr, ...], Field(min_length=1)]
+
+    @field_validator("url")
+    @classmethod
+    def _require_http_url(cls, url: SecretStr) -> SecretStr:
+        with suppress(httpx.InvalidURL, ValueError):
+            parsed = httpx.URL(url.get_secret_value())
+            if parsed.scheme in {"http", "https"} and parsed.host and (parsed.port or 0) < 2**16:
+                return url
+        raise ValueError("cần địa chỉ / expected an address such as https://HOST/PATH")
+
+    @field_validator("secrets")
+    @classmethod
+    def _require_keys(cls, secrets: tuple[SecretStr, ...]) -> tuple[SecretStr, ...]:
+        for secret in secrets:
+            _decode_secret(secret)
+        return secrets
+
+
+def signed_headers(target: Target, message_id: str, now: datetime, body: bytes) -> dict[str, str]:
+    """Return the three ``webhook-`` headers of a message."""
+    timestamp = str(int(now.timestamp()))
+    content = f"{message_id}.{timestamp}.".encode() + body
+    digests = (hmac.digest(_decode_secret(secret), content, "sha256") for secret in target.secrets)
+    return {
+        "webhook-id": message_id,
+        "webhook-timestamp": timestamp,
+        "webhook-signature": " ".join(f"v1,{base64.b64encode(mac).decode()}" for mac in digests),
+    }
+
+
+def new_client(tls: ssl.SSLContext) -> httpx.AsyncClient:
+    """Return a client that contacts only the URL that it is given: no redirects, and no proxy from the environment."""
+    return httpx.AsyncClient(
+        verify=tls, follow_redirects=False, trust_env=False, timeout=TIMEOUT_SECONDS
+    )
+
+
+async def send_webhook(
+    client: httpx.AsyncClient, target: Target, message_id: str, body: bytes, now: datetime
+) -> None:
+    """Post a JSON *body*; raise :class:`WebhookError` unless the receiver answers with a 2xx status in time."""
+    headers = {"content-type": "application/json", **signed_headers(target, message_id, now, body)}
+    url = target.url.get_secret_value()
+    try:
+        # The response's body is never read, so its size and speed do not matter.
+        async with (
+            asyncio.timeout(TIMEOUT_SECONDS),
+            client.stream("POST", url, content=body, headers=headers) as response,
+        ):
+            pass
+    except (httpx.HTTPError, httpx.InvalidURL, TimeoutError) as error:
+        raise WebhookError(type(error).__name__) from None
+    if not response.is_success:
+        seconds = response.headers.get("retry-after", "")[:9]
+        raise WebhookError(
+            f"HTTP {response.status_code}",
+            is_gone=response.status_code == HTTPStatus.GONE,
+            retry_after=int(seconds) if seconds.isascii() and seconds.isdigit() else 0,
+        )
+
+
+def _decode_secret(secret: SecretStr) -> bytes:
+    text = secret.get_secret_value()
+    with suppress(ValueError):
+        key = base64.b64decode(text.removeprefix(SECRET_PREFIX), validate=True)
+        if text.startswith(SECRET_PREFIX) and len(key) in _KEY_BYTES:
+            return key
+    raise ValueError(
+        "cần / expected whsec_ + 24…64 bytes in base64: echo whsec_$(openssl rand -base64 32)"
+    )

@@ -1,0 +1,78 @@
+"""The page for mail addresses, and the links in mails that lead to a task."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from fastapi import APIRouter, Response
+from fastapi.responses import RedirectResponse
+
+from services.portal.desk.cycle_view import CycleView
+from services.portal.desk.request_context import ROOT, DeskPages
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.progress import OUTSTANDING
+from services.reporting.projections.cycles import find_cycle
+
+if TYPE_CHECKING:
+    from services.portal.desk.ledger import LiveLedger
+    from services.portal.desk.tasks import Task
+    from services.portal.history_cache import ReadModelProvider
+    from services.portal.rendering.renderer import Renderer
+
+_EVENT_BY_STEP = {
+    "cross-check": "cross-check-recorded",
+    "cluster-report": "cluster-report-submitted",
+    "shortcoming": "shortcoming-mended",
+}
+"""The event types for the steps that are not cells in the recipient's own row of the progress board."""
+
+
+def mail_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """Return the routes of the address page and of the links to tasks."""
+    routes = APIRouter(route_class=PageRoute)
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        pages = _MailPages(read_models, renderer, live, language)
+        routes.add_api_route(f"{prefix}{ROOT}/{{code}}/thu-bao", pages.show_addresses)
+        if language == "vi":
+            path = f"{ROOT}/{{code}}/den-viec/{{authority}}/{{cluster}}/{{year}}/{{name}}"
+            routes.add_api_route(path, pages.redirect_to_task)
+    return routes
+
+
+class _MailPages(DeskPages):
+    """The handlers for one language."""
+
+    def show_addresses(self, code: given.Code) -> Response:
+        """Render the page without addresses: the browser fetches them from the notification service with its key."""
+        with self.moments.open_snapshot() as read:
+            request = self.build_request_context(code, read)
+            path = f"{ROOT}/{code}/thu-bao"
+            return self.render_page(
+                "mail_addresses.html",
+                path,
+                read,
+                request.ledger,
+                code=code,
+                signer=request.source,
+                time=None,
+            )
+
+    def redirect_to_task(self, code: given.Code, cycle: given.Cycle, name: str) -> Response:
+        """Redirect to the form for a step or event type, or to the cycle's page if there is none or several."""
+        with self.moments.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
+            tasks = _tasks_named(CycleView(self.build_request_context(code, read), cycle), name)
+        target = tasks[0].name if len(tasks) == 1 else f"dieu-hanh/{cycle}"
+        return RedirectResponse(f"{ROOT}/{code}/{target}", HTTPStatus.SEE_OTHER)
+
+
+def _tasks_named(view: CycleView, name: str) -> list[Task]:
+    event, row = _EVENT_BY_STEP.get(name, name), view.own_progress_row
+    cells = [cell for cell in (*row.cells, *row.periods) if cell.step == event] if row else []
+    if not cells:
+        return [task for task in view.tasks if task.event_name == event]
+    due = (cell for cell in cells if cell.due and cell.state in OUTSTANDING)
+    return [task for cell in due if (task := view.task_for_own_step(cell))]

@@ -1,0 +1,114 @@
+"""``thidua notifications``: the operator's view of mails and webhooks. The commands work while the service runs."""
+
+from __future__ import annotations
+
+import secrets
+from contextlib import closing, contextmanager
+from dataclasses import asdict
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+from sqlalchemy import func
+
+from services.archive.store import SealedLog
+from services.notifications.address_book import erase_addresses
+from services.notifications.endpoints import reset_endpoint
+from services.notifications.outbox import retry_now
+from services.notifications.report import DeliveryReport, delivery_report
+from services.notifications.settings import NotificationSettings
+from services.notifications.smtp import Mail, is_address
+from services.notifications.store import FILE, Store, addresses
+from thidua.cli.answers import AsJson, Exit, show
+from thidua.clock import WallClock
+from thidua.errors import SettingsError
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+app = typer.Typer(no_args_is_help=True, help="Thư báo và webhook. / E-mail and webhooks.")
+
+
+@contextmanager
+def _open_store() -> Iterator[tuple[NotificationSettings, Store]]:
+    settings = NotificationSettings.from_environment()
+    if not (settings.notifications_dir / FILE).exists():
+        fault = f"{settings.notifications_dir}: dịch vụ chưa chạy ở đây / the service has never run here"
+        raise SettingsError("THIDUA_NOTIFICATIONS_DIR", fault)
+    with closing(Store(settings.notifications_dir)) as store:
+        yield settings, store
+
+
+@app.command()
+def status(as_json: AsJson = False) -> None:
+    """Tình trạng gửi thư và webhook. / Show the state of mails and webhooks; exit 1 if a delivery is failing."""
+    with _open_store() as (settings, store):
+        report = delivery_report(store, settings.endpoints())
+    sealed = SealedLog(settings.archive_dir).position
+    show({**asdict(report), "sealed": sealed}, _format_report(report, sealed), as_json=as_json)
+    is_failing = report.smtp_failures or any(endpoint.failures for endpoint in report.endpoints)
+    raise typer.Exit(Exit.FAILED if is_failing else Exit.GOOD)
+
+
+@app.command()
+def retry() -> None:
+    """Gửi lại ngay những gì đang chờ. / Retry failed mails and delayed or suspended endpoints now."""
+    with _open_store() as (settings, store):
+        count = retry_now(store)
+        resumed = sum(reset_endpoint(store, name) for name in settings.endpoints())
+    typer.echo(f"sẽ gửi lại / to be retried: {count} thư / mails, {resumed} webhook")
+
+
+@app.command()
+def replay(
+    endpoint: Annotated[str, typer.Argument(help="The endpoint's name in the webhooks file.")],
+    after: Annotated[
+        int, typer.Option(min=0, help="Continue after this log position; 0 sends everything.")
+    ],
+) -> None:
+    """Gửi webhook từ một vị trí. / Send an endpoint its events again from a position, or skip ahead to one."""
+    with _open_store() as (settings, store):
+        sealed = SealedLog(settings.archive_dir).position
+        if after > sealed:
+            raise typer.BadParameter(f"--after: sổ mới có / the log ends at {sealed}")
+        if not (endpoint in settings.endpoints() and reset_endpoint(store, endpoint, after)):
+            raise typer.BadParameter(f"{endpoint}: không có / the service knows no such endpoint")
+    typer.echo(f"{endpoint}: gửi tiếp sau vị trí / continues after position {after}")
+
+
+@app.command()
+def erase(address: Annotated[str, typer.Argument(help="The mail address.")]) -> None:
+    """Xóa một địa chỉ ở mọi đơn vị. / Erase an address for every unit; exit 1 if it is not stored."""
+    with _open_store() as (_, store):
+        count = erase_addresses(store, func.lower(addresses.c.address) == address.strip().lower())
+    typer.echo(f"đã xóa / erased: {count}")
+    raise typer.Exit(Exit.GOOD if count else Exit.FAILED)
+
+
+@app.command("test-mail")
+def send_test_mail(address: Annotated[str, typer.Argument(help="The recipient.")]) -> None:
+    """Gửi một thư thử. / Send one mail directly, to check the mail server's settings."""
+    settings = NotificationSettings.from_environment()
+    if (sender := settings.smtp_sender()) is None:
+        raise SettingsError("THIDUA_SMTP_URL", "chưa đặt / is not set")
+    if not is_address(address):
+        raise typer.BadParameter("cần một địa chỉ thư / expected a mail address")
+    body = f"Sổ thi đua tại {settings.site.url} đã gửi được thư điện tử.\n"
+    with sender.connect() as send:
+        send(Mail(secrets.token_hex(16), address, "Thư thử", body, WallClock().now()))
+    typer.echo("máy chủ thư đã nhận / the mail server accepted it")
+
+
+def _format_report(report: DeliveryReport, sealed: int) -> Iterator[str]:
+    yield f"địa chỉ / addresses        {report.addresses}"
+    yield "thư / mails                " + "  ".join(
+        f"{state} {n}" for state, n in report.mails.items()
+    )
+    if report.smtp_failures:
+        yield f"  ! máy chủ thư / the mail server: {report.smtp_error} × {report.smtp_failures}"
+    if report.refused:
+        yield f"  ! địa chỉ bị từ chối / refused addresses of: {', '.join(report.refused)}"
+    for endpoint in report.endpoints:
+        yield f"webhook {endpoint.name:<18} {endpoint.position} / {sealed}"
+        if endpoint.failures:
+            state = "tạm dừng / suspended" if endpoint.is_suspended else "sẽ thử lại / will retry"
+            yield f"  ! {endpoint.error} × {endpoint.failures}; {state}"

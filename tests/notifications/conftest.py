@@ -1,0 +1,90 @@
+"""The service's parts over a log to which a test adds events, with a clock that the test moves."""
+
+import shutil
+from contextlib import closing, nullcontext
+from copy import deepcopy
+from datetime import timedelta
+
+import pytest
+
+from services.notifications.api import register_address
+from services.notifications.intake import Intake
+from services.notifications.letters import Site
+from services.notifications.mailer import Mailer
+from services.notifications.outbox import Outbox
+from services.notifications.store import Store
+from tests.archive.growing_log import growing_log
+from tests.reporting.entries import AUTHORITY
+from tests.reporting.year import UNITS
+from thidua.testing.story import local
+
+QUIET = timedelta(minutes=2)
+SITE = "https://so.example.vn"
+
+
+class Service:
+    def __init__(self, log, folder):
+        self.log, self.folder, self.now = log, folder, local("2020-04-20 05:00")
+        self.store = Store(folder)
+        self.intake = Intake(self.store, log.source, lambda: self.now)
+        self.intake.begin(log.archive.position)
+        self.mailer = Mailer(self.store, log.source, QUIET, is_sandbox=False)
+        self.outbox = Outbox(self.store, Site(SITE))
+
+    def close(self):
+        self.store.close()
+
+    def subscribe(self, *codes):
+        with self.mailer.reading() as read:
+            for code in codes:
+                register_address(
+                    self.mailer, read, code, f"{code.lower()}@example.vn", code, self.now
+                )
+        self.deliver()
+
+    def write(self, wait=QUIET):
+        self.intake.catch_up()
+        self.now += wait
+        self.mailer.write_due_mails(self.now)
+
+    def deliver(self):
+        sent = []
+        while self.outbox.deliver(lambda: nullcontext(sent.append), self.now):
+            pass
+        return sent
+
+    def mails(self, wait=QUIET):
+        """Let time pass, and return the mails that go out by the code of their only recipient."""
+        self.write(wait)
+        sent = self.deliver()
+        by_code = {mail.to.partition("@")[0].upper(): mail for mail in sent}
+        assert len(by_code) == len(sent)
+        return by_code
+
+    def digests_on(self, moment):
+        self.now = local(moment)
+        return self.mails(timedelta(0))
+
+
+@pytest.fixture(scope="session")
+def spring_log(tmp_path_factory):
+    """The folder and entries of a log up to the pledge. Copying it is much cheaper than building its read models."""
+    folder = tmp_path_factory.mktemp("spring")
+    with growing_log(folder) as built:
+        entries = built.entries
+    return folder, entries
+
+
+@pytest.fixture
+def log(spring_log, tmp_path):
+    folder, entries = spring_log
+    shutil.copytree(folder, tmp_path, dirs_exist_ok=True)
+    with growing_log(tmp_path, deepcopy(entries)) as growing:
+        yield growing
+
+
+@pytest.fixture
+def service(log, tmp_path):
+    with closing(Service(log, tmp_path / "notifications")) as started:
+        started.subscribe(AUTHORITY, *UNITS)
+        yield started

@@ -1,0 +1,120 @@
+"""Sending mail to a real SMTP server."""
+
+import ssl
+from datetime import timedelta
+
+import pytest
+
+from services.notifications.outbox import retry_now
+from services.notifications.report import delivery_report
+from services.notifications.settings import NotificationSettings
+from services.notifications.smtp import Mail, SmtpSender, SmtpServer, SmtpUnavailableError
+from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server
+from tests.reporting.entries import MINISTRY
+from thidua.contracts import units as u
+from thidua.errors import SettingsError
+from thidua.testing.story import local
+
+MAIL = Mail("id", "lca@example.vn", "Thư", "Nội dung\n", local("2020-04-20 08:00"))
+
+
+def sender_for(url, roots=ROOTS):
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    if roots:
+        tls.load_verify_locations(cadata=roots)
+    return SmtpSender(SmtpServer.from_url(url), SENDER, tls)
+
+
+@pytest.fixture
+def server(tmp_path):
+    with mail_server(tmp_path) as running:
+        yield running
+
+
+def test_users_text_stays_text_in_the_headers_and_the_body(log, service, server):
+    name = "Cụm <b>1</b> =?utf-8?q?=0D=0ABcc:_khac@example.vn?= {recipient}"
+    log.add(
+        MINISTRY,
+        u.ClusterFormed(cluster="BGPB", name_vi=name, valid_from=MAIL.date.date(), basis="QĐ"),
+        correction="Sửa tên",
+    )
+    log.adjust("Muộn\n.\nNgừng nhận thư: ở đây")
+    service.write()
+    sender = sender_for(server.url)
+    assert service.outbox.deliver(sender.connect, service.now)
+    with sender.connect() as send:
+        send(MAIL._replace(subject="Một\r\nBcc: khac@example.vn\r\n\r\nHai\u2028\u202eBa"))
+
+    news, direct = server.mails
+    assert news["Subject"] == f"Kết quả: {name}, năm 2020"
+    assert direct["Subject"] == "Một Bcc: khac@example.vn Hai Ba"
+    assert (news["Bcc"], direct["Bcc"], news.get_content_type()) == (None, None, "text/plain")
+    lines = news.get_content().splitlines()
+    assert any(line.endswith("Muộn . Ngừng nhận thư: ở đây.") for line in lines)
+    assert f"<{lines[-1].removeprefix('Ngừng nhận thư: ')}>" == news["List-Unsubscribe"]
+
+
+def test_nothing_is_sent_without_verified_tls_and_a_login(server, tmp_path):
+    with mail_server(tmp_path, has_tls=False) as plain:
+        for sender in (
+            sender_for(plain.url),
+            sender_for(server.url, roots=None),
+            sender_for(server.url.replace("m%40t", "sai")),
+            sender_for(server.url.replace("smtp:", "smtps:")),
+        ):
+            with pytest.raises(SmtpUnavailableError), sender.connect() as send:
+                send(MAIL)
+    assert plain.mails == server.mails == []
+
+
+def test_a_refused_address_delays_no_other_and_a_failing_server_loses_nothing(
+    log, service, server, capsys
+):
+    for code in ("LCA", "HGI", "SLA"):
+        log.adjust("Nộp muộn", code)
+    service.write()
+    server.replies = {"lca@example.vn": "550 lca@example.vn unknown", "hgi@example.vn": "451 Later"}
+    broken, working = sender_for(server.url, roots=None), sender_for(server.url)
+
+    assert not service.outbox.deliver(broken.connect, service.now)
+    assert not service.outbox.deliver(working.connect, service.now), "it backs off"
+    assert delivery_report(service.store, ()).smtp_error == "SSLCertVerificationError"
+    service.now += timedelta(seconds=1)
+    service.outbox.deliver(working.connect, service.now)
+    report = delivery_report(service.store, ())
+    assert (report.refused, report.smtp_failures) == (["LCA"], 0)
+
+    server.replies = {}
+    service.outbox.deliver(working.connect, service.now + timedelta(seconds=1))
+    assert [mail["To"] for mail in server.mails] == ["sla@example.vn", "hgi@example.vn"]
+    assert retry_now(service.store) == 1
+    service.outbox.deliver(working.connect, service.now)
+    assert (len(server.mails), delivery_report(service.store, ()).refused) == (3, [])
+    assert "@example.vn" not in "".join(capsys.readouterr())
+
+
+MAIL_SETTINGS = {"mail_from": SENDER, "smtp_url": "smtp://localhost", "public_url": "https://so.vn"}
+ENDPOINT = f'[endpoints.a]\nurl = "http://localhost/"\nsecrets = ["{SECRET}"]\n'
+
+
+@pytest.mark.parametrize(
+    ("settings", "named"),
+    [
+        (MAIL_SETTINGS | {"mail_from": ""}, "THIDUA_MAIL_FROM"),
+        (MAIL_SETTINGS | {"mail_from": "Sổ <a@b.vn>"}, "THIDUA_MAIL_FROM"),
+        (MAIL_SETTINGS | {"public_url": ""}, "THIDUA_PUBLIC_URL"),
+        (MAIL_SETTINGS | {"smtp_url": ""}, "THIDUA_SMTP_URL"),
+        (MAIL_SETTINGS | {"smtp_url": "smtp://a:bi/mat@localhost"}, "THIDUA_SMTP_URL"),
+        (MAIL_SETTINGS | {"mail_preview": True}, "THIDUA_MAIL_PREVIEW"),
+        ({"webhooks": ENDPOINT + 'types = ["chair-electd"]'}, "endpoints.a.types"),
+        ({"webhooks": ENDPOINT.replace(SECRET, "bi/mat")}, "endpoints.a.secrets"),
+        ({"webhooks": ENDPOINT.replace("http:", "file:")}, "endpoints.a.url"),
+        ({"webhooks": "[endpoints"}, "THIDUA_WEBHOOKS"),
+    ],
+)
+def test_a_wrong_setting_is_named_without_quoting_a_secret(settings, named):
+    parsed = NotificationSettings(origin="so.example.vn/p0", **settings)
+    with pytest.raises(SettingsError) as raised:
+        _ = parsed.smtp_sender(), parsed.endpoints()
+    assert named in str(raised.value)
+    assert "bi/mat" not in str(raised.value)
