@@ -61,7 +61,7 @@ def test_two_clusters_share_a_digest_without_deadlines_that_passed_before_the_op
 
 
 def test_no_digest_is_written_from_read_models_that_are_behind_or_about_a_closed_year(log, service):
-    log.entries.says(MINISTRY, u.CycleClosed())
+    log.entries.publish_event(MINISTRY, u.CycleClosed())
     log.seal()
     assert service.digests_on("2020-10-30 08:00") == {}
     log.project()

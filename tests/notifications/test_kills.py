@@ -19,6 +19,7 @@ from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.processes import NOTIFICATIONS
 from services.tools.scenarios.sandbox import sandbox
 from tests.conftest import SEED
+from tests.deploy.rights import known_rights
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server, webhook_receiver
 from tests.reporting.year import UNITS
 from thidua.log import Names
@@ -94,7 +95,8 @@ def compose_user(tmp_path, monkeypatch):
     """Give the sandbox's Redis the service's user from the Compose access list, and an open one for the others."""
     users = tmp_path / "users.acl"
     acl = render_redis_acl({NOTIFICATIONS: "mat-khau"}, "x", {}).splitlines()[1:]
-    users.write_text("\n".join(["user default on nopass ~* &* +@all", *acl, ""]))
+    lines = [" ".join(["user", *known_rights(line)]) for line in acl]
+    users.write_text("\n".join(["user default on nopass ~* &* +@all", *lines, ""]))
     monkeypatch.setattr(
         "services.tools.scenarios.sandbox.RedisServer",
         lambda folder: RedisServer(folder, settings={"aclfile": str(users)}),

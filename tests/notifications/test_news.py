@@ -21,7 +21,7 @@ def returned(code):
 
 def record(log, code, stated, subject=CYCLE, kind="half-year"):
     report = u.ReportSubmitted(unit=code, kind=kind)
-    return log.entries.says(
+    return log.entries.publish_event(
         CHAIR, report, subject, onbehalfof=code, document="CV 12", stated=stated
     )
 
@@ -101,10 +101,10 @@ def test_withheld_text_leaves_neither_in_a_new_mail_nor_in_one_that_is_waiting(l
 
 def test_importing_last_year_mails_nothing_but_a_later_decision_about_it_is_news(log, service):
     last_year = "BVHTTDL/BGPB/2019"
-    log.entries.says(MINISTRY, u.CycleOpened(), last_year)
+    log.entries.publish_event(MINISTRY, u.CycleOpened(), last_year)
     for code in UNITS:
         record(log, code, "2019-07-01", last_year)
-        log.entries.says(CHAIR, adjustment("Nộp muộn", code), last_year)
+        log.entries.publish_event(CHAIR, adjustment("Nộp muộn", code), last_year)
     log.add(SERVICE, ranking(1), last_year)
     assert service.mails() == {}
 
@@ -124,7 +124,7 @@ def test_importing_last_year_mails_nothing_but_a_later_decision_about_it_is_news
 def test_old_papers_of_this_year_cause_one_mail_to_their_unit_and_no_news(log, service):
     for _ in range(20):
         record(log, "SLA", "2020-02-01")
-    closed = log.entries.says(
+    closed = log.entries.publish_event(
         MINISTRY, u.ScoringClosed(), onbehalfof="LCH", document="BB 1", stated="2020-02-01"
     )
     log.add(SERVICE, ranking(1), cause=closed)
@@ -152,9 +152,9 @@ def test_after_the_log_has_lost_its_end_only_new_events_are_mailed(log, service,
     service.intake.catch_up()
     entries = Entries(judge=3)
     founding(entries)
-    entries.says(MINISTRY, u.LogRestored(position=len(entries.raw), reason="Lần trước"))
+    entries.publish_event(MINISTRY, u.LogRestored(position=len(entries.raw), reason="Lần trước"))
     spring(entries)
-    entries.says(SERVICE, ranking(1))
+    entries.publish_event(SERVICE, ranking(1))
     (tmp_path / "other").mkdir()
     with (
         growing_log(tmp_path / "other", entries) as other,

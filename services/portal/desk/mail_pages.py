@@ -47,7 +47,7 @@ class _MailPages(DeskPages):
 
     def show_addresses(self, code: given.Code) -> Response:
         """Render the page without addresses: the browser fetches them from the notification service with its key."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             path = f"{ROOT}/{code}/thu-bao"
             return self.render_page(
@@ -62,7 +62,7 @@ class _MailPages(DeskPages):
 
     def redirect_to_task(self, code: given.Code, cycle: given.Cycle, name: str) -> Response:
         """Redirect to the form for a step or event type, or to the cycle's page if there is none or several."""
-        with self.moments.open_snapshot() as read:
+        with self.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             tasks = _tasks_named(CycleView(self.build_request_context(code, read), cycle), name)
         target = tasks[0].name if len(tasks) == 1 else f"dieu-hanh/{cycle}"

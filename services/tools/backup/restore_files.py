@@ -23,8 +23,8 @@ from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.rebuild import rebuild
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.backup.checking import read_log_page
-from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.create import ARCHIVE, SUBSCRIPTIONS
+from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
 from services.tools.backup.redis_state import restore_pending_events, restore_snapshot
 from services.tools.operations.init import CHECKPOINT_KEY, PRIVATE, RECORD, SIGNING_SERVICES

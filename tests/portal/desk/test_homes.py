@@ -85,7 +85,27 @@ async def test_the_chair_has_a_reminder_for_each_unit_and_one_for_all(tmp_path_f
     assert "Đăng ký, đến hết ngày 24/03/2020" in letter
     assert "Báo cáo năm" not in letter
     assert "Điện Biên" not in letter
+    assert "chưa gửi được thư điện tử" in home.text
     await seed_screen(tmp_path_factory, cbg_registers, f"/en{DESK}/LCH/dieu-hanh/{CYCLE}")
+
+
+async def test_without_a_mail_server_the_page_of_addresses_explains_why_it_is_empty(
+    tmp_path_factory,
+):
+    page = await seed_screen(tmp_path_factory, cbg_registers, f"{DESK}/CBG/thu-bao")
+    assert "Máy chủ chưa được nối với hệ thống thư" in page.text
+    assert "Thêm địa chỉ" not in page.text
+
+
+async def test_a_link_in_a_mail_leads_to_the_form_or_else_to_the_year(tmp_path_factory):
+    async with stopped_before(tmp_path_factory.mktemp("seed"), cbg_registers).visitor() as visitor:
+        for name, target in (
+            ("registration", "participation-registered."),
+            ("participation-registered", "participation-registered."),
+            ("dossier-completed", f"dieu-hanh/{CYCLE}"),
+        ):
+            response = await visitor.get(f"{DESK}/CBG/den-viec/{CYCLE}/{name}")
+            assert response.headers["location"].startswith(f"{DESK}/CBG/{target}")
 
 
 async def test_the_chair_sees_that_closing_waits_for_cross_checks(tmp_path_factory):

@@ -4,11 +4,14 @@ import json
 import shutil
 import signal
 import stat
+from contextlib import closing
 
 import httpx
 import pytest
 import redis
 
+from services.notifications.address_book import Address, add_address
+from services.notifications.store import Store
 from tests.tools.serve.running import (
     AUTHORITY,
     IDENTITY,
@@ -22,6 +25,7 @@ from tests.tools.serve.running import (
 )
 from thidua.deciding.log_index import recorded_event
 from thidua.log import read_entry
+from thidua.service.embedded_redis import free_port
 from thidua.testing.servers import redis_binary
 from thidua.testing.waiting import PATIENCE, wait_until
 
@@ -127,6 +131,9 @@ def test_killed_processes_are_restarted(running, unit, names):
 
 def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(running, served):
     position = running.register_unit("LSN")
+    address = Address("1", "LSN", "lsn@example.vn", "token", "LSN", 0)
+    with closing(Store(running.data / "notifications")) as store, store.writing() as connection:
+        add_address(connection, address)
     backup, keys = served.folder / "backup", served.folder / "keys"
     succeeded(running.admin("backup", backup, "--keys", keys))
     succeeded(running.admin("backup", backup, "--check"))
@@ -136,8 +143,16 @@ def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(runn
     shutil.copytree(keys, served.data / "secrets")
     shutil.copy(backup / "configuration" / "settings.env", served.data)
     succeeded(served.admin("restore", backup, "--reason", "Chuyển sang máy mới"))
-    served.start()
+    # The mail server is never contacted, because no mail is due.
+    served.start(
+        THIDUA_MAIL_FROM="so@example.vn", THIDUA_SMTP_URL=f"smtp://127.0.0.1:{free_port()}"
+    )
     assert entry(served.url, position) == entry(running.url, position)
+    assert (
+        address.address
+        in httpx.get(f"{served.url}/thu-bao/ngung-nhan/token", timeout=PATIENCE).text
+    )
+    assert "notifications" in served.admin("status").stdout
     succeeded(served.admin("backup", served.folder / "next", "--keys", served.folder / "next-keys"))
 
 
