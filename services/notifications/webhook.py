@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 import base64
 import hmac
+import logging
 from contextlib import suppress
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Annotated, Final
@@ -74,6 +75,8 @@ def signed_headers(target: Target, message_id: str, now: datetime, body: bytes) 
 
 def new_client(tls: ssl.SSLContext) -> httpx.AsyncClient:
     """Return a client that contacts only the URL that it is given: no redirects, and no proxy from the environment."""
+    # httpx logs the URL of every request, and a receiver's URL may contain a secret.
+    logging.getLogger("httpx").setLevel(logging.WARNING)
     return httpx.AsyncClient(
         verify=tls, follow_redirects=False, trust_env=False, timeout=TIMEOUT_SECONDS
     )

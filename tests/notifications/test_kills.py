@@ -35,7 +35,7 @@ EXPECTED_LINES = {
     **{
         code: [
             "đăng ký khóa",
-            "mở năm thi đua",
+            "2020/participation-registered",
             "Bảng xếp hạng phiên bản 1",
             "Lào Cai được bầu làm Cụm trưởng năm 2021",
             "Hà Giang được bầu làm Cụm phó năm 2021",
@@ -187,4 +187,6 @@ def test_every_message_arrives_and_a_repeat_has_the_same_id(tmp_path, compose_us
     check_webhooks(receiver.requests, accepted)
     assert {json.loads(request.body)["position"] for request in hanging.requests} == {first}
     check_mails(smtp.mails)
-    assert "@example.vn" not in (tmp_path / f"{NOTIFICATIONS}.log").read_text()
+    process_log = (tmp_path / f"{NOTIFICATIONS}.log").read_text()
+    assert "@example.vn" not in process_log
+    assert receiver.url not in process_log

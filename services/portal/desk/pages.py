@@ -19,8 +19,8 @@ from services.portal.desk.import_page import import_pages
 from services.portal.desk.invitation_pages import invitation_pages
 from services.portal.desk.judge_upgrade import judge_upgrade_pages
 from services.portal.desk.keys import key_pages
-from services.portal.desk.pickers import picker_routes
 from services.portal.desk.mail_pages import mail_pages
+from services.portal.desk.pickers import picker_routes
 from services.portal.desk.recorded_workbooks_page import recorded_workbook_pages
 from services.portal.desk.recording_pages import recording_pages
 from services.portal.desk.registry_pages import registry_pages
