@@ -17,6 +17,7 @@ from services.notifications.letters import Item, describe_deadline, digest_lette
 from services.notifications.outbox import enqueue
 from services.notifications.rules import task_link
 from services.notifications.store import set_variable
+from services.reporting.progress import REMINDER_PERIOD
 from services.reporting.projections.board import read_progress_board, read_progress_boards
 from services.reporting.projections.organisations import read_cluster_terminology
 from services.reporting.projections.scores import teams
@@ -49,7 +50,9 @@ def belongs_in_digest(step: PendingStep, today: date, opened: date) -> bool:
     """Return whether a step's deadline is near or recently missed. One that passed before the year was *opened* is history."""
     if step.until is None or not step.due:
         return False
-    return date.fromisoformat(step.until) >= max(today - OVERDUE_PERIOD, opened)
+    # A step such as registration is due from the start of the year, months before its deadline.
+    earliest = max(today - OVERDUE_PERIOD, opened)
+    return earliest <= date.fromisoformat(step.until) <= today + REMINDER_PERIOD
 
 
 def write_digests(store: Store, read: ReadSnapshot, log_time: datetime, now: datetime) -> None:

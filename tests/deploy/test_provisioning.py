@@ -75,8 +75,9 @@ def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
     assert one.keys() == two.keys()
     # Who wants tokens, authorities or witnesses writes them in; until then the files hold none.
     empty = ["publisher_tokens", "signature_roots.pem", "store_authorities.pem", "witnesses"]
+    empty += ["notification_roots.pem", "webhooks.toml"]
     assert all(one[name].startswith(b"#") for name in empty)
-    assert sorted(name for name in one if one[name] == two[name]) == empty
+    assert sorted(name for name in one if one[name] == two[name]) == sorted([*empty, "smtp_url"])
 
 
 def test_only_their_owner_reads_them(tmp_path: Path) -> None:

@@ -60,6 +60,17 @@ def test_two_clusters_share_a_digest_without_deadlines_that_passed_before_the_op
     )
 
 
+def test_a_step_that_can_be_done_months_ahead_is_not_mailed_daily(log, service):
+    log.add(
+        MINISTRY,
+        u.MembershipStarted(cluster="KHOI", unit="HGI", valid_from=date(2008, 4, 1), basis="QĐ 2"),
+    )
+    log.add(MINISTRY, u.CycleOpened(), "BVHTTDL/KHOI/2020", at="2020-01-10 08:00")
+    service.mails()
+    assert service.digests_on("2020-03-09 08:00") == {}
+    assert "Đăng ký: hạn cuối ngày 24/03/2020" in service.digests_on("2020-03-10 08:00")["HGI"].body
+
+
 def test_no_digest_is_written_from_read_models_that_are_behind_or_about_a_closed_year(log, service):
     log.entries.publish_event(MINISTRY, u.CycleClosed())
     log.seal()

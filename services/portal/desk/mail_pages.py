@@ -12,7 +12,6 @@ from services.portal.desk.cycle_view import CycleView
 from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.portal.rendering.page_route import PageRoute
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.cycles import find_cycle
 
@@ -32,7 +31,7 @@ _EVENT_BY_STEP = {
 
 def mail_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
     """Return the routes of the address page and of the links to tasks."""
-    routes = APIRouter(route_class=PageRoute)
+    routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _MailPages(read_models, renderer, live, language)
         routes.add_api_route(f"{prefix}{ROOT}/{{code}}/thu-bao", pages.show_addresses)

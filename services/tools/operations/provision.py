@@ -301,7 +301,9 @@ class SecretsFolder:
         self._read_or_create("witnesses", APPLICATION_UID, lambda: WITNESSES)
         self._read_or_create("smtp_url", APPLICATION_UID, lambda: "")
         self._read_or_create("webhooks.toml", APPLICATION_UID, lambda: WEBHOOKS)
-        self._read_or_create("notification_roots.pem", APPLICATION_UID, lambda: NOTIFICATION_ROOTS)
+        self._read_or_create(
+            "notification_roots.pem", APPLICATION_UID, lambda: NOTIFICATION_ROOTS, READABLE
+        )
         self._read_or_create("postgres_password", STORE_UID, new_password)
         self._read_or_create(
             "store_authorities.pem", APPLICATION_UID, lambda: AUTHORITIES, READABLE
