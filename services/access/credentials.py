@@ -1,4 +1,4 @@
-"""The credentials that a request carries, in headers (programs) or in cookies (browsers)."""
+"""The credentials that an HTTP request carries: in headers if it comes from a program, or in cookies from a browser."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ STATEMENT_HEADER: Final = "thidua-authorization"
 
 
 class Credentials(NamedTuple):
-    """A session or read token, the operator's bearer token for a publisher, and a signed statement."""
+    """The credentials found in a request: a session or read-only token, a publisher's bearer token, and a signed statement."""
 
     access: str | None = None
     client_token: str | None = None

@@ -80,7 +80,7 @@ class AccessControlMiddleware:
         self._clock = WallClock()
 
     async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
-        """Handle one connection."""
+        """Handle one ASGI connection, passing it to the app only if its credentials allow the request."""
         if scope["type"] != "http":
             return await self._app(scope, receive, send)
         credentials = read_credentials(Headers(scope=scope))

@@ -1,6 +1,4 @@
-"""
-The table of who may request what in a members-only installation. A request that no rule covers needs a member's credentials.
-"""
+"""The table of who may request what in a members-only installation. A request that no rule covers needs a member's credentials."""
 
 from __future__ import annotations
 

@@ -92,7 +92,7 @@ def identify_reader(
 
 
 def check_unit_active(owner: str, registries: Iterable[Registry], day: date) -> AccessDenial | None:
-    """Deny the keys of a unit that was dissolved, merged or split on or before *day*."""
+    """Deny access to a key whose unit was dissolved, merged or split on or before *day*."""
     _, kind, code = owner.split("/")
     for registry in registries if kind == "units" else ():
         unit = None if code in registry.referenced else registry.units.get(code)
@@ -104,7 +104,7 @@ def check_unit_active(owner: str, registries: Iterable[Registry], day: date) -> 
 def check_client_token(
     owner: str, tokens: TokenDigests, presented: str | None
 ) -> AccessDenial | None:
-    """Deny a publisher who has a bearer token and does not present it."""
+    """Deny access if the operator issued a bearer token to this publisher and the request does not carry it."""
     code = owner.rpartition("/")[2]
     if not lacks_token(tokens, code, presented):
         return None

@@ -56,7 +56,7 @@ def create_archive(settings: ReportingSettings | None = None) -> FastAPI:
 
 class ReadModelPositionPoller:
     """
-    A poller for the log position of read models that another process writes.
+    A poller that tracks how far another process has applied the log to the read models.
 
     While the database is unreachable, the last known position is used.
     """

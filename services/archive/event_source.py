@@ -1,5 +1,5 @@
 """
-The accepted and sealed events after a cursor, read from the archive for the streams, the feed and notifications.
+Reading of accepted, archived events after a cursor, for the subscriber streams, the HTTP feed and notifications.
 
 A cursor is a position and a prefix of the Merkle root at that position, so it identifies one history.
 """
@@ -52,7 +52,7 @@ class InvalidCursorError(RejectError):
 
 
 class Batch(NamedTuple):
-    """Consecutive matching events, the cursor to continue from, and whether the log goes on after it."""
+    """A batch of consecutive events that match a filter, with the cursor to continue from and whether more events follow."""
 
     events: list[OutgoingEvent]
     cursor: str
@@ -68,9 +68,10 @@ class Batch(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Head:
     """
-    The end of what can be delivered, and the withholdings in force.
+    The last log position whose event can be delivered to subscribers, and the entries whose text must be hidden.
 
-    An entry must also be in the read models, which supply the withholdings and the members of each cluster.
+    An entry can be delivered only once it is both archived and in the read models, which supply the hidden
+    entries and each cluster's members.
     """
 
     position: int
@@ -94,7 +95,7 @@ def take_batch(events: Iterable[OutgoingEvent], limit: int) -> tuple[list[Outgoi
 
 
 class EventSource:
-    """A reader of outgoing events. Its methods block, and may be called from several threads."""
+    """A reader of the archived events that are delivered to subscribers. Its methods block, and may be called from several threads."""
 
     def __init__(self, archive: SealedLog, engine: Engine) -> None:
         self.archive = archive
@@ -102,12 +103,16 @@ class EventSource:
         self._mask: tuple[frozenset[tuple[str, int]], TextMask] = frozenset(), TextMask()
 
     def head(self) -> Head:
-        """Return the current head. Raise :class:`NoReadModelsError` before the first entry is projected."""
+        """
+        Return the last deliverable log position and the entries whose text is hidden.
+
+        Raise :class:`NoReadModelsError` if the read models have not been built yet.
+        """
         with read_snapshot(self.engine) as read:
             return _head(read, self.archive.position)
 
     def registered(self) -> FeedFilter:
-        """Return all clusters and units that a filter can name."""
+        """Return all registered clusters and units, which are the values that an event filter may use."""
         with read_snapshot(self.engine) as read:
             return FeedFilter(
                 clusters={"/".join(row) for row in read.values(clusters, "authority", "cluster")},
@@ -120,18 +125,18 @@ class EventSource:
         return self._mask_for(_head(read, files.size), files)
 
     def contains(self, cursor: str) -> bool:
-        """Return whether a cursor belongs to the archive's history."""
+        """Return whether a feed cursor refers to a point in this archive's log, and not to entries that have been lost."""
         return _is_in_history(self.archive.tile_folder(), cursor)
 
     def page(
         self, after: str = START, *, wanted: FeedFilter = EVERYTHING, limit: int = 100
     ) -> FeedPage:
-        """Return what :meth:`thidua.client.feed.Feed.page` would fetch over HTTP."""
+        """Return one page of events, the same that :meth:`thidua.client.feed.Feed.page` would fetch over HTTP."""
         return FeedPage.model_validate_json(self.read(after, wanted, limit).to_json())
 
     def read(self, after: str, wanted: FeedFilter = EVERYTHING, limit: int = 100) -> Batch:
         """
-        Return the matching events after a cursor, a position or ``latest``.
+        Return the events that match a filter, starting after a cursor, a log position or the word ``latest``.
 
         Raise :class:`InvalidCursorError`, or :class:`HistoryLostError` if the archive lacks the cursor.
         """
@@ -199,7 +204,7 @@ def _last_accepted(files: TileFolder, until: int) -> int:
 
 
 class _ReadModelMemberships:
-    """The memberships and key owners in one snapshot of the read models."""
+    """Lookups of cluster members and key owners in one snapshot of the read models."""
 
     def __init__(self, read: ReadSnapshot) -> None:
         self._read = read

@@ -1,8 +1,9 @@
 """
 The publisher that copies outgoing events to the bounded Redis stream of each subscriber.
 
-A stream is its own record of progress, so a crash can neither skip nor repeat an event. An entry's id is
-``<epoch>-<position>``. The epoch increases when the stream holds a history that the archive has lost.
+Publishing resumes after the last entry in the stream itself, so a crash can neither skip nor repeat an event.
+An entry's id is ``<epoch>-<position>``. The epoch is a counter that increases if the stream holds events that
+the archive no longer has, such as after a restore.
 """
 
 from __future__ import annotations
@@ -47,7 +48,7 @@ class StreamPublisher:
         self._masked: dict[str, frozenset[tuple[str, int]]] = {}
 
     async def run(self) -> None:
-        """Publish until cancelled. Failures are retried and never delay sealing."""
+        """Copy events to the subscribers' streams until cancelled. Failures are retried and never delay the archiving of the log."""
         clock, published, due = asyncio.get_running_loop().time, 0, 0.0
         while True:
             try:
@@ -99,7 +100,11 @@ class StreamPublisher:
             more = batch.more and position_of(after) < head.position
 
     async def _resume_point(self, stream: str) -> tuple[int, int]:
-        """Return the epoch to write in and the last position written. Empty the stream if its history is lost."""
+        """
+        Return a subscriber stream's epoch (the first part of its entry ids) and the last log position written to it.
+
+        If the stream holds events that the archive no longer has, it is emptied and gets a new epoch.
+        """
         info = await self._client.xinfo_stream(stream)
         epoch, position = order(info["last-generated-id"].decode())
         if info["length"]:
@@ -111,7 +116,11 @@ class StreamPublisher:
         return epoch + 1, 0
 
     async def _delete_withheld_events(self, stream: str, head: Head) -> None:
-        """Delete the messages whose text was withheld after they were written. The feed has the masked ones."""
+        """
+        Delete from a stream the events whose text an authority ordered hidden after they were written.
+
+        Subscribers can still get those events, with the text hidden, from the HTTP feed.
+        """
         if not head.withheld:
             return
         first = "-"

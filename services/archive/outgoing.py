@@ -1,4 +1,4 @@
-"""The conversion of a sealed log entry to the CloudEvent that the streams and the feed deliver."""
+"""The conversion of an archived log entry to the CloudEvent that subscribers receive from their streams or the HTTP feed."""
 
 from __future__ import annotations
 
@@ -63,7 +63,7 @@ _VOTE_NAMES: Final = frozenset(name.split(".")[2] for name in _VOTERS_ACTS)
 
 
 class Memberships(Protocol):
-    """What the conversion must know about the registries."""
+    """The lookups of cluster members and key owners that are needed to convert a log entry to a CloudEvent."""
 
     def members(self, authority: str, cluster: str | None, day: date) -> Iterable[str]:
         """Return the members of a cluster on a day, or of all of the authority's clusters."""
@@ -116,7 +116,7 @@ def outgoing_event(
 
 
 def _described_item(event: dict[str, Any]) -> tuple[str, dict[str, Any]]:
-    """Return the short type name and the fields of what the event is about: for a withdrawal, the withdrawn item."""
+    """Return an event's short type name and data. For a withdrawal, return those of the event that it withdraws."""
     name, data = event["type"].split(".")[2], event["data"]
     if name.endswith("-event-withdrawn"):
         return data["event"], data.get("item", {})

@@ -34,9 +34,11 @@ _READABLE_FILE: Final = 0o100644 << 16
 
 def archive_paths(public: Path, size: int, *, superseded: bool = True) -> Iterator[str]:
     """
-    Yield the paths of the key file, tiles, earlier checkpoints and fingerprints of the first *size* log entries.
+    Yield the paths of the archive files that cover the first *size* log entries.
 
-    The *superseded* versions of incomplete tiles keep their URLs working after a restore; an audit needs none.
+    They are the key file, the Merkle tree files (tiles), the earlier checkpoints and the read models' hashes.
+    With *superseded*, older versions of incomplete tiles are included. They keep their URLs working after a
+    restore, but an audit does not need them.
     """
     if (public / LOG_KEY).exists():
         yield LOG_KEY
@@ -50,7 +52,7 @@ def archive_paths(public: Path, size: int, *, superseded: bool = True) -> Iterat
 
 
 class ArchiveSnapshot:
-    """The archive at its latest checkpoint. Sealing and compaction may continue while it is read."""
+    """A view of the archive's files at its latest checkpoint. The archive may keep growing and being compacted while it is read."""
 
     def __init__(self, public: Path) -> None:
         self._public = public
@@ -63,7 +65,7 @@ class ArchiveSnapshot:
         yield from archive_paths(self._public, size, superseded=False)
 
     def stream_zip(self) -> Iterator[bytes]:
-        """Yield a ZIP file in parts. Memory holds one archive file and the ZIP's directory."""
+        """Yield the archive as a ZIP file, in chunks. Only one archive file and the ZIP's directory are in memory at a time."""
         output = _PendingBytes()
         with ZipFile(output, "w") as packed:
             for path in self.paths(self.size):
@@ -83,7 +85,7 @@ class ArchiveSnapshot:
 
 
 class _PendingBytes(RawIOBase):
-    """A stream that cannot seek and keeps only what has not been taken yet."""
+    """An unseekable output stream that buffers written bytes only until the caller takes them."""
 
     def __init__(self) -> None:
         self._parts: list[bytes] = []

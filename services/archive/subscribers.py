@@ -1,4 +1,4 @@
-"""The systems that have an event stream of their own. The Redis access list is their only register."""
+"""Lookup of the external systems that have their own Redis event stream. They are listed only in the Redis access list."""
 
 from __future__ import annotations
 

@@ -72,12 +72,12 @@ class YearEndState:
 
     @property
     def chair(self) -> str | None:
-        """The unit that acts as chair."""
+        """The unit that acts as the cluster's chair."""
         return self._context.acting
 
     @property
     def officers(self) -> tuple[str, ...]:
-        """The acting chair, followed by the deputies."""
+        """The unit that acts as the cluster's chair, followed by the deputy units."""
         context = self._context
         registry, frame, day = context.registry, context.shared_cycle_state, context.day
         deputy = acting_deputy(registry, frame, context.before, day, context.version)
@@ -116,7 +116,7 @@ class YearEndState:
 
     @property
     def proposals(self) -> Mapping[str, tuple[str, ...]]:
-        """The titles for which each unit is proposed."""
+        """The award titles for which each unit is proposed."""
         titles: dict[str, tuple[str, ...]] = {}
         for unit, title in self._context.active_proposals:
             titles[unit] = (*titles.get(unit, ()), title)
@@ -124,7 +124,7 @@ class YearEndState:
 
     @property
     def units_with_dossier(self) -> Collection[str]:
-        """The units that have submitted their dossier."""
+        """The units that have submitted their award application (dossier)."""
         return self._cycle.decisions.dossiers.keys()
 
     @property
@@ -136,13 +136,11 @@ class YearEndState:
         )
 
     def agenda_item(self, question: Question) -> AgendaItem:
-        """
-        Return the ballots held so far on an award title or office (*question*), and the vote or tie decision that may follow.
-        """
+        """Return the ballots held so far on an award title or office (*question*), and the vote or tie decision that may follow."""
         return agenda_item(self._context, question, self._next)
 
     def candidates(self, title: str) -> tuple[Candidate, ...]:
-        """Return the candidates for *title*, in the order of the ranking."""
+        """Return the candidates for the award *title*, in the order of the ranking."""
         return title_candidates(self._context, title)
 
     def required_documents(self, titles: Collection[str]) -> tuple[RequiredPaper, ...]:

@@ -46,7 +46,7 @@ def has_pledge(state: Folded[Cycle], subject: str) -> bool:
 
 
 def version_open_for_signing(state: Folded[Cycle], subject: str) -> int | None:
-    """Return the version of the pledge that members can sign, or ``None`` if none is open."""
+    """Return the version of the pledge that members can sign now, or ``None`` if no version is open for signing."""
     opened = state.cycle(subject).opened
     return None if opened is None else opened.version
 

@@ -17,7 +17,7 @@ _FREE_TEXT: Final = tuple(get_args(alias)[1] for alias in (Name, Text, Reason))
 
 
 def free_texts(value: object, field: str = "") -> Iterator[tuple[str, str]]:
-    """Yield each free text in an event's data, after the name of its innermost field."""
+    """Yield a (field name, text) pair for each free text in an event's data. The name is that of the innermost field."""
     if isinstance(value, str):
         yield field, value
     elif isinstance(value, BaseModel):

@@ -60,7 +60,11 @@ def index_new_rows(connection: Connection, table: Table, first_position: int) ->
 def build_match_condition(
     connection: Connection, table: Table, terms: Sequence[Sequence[Phrase]]
 ) -> ColumnElement[bool]:
-    """Return the condition that a row contains every term. A term lists alternative phrases."""
+    """
+    Return the SQL condition that a row matches every term of a full-text search.
+
+    Each term is a list of alternative phrases, one of which must occur.
+    """
     if connection.dialect.name == "postgresql":
         query = " & ".join(f"({' | '.join(map(' <-> '.join, term))})" for term in terms)
         # A literal, not a bound parameter: the database matches an expression index by its text.

@@ -66,9 +66,7 @@ class Cell:
 
 @dataclass(frozen=True, slots=True)
 class BoardRow:
-    """
-    One unit's row on the progress board: a cell for each step of the year, and for each extra reporting period of the cluster.
-    """
+    """One unit's row on the progress board: a cell for each step of the year, and for each extra reporting period of the cluster."""
 
     unit: str
     suspended: bool
@@ -76,7 +74,7 @@ class BoardRow:
     periods: list[Cell] = field(default_factory=list)
 
     def cell(self, step: str) -> Cell:
-        """Return the cell of one of the steps that every cluster has."""
+        """Return the unit's status for one of the standard steps of the year, such as the yearly report."""
         return self.cells[STEPS.index(step)]
 
 

@@ -99,16 +99,12 @@ class ProjectedEntry(NamedTuple):
 
     @property
     def effective_date(self) -> date:
-        """
-        The document date of an event that was entered from paper, or else the local date on which the log received the event.
-        """
+        """The document date of an event that was entered from paper, or else the local date on which the log received the event."""
         return self.stated or local_day(parse_instant(self.rx))
 
     @property
     def effective_time(self) -> str:
-        """
-        The time at which the event takes effect: the start of its document date if entered from paper, or else its arrival time.
-        """
+        """The time at which the event takes effect: the start of its document date if entered from paper, or else its arrival time."""
         return self.rx if self.stated is None else format_instant(start_of_local_day(self.stated))
 
 

@@ -45,7 +45,7 @@ def event_type_token(event_type: str) -> str:
 
 
 def indexed_words(texts: Iterable[str]) -> str:
-    """Return the tokens of several texts, separated so that no phrase matches across two of them."""
+    """Return the search tokens of several texts as one value, with separators so that no phrase matches across two texts."""
     return f" {_RESERVED} ".join(map(_joined_tokens, texts))
 
 
@@ -61,7 +61,12 @@ def contains_phrase(tokens: Phrase, phrase: Phrase) -> bool:
 
 
 class SearchQuery(NamedTuple):
-    """A parsed query: the *phrases* that a result must contain, and the *whole* query, whose matches come first."""
+    """
+    A parsed search query.
+
+    A result must contain all the *phrases*. Results that contain the *whole* query as one phrase are listed
+    first.
+    """
 
     phrases: tuple[Phrase, ...]
     whole: Phrase

@@ -59,9 +59,7 @@ class WithheldEntry(NamedTuple):
     def may_contain_withheld_text(
         self, subject: str | None, unit: str | None, position: int | None
     ) -> bool:
-        """
-        Return whether a row or event may hold a copy of this entry's hidden texts, judging by its cycle, unit and log position.
-        """
+        """Return whether a row or event may hold a copy of this entry's hidden texts, judging by its cycle, unit and log position."""
         if position == self.position:
             return True
         if unit and self.unit and unit != self.unit:

@@ -45,7 +45,7 @@ class UnitPoints(NamedTuple):
 
 
 def unit_points(state: Folded[Cycle], subject: str, unit: str) -> UnitPoints:
-    """Return the points that are recorded for a unit."""
+    """Return a unit's self-assessed points, verified points, bonuses and penalties in a cycle."""
     cycle = state.cycle(subject)
     return UnitPoints(
         sum((mark.points for mark in cycle.sheets.get(unit, {}).values()), Decimal(0)),
@@ -79,7 +79,12 @@ def scored_members(state: Folded[Cycle], subject: str, at: datetime) -> tuple[st
 def punctuality_point_changes(
     state: Folded[Cycle], subject: str, unit: str, at: datetime
 ) -> dict[str, Decimal]:
-    """Return the points that the date of a unit's report prescribes, for the criteria on which its self-score differs."""
+    """
+    Return the corrections that a unit's self-assessed score needs for the date on which it submitted its report.
+
+    The result maps each criterion that scores punctuality to the points that the rules prescribe, if the unit
+    gave itself different points.
+    """
     context = _build_cycle_context(state, subject, at)
     rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
     prescribed = {

@@ -1,4 +1,4 @@
-"""A cycle's agenda: for each question, the votes taken so far and the vote or tie decision that may follow."""
+"""The voting agenda of a cluster's year: for each award or office, the ballots held so far and the step that may follow."""
 
 from __future__ import annotations
 
@@ -25,14 +25,14 @@ if TYPE_CHECKING:
 
 
 class Candidate(NamedTuple):
-    """A unit that could be voted on, and the refusal that prevents it, if any."""
+    """A unit that could be a candidate in a ballot, with the reason why it is not eligible, if there is one."""
 
     unit: str
     obstacle: Refused | None = None
 
 
 class NextVote(NamedTuple):
-    """A vote that may be taken now; ``previous`` is the ballot that ordered it as a further round."""
+    """A ballot that may be held now. If it is a further round, ``previous`` is the ballot whose result made it necessary."""
 
     candidates: tuple[Candidate, ...]
     places: int
@@ -43,7 +43,7 @@ class NextVote(NamedTuple):
 @dataclass(frozen=True)
 class AgendaItem:
     """
-    The state of one question. An office is filled for the next year (``for_year``).
+    The voting state of one award title or office. Officers are elected for the following year (``for_year``).
 
     ``ballots`` includes the void ones, and ``holders`` lists the units that already hold the office. At most
     one of ``next_vote`` and ``open_tie`` is set.
@@ -58,7 +58,7 @@ class AgendaItem:
 
 
 def agenda_item(context: EventContext, question: Question, next_year: Frame) -> AgendaItem:
-    """Return the state of *question*; the officers of *next_year* determine which offices are vacant."""
+    """Return the voting state of one award title or office; the officers of *next_year* determine which offices are vacant."""
     about, cycle = question.about, context.cycle
     for_year = next_year.year if about in OFFICES else None
     seat = office_occupancy(about, next_year, context.registry, context.day, context.version)
@@ -89,7 +89,7 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
 
 
 def title_candidates(context: EventContext, title: str) -> tuple[Candidate, ...]:
-    """Return the year's members as candidates for *title*, in the order of the ranking."""
+    """Return the year's member units as candidates for the award *title*, in the order of the ranking."""
     definition, ranks = context.titles.get(title), current_ranks(context.cycle)
     if definition is None:
         return ()

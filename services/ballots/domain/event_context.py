@@ -134,9 +134,7 @@ class EventContext:
         return self.cycle.units_competing_for(title) | proposed
 
     def required_documents(self, titles: Collection[str]) -> tuple[u.RequiredPaper, ...]:
-        """
-        Return the documents that the authority requires in an application (dossier) for the given awards; empty if it lists none.
-        """
+        """Return the documents that the authority requires in an application (dossier) for the given awards; empty if it lists none."""
         requirements = self.registry.papers.get(self.shared_cycle_state.year)
         papers = requirements.papers if requirements is not None else ()
         return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})

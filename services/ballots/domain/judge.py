@@ -185,7 +185,7 @@ def _is_own_or_inherited_dossier(event: Event, registry: Registry, day: date) ->
 
 
 def _presiding_unit(event: Event, cycle: Cycle) -> str | None:
-    """Return the unit that presides over the conference to which *event* refers, directly or through its ballot."""
+    """Return the unit that presides over the conference which *event* concerns, directly or through a ballot."""
     ballot = cycle.ballots.get(getattr(event.data, "ballot", ""))
     name = getattr(event.data, "conference", None) or (ballot.conference if ballot else None)
     conference = cycle.conferences.get(name or "")

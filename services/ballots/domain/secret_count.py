@@ -1,4 +1,4 @@
-"""The final steps of a secret ballot: closing it, summing the encrypted votes, and decrypting or voiding the tally."""
+"""The final steps of a secret ballot: closing it, summing the encrypted votes, and decrypting the sum or voiding the ballot."""
 
 from __future__ import annotations
 

@@ -65,10 +65,10 @@ def validate_signatures(
     pdf: BinaryIO, moment: datetime, trust_pem: bytes
 ) -> Generator[list[Fields], None, None]:
     """
-    Yield the results for a PDF's signatures in signing order, each time with more fields determined.
+    Validate a PDF's digital signatures, and yield the list of results repeatedly as more of the checks finish.
 
-    Validity and trust come first, because comparing revisions can exceed the time limit. *trust_pem* holds
-    the operator's certificates and revocation lists.
+    The results are in signing order. Validity and trust are checked first, because comparing revisions can
+    exceed the time limit. *trust_pem* holds the operator's certificates and revocation lists.
     """
     signatures: list[EmbeddedPdfSignature] = []
     unchecked: list[Fields] = [{"validity": "unreadable"}]
@@ -97,7 +97,11 @@ def validate_signatures(
 
 @contextmanager
 def _ignoring_malformed_input() -> Iterator[None]:
-    """Leave a result undetermined if the libraries fail; they raise many built-in exceptions for malformed files."""
+    """
+    Suppress errors from the PDF libraries, leaving that check undetermined.
+
+    They raise many built-in exceptions for bad files.
+    """
     try:
         yield
     except MemoryError:
@@ -107,7 +111,7 @@ def _ignoring_malformed_input() -> Iterator[None]:
 
 
 def _find_signatures(reader: PdfFileReader) -> tuple[list[EmbeddedPdfSignature], list[Fields]]:
-    """Return the signatures that can be validated, and a result for each of the others."""
+    """Return a PDF's signatures that can be validated, and a ready result for each signature that cannot be read."""
     fields = list(enumerate_sig_fields(reader, filled_status=True))
     has_usage_rights = "/Perms" in reader.root and "/UR3" in reader.root["/Perms"]
     # The caller has seen signed byte ranges, so a file without signature fields is not simply unsigned.

@@ -1,7 +1,7 @@
 """
-An operator's request to validate all stored PDFs again, and its result.
+Files through which an operator asks the gateway to recheck the signatures in all stored PDFs, and gets the result.
 
-Both are files in the evidence folder, so the request needs no key and survives a restart of the gateway.
+Both files are in the evidence folder, so the request needs no key and survives a restart of the gateway.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 
 @dataclass(slots=True)
 class RecheckResult:
-    """The numbers of files checked, of new verdicts recorded and of files skipped."""
+    """The result of rechecking the stored PDFs: how many were checked, got a new result in the log, or were skipped."""
 
     checked: int = 0
     changed: int = 0
@@ -26,7 +26,7 @@ class RecheckResult:
 
 
 class RecheckRequest:
-    """The request and result files in the evidence folder *folder*."""
+    """An operator's request to recheck all stored PDFs, and its result, both kept as files in the evidence *folder*."""
 
     def __init__(self, folder: Path) -> None:
         self._request = folder / "recheck.request"
@@ -37,14 +37,14 @@ class RecheckRequest:
         self._request.touch()
 
     def is_pending(self) -> bool:
-        """Return whether a request awaits its result."""
+        """Return whether a recheck of the stored PDFs has been requested and has not finished yet."""
         return self._request.exists()
 
     def finish(self, result: RecheckResult) -> None:
-        """Store the result and remove the request."""
+        """Store the result of a recheck and delete the request file."""
         self._result.write_text(json.dumps(asdict(result)), encoding="utf-8")
         self._request.unlink(missing_ok=True)
 
     def result(self) -> RecheckResult:
-        """Return the result of the last finished request."""
+        """Return the result of the last finished recheck of the stored PDFs."""
         return RecheckResult(**json.loads(self._result.read_bytes()))

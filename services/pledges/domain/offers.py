@@ -86,9 +86,7 @@ def _available_target_result_actions(cycle: Cycle, unit: str, today: date) -> It
 
 
 def _available_good_practice_example_actions(cycle: Cycle, unit: str) -> Iterator[Offer]:
-    """
-    Yield the actions with which a unit reports a good practice, updates its earlier report, or adopts another unit's practice.
-    """
+    """Yield the actions with which a unit reports a good practice, updates its earlier report, or adopts another unit's practice."""
     subject = cycle.frame.subject
     input_fields = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
     name = free_name(unit.lower(), cycle.examples)

@@ -1,4 +1,4 @@
-"""Waiting for new events on the event loop, with one watcher and shared reads however many requests wait."""
+"""Long polling for new events. All waiting requests share one watcher task and one read of the archive."""
 
 from __future__ import annotations
 
@@ -25,9 +25,7 @@ _READING_THREADS: Final = 2
 
 
 class LongPolls:
-    """
-    The reader that serves the event feed by long polling. A waiting request holds neither a thread nor a database connection.
-    """
+    """The reader that serves the event feed by long polling. A waiting request holds neither a thread nor a database connection."""
 
     def __init__(self, source: EventSource) -> None:
         self.source = source
@@ -40,7 +38,7 @@ class LongPolls:
 
     @property
     def waiting(self) -> int:
-        """The number of requests that are waiting."""
+        """The number of requests that are waiting for new events."""
         return len(self._waiting)
 
     def leave(self) -> None:

@@ -40,7 +40,7 @@ def access_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
 
     @routes.get(f"{SIGN_IN}/phien")
     def confirm_session() -> Response:
-        """Confirm a session. The guard answers instead if it is not valid."""
+        """Confirm that the request's session is valid. The access control middleware rejects invalid ones before this runs."""
         return JSONResponse({}, headers=_NO_STORE)
 
     @routes.get(f"{SIGN_IN}/khoa/{{spki}}")

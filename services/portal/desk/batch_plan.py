@@ -1,5 +1,5 @@
 """
-Batches: ordinary events that one person signs after one confirmation.
+Preparation of batches: lists of ordinary events that a user signs with a single confirmation.
 
 An event's id is derived from its content. Preparing the same batch again therefore finds what is already
 recorded, so a repeat changes nothing and an interrupted batch continues where it stopped.
@@ -103,10 +103,11 @@ class BatchPlan:
         occasion: str = "",
     ) -> Refused | None:
         """
-        Dry-run an event and append it to the batch, or return the refusal and leave the batch unchanged.
+        Check an event with a dry run and add it to the batch. If it would be refused, return the reason and add nothing.
 
-        *attributes* are further envelope attributes as JSON values. An event that is recorded and still in
-        force is left out; to repeat one deliberately, pass an *occasion* that differs from the earlier one.
+        *attributes* are further envelope attributes as JSON values. An event is skipped if an identical one
+        is already in the log and still in force. To repeat one deliberately, pass a different label as
+        *occasion*.
         """
         content = {
             "type": data.TYPE,
@@ -176,9 +177,7 @@ class BatchPlan:
         return any((derived.source, derived.subject) != local for derived in result.follows)
 
     def _recorded_events(self, subject: str, wire_type: str) -> Mapping[str, _EarlierEvent]:
-        """
-        Return the events of one type that this user signed in earlier batches, keyed by event id without the trailing counter.
-        """
+        """Return the events of one type that this user signed in earlier batches, keyed by event id without the trailing counter."""
         if (subject, wire_type) not in self._earlier:
             read, source = self._request.read, self._request.source
             rows = find_events_by_id_prefix(read, source, subject, wire_type, _ID_PREFIX)

@@ -1,4 +1,4 @@
-"""The review page of a batch, on which one confirmation signs and sends all of its events."""
+"""The page on which a user reviews a batch of events, and signs and sends them all with one confirmation."""
 
 from __future__ import annotations
 
@@ -122,7 +122,7 @@ def _name_category_for_field(spec: FieldSpec) -> str:
 
 
 def _describe_fields(request: DeskRequest, specs: Iterable[FieldSpec]) -> dict[str, Any]:
-    """Return the label, kind and vocabulary of each field, nested like the event's data."""
+    """Return each event field's label, type and kind of code, nested in the same way as the event's data."""
     return {
         spec.name: {
             "label": request.formatter.t(spec.words.vi, spec.words.en),
@@ -142,7 +142,7 @@ def _describe_fields(request: DeskRequest, specs: Iterable[FieldSpec]) -> dict[s
 def _iter_text_values(
     specs: Iterable[FieldSpec], data: Mapping[str, Any]
 ) -> Iterator[tuple[FieldSpec, str]]:
-    """Yield every text and key in an event's data with the specification of its field."""
+    """Yield every text value and mapping key in an event's data, together with the specification of its field."""
     for spec in specs:
         value = data.get(spec.name)
         if spec.kind == "keyed" and value:

@@ -118,7 +118,7 @@ def tasks_that_would_be_accepted(ledger: Ledger, group: Batch, at: datetime) -> 
 def add_tasks(
     plan: BatchPlan, group: Batch, picked: Collection[str], typed: FormInput
 ) -> BatchResult:
-    """Validate the selected tasks with the input that they share, and add their events to *plan*."""
+    """Validate the selected tasks with the form input that they share, and add their events to the batch *plan*."""
     for task in (candidate for candidate in group.tasks if candidate.name in picked):
         filled = validate_form(plan.ledger, task, typed, plan.at)
         if filled.event is None:

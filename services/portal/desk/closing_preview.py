@@ -1,4 +1,4 @@
-"""The ranking that closing the scores would produce."""
+"""A preview of the ranking that would result if the scoring period were closed now."""
 
 from __future__ import annotations
 

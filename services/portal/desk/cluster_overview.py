@@ -52,12 +52,12 @@ class ClusterProgress:
 
     @property
     def overdue_unit_count(self) -> int:
-        """The number of units that have something overdue."""
+        """The number of units that have an overdue step."""
         return len({unit for step in self.board.next if step.overdue for unit in step.units})
 
     @property
     def is_overdue(self) -> bool:
-        """Whether a unit or the chair has something overdue in a running year."""
+        """Whether the year is open and a unit or the cluster's chair has an overdue step."""
         return self.row.is_open and _has_overdue_step(self.board)
 
 
@@ -91,7 +91,7 @@ class OverdueCache:
         self._latest: tuple[object, int, Mapping[str, bool]] = (None, 0, {})
 
     def overdue_rows(self, request: DeskRequest, rows: Sequence[ClusterRow]) -> list[ClusterRow]:
-        """Return the rows in which a unit or the chair has something overdue."""
+        """Return those overview rows whose cluster has a unit or chair with an overdue step."""
         read = request.read
         key = (read.generation, read.is_earlier, local_day(request.now))
         cached_key, position, cached = self._latest

@@ -61,7 +61,7 @@ _FIGURES: Final = ("returned", "valid", "invalid", "marks")
 
 
 class Nominee(NamedTuple):
-    """A nominated unit, its nominators and its eligibility verdict (``None`` for an office)."""
+    """A nominated unit, the units that nominated it, and whether it is eligible (``None`` if it runs for an office)."""
 
     unit: str
     by: tuple[str, ...]

@@ -138,9 +138,7 @@ class ConferenceRecordForm:
             self._plan_opening()
 
     def _plan_opening(self) -> None:
-        """
-        Prepare the events that must precede any vote: the conference's opening, its attendance and its acceptance of the ranking.
-        """
+        """Prepare the events that must precede any vote: the conference's opening, its attendance and its acceptance of the ranking."""
         form, unit = self.form, self.presiding_unit
         conference = form.year_end_state.conference
         if conference is not None and conference.state == "closed":
@@ -176,7 +174,7 @@ class ConferenceRecordForm:
 
     @property
     def quorum(self) -> int:
-        """The number of voters that must attend."""
+        """The number of voting members that must attend the conference."""
         rulebook = self.form.plan.ledger.shared_cycle_state(self.form.cycle).rulebook
         return (
             rulebook.voting.quorum.needed(len(self.form.year_end_state.voters)) if rulebook else 0
@@ -184,7 +182,7 @@ class ConferenceRecordForm:
 
     @property
     def has_quorum(self) -> bool:
-        """Whether enough voters attend according to the form."""
+        """Whether the attendance entered in the form reaches the conference's quorum."""
         absent = self.attendance.absent if self.attendance else ()
         return len(self.form.year_end_state.voters.difference(absent)) >= self.quorum
 

@@ -1,4 +1,4 @@
-"""The conference page, shared by the projector, the presiding unit, members' phones and the counting board."""
+"""The conference page, which the hall's big screen, the presiding unit, members' phones and the vote counters all use."""
 
 from __future__ import annotations
 
@@ -53,7 +53,7 @@ class _ConferencePage(DeskPages):
     """The conference page's handler for one language."""
 
     def show_join_page(self, cycle: given.Cycle) -> Response:
-        """Render the page behind the projector's QR code, on which a delegate picks their unit."""
+        """Render the page that the QR code on the conference's screen leads to, on which a delegate selects their unit."""
         ledger = self.live.latest_snapshot()
         require_found(ledger.shared_cycle_state(cycle).opened or None, cycle)
         members = ledger.members(cycle, local_day(ledger.now(self.clock.now())))

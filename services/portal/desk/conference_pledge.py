@@ -73,7 +73,7 @@ class NextYearPledgeForm:
         return next((unit for unit in officers if form.can_act_for(unit, self.cycle)), None)
 
     def fields(self) -> tuple[Field, ...]:
-        """Return the fields of the draft, prefilled from this year's pledge."""
+        """Return the form fields for drafting next year's pledge, prefilled from this year's pledge."""
         form = self._form
         names = DisplayNames(
             form.plan.ledger, form.request.read, form.formatter, self.cycle, form.plan.at

@@ -84,7 +84,7 @@ class VoteRecordForm:
 
     @property
     def has_new_step(self) -> bool:
-        """Whether the input led to a further round or a tie that the user has not seen yet."""
+        """Whether the submitted vote counts require a further round or a tie-break that the form has not shown yet."""
         steps = (step for section in self.sections for step in section.steps)
         return any(step.is_new and step.is_required for step in steps)
 
@@ -123,9 +123,7 @@ class VoteRecordForm:
         return describe_threshold(question, self._form.formatter)
 
     def plan_titles(self) -> None:
-        """
-        Prepare the events for the votes on award titles, in the rulebook's order, and then for the titles agreed without a vote.
-        """
+        """Prepare the events for the votes on award titles, in the rulebook's order, and then for the titles agreed without a vote."""
         form, year = self._form, self._form.year_end_state
         if year.ranking is None:
             return
@@ -158,7 +156,7 @@ class VoteRecordForm:
                 self._plan_votes_on_question(question)
 
     def ineligibility_reason(self, candidate: Candidate) -> str:
-        """Return why a unit cannot be voted on, or an empty string if it can."""
+        """Return the reason why a unit cannot be a candidate, or an empty string if it can."""
         obstacle, formatter = candidate.obstacle, self._form.formatter
         if obstacle is None:
             return ""
@@ -220,7 +218,7 @@ class VoteRecordForm:
         )
 
     def _read_vote(self, field: str, item: AgendaItem) -> b.VoteRecorded | None:
-        """Return the vote that a step's fields describe, or ``None`` if they are blank or wrong."""
+        """Return the vote counts entered for one round in the form, or ``None`` if its fields are blank or invalid."""
         form, about, vote, rulebook = self._form, item.question.about, item.next_vote, self.rulebook
         if vote is None or rulebook is None:
             return None

@@ -71,7 +71,7 @@ def without_blank_findings(task: Task, typed: FormInput) -> FormInput:
 
 
 def with_all_criteria(ledger: Ledger, task: Task, typed: FormInput) -> FormInput:
-    """Return a cross-check's input with a blank row for each criterion that has none."""
+    """Return the input of a score-checking (cross-check) form with a blank row added for each criterion that has no row."""
     rulebook = (
         ledger.shared_cycle_state(task.offer.subject).rulebook if _is_cross_check(task) else None
     )

@@ -90,7 +90,7 @@ class CycleView:
 
     @cached_property
     def progress_board(self) -> Board:
-        """The progress of all members."""
+        """The table that shows which steps of the year each member has completed."""
         return read_progress_board(self.request.read, self.cycle, self.request.now)
 
     @cached_property
@@ -100,7 +100,7 @@ class CycleView:
 
     @property
     def stages(self) -> list[Stage]:
-        """The stages of the year."""
+        """The stages of the cluster's year, each with its status."""
         return cycle_stages(
             self.progress_board, self.milestones, closed=bool(self.cycle_row.closed)
         )
@@ -114,7 +114,7 @@ class CycleView:
 
     @cached_property
     def officers(self) -> ActingOfficers:
-        """The acting chair and deputy."""
+        """The units that currently act as the cluster's chair and deputy."""
         return acting_officers(self.request.read, self.cycle)
 
     @cached_property
@@ -183,9 +183,7 @@ class CycleView:
 
     @property
     def optional_tasks(self) -> list[Task]:
-        """
-        The actions that the user may take but need not. Protests against scores are left out; they are shown beside the points.
-        """
+        """The actions that the user may take but need not. Protests against scores are left out; they are shown beside the points."""
         contested = {score.task.name for score in self.contestable_scores}
         contested |= {item["task"].name for item in self.point_adjustments if item["task"]}
         return [task for task in self.tasks if not task.offer.owed and task.name not in contested]
@@ -215,7 +213,7 @@ class CycleView:
 
     @cached_property
     def due_steps(self) -> list[PendingStep]:
-        """The steps that are due or overdue; none unless the year is running."""
+        """The steps of the year that are due or overdue; empty unless the year is open."""
         return [step for step in self.progress_board.next if step.due and self.is_running]
 
     def due_steps_for_unit(self, unit: str) -> list[PendingStep]:
@@ -228,13 +226,13 @@ class CycleView:
 
     @cached_property
     def file_counts(self) -> dict[int, int]:
-        """The number of files attached to each current report, by log position."""
+        """The number of files attached to each unit's current report, keyed by the report's log position."""
         rows = self.request.read.values(reports, "position", "evidence", cycle=self.cycle)
         return {position: len(files or ()) for position, files in rows}
 
     @cached_property
     def self_scores(self) -> dict[str, str]:
-        """The total of each unit's score sheet."""
+        """The total points that each unit gave itself on its score sheet."""
         return dict(self.request.read.values(sheets, "unit", "total", cycle=self.cycle))
 
     @property
@@ -258,7 +256,7 @@ class CycleView:
 
     @property
     def open_protests(self) -> list[Row]:
-        """The protests of all units that have not been answered."""
+        """All units' protests against their scores that have not been answered yet."""
         rows = self.request.read.rows(protests, cycle=self.cycle)
         return [row for row in rows if row["outcome"] is None]
 
@@ -281,9 +279,7 @@ class CycleView:
 
     @cached_property
     def closing_preview(self) -> ClosingPreview | None:
-        """
-        The ranking that closing the scoring period now would give, or ``None`` if closing it is not the officers' next step.
-        """
+        """The ranking that closing the scoring period now would give, or ``None`` if closing it is not the officers' next step."""
         is_scoring = "ranking" not in self.milestones or self.reopened_ranking is not None
         if not (self.is_officer and self.is_running and self.self_scores and is_scoring):
             return None
@@ -300,7 +296,7 @@ class CycleView:
 
     @property
     def unit_documents(self) -> UnitFiles | None:
-        """The user's dossier and signed documents."""
+        """The award application (dossier) and the signed documents of the user's unit."""
         return unit_files(self.request, self.cycle)
 
 

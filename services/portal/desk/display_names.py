@@ -148,7 +148,7 @@ class DisplayNames:
 
     @cached_property
     def _tied_units(self) -> frozenset[str]:
-        """The units in an unresolved tie in one of the cycle's ballots."""
+        """The units that are still tied in one of the cycle's ballots."""
         known = read_ties_by_ballot(self._read, self.cycle).values() if self.cycle else ()
         return frozenset(unit for tie in known if not tie.chosen for unit in tie.among)
 
@@ -357,7 +357,7 @@ class DisplayNames:
         return context
 
     def _contested_criterion(self, task: Task) -> tuple[str, str] | None:
-        """Return the unit and criterion that a protest or its answer is about."""
+        """Return the unit and scoring criterion that a score protest, or the answer to one, is about."""
         match task.offer.data:
             case ScoreProtestedV3(unit=unit, criterion=criterion):
                 return unit, criterion

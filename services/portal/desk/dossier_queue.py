@@ -28,9 +28,7 @@ _WAITING_STATES: Final = ("submitted", "received", "completed")
 
 
 class WaitingDossier(NamedTuple):
-    """
-    An award application (dossier) that awaits the authority's verdict; ``lacks`` names the required documents it is missing.
-    """
+    """An award application (dossier) that awaits the authority's verdict; ``lacks`` names the required documents it is missing."""
 
     cycle: str
     unit: str
@@ -42,7 +40,7 @@ class WaitingDossier(NamedTuple):
     last_position: int
 
     def form_field_name(self, name: str) -> str:
-        """Return the name of one of this dossier's form fields."""
+        """Return the HTML name of one of the form fields for this award dossier."""
         return f"{self.cycle}/{self.unit}/{name}"
 
 
@@ -88,7 +86,7 @@ def initial_verdicts(request: DeskRequest, waiting: Sequence[WaitingDossier]) ->
 def preselect_verdict_for_complete_dossiers(
     waiting: Sequence[WaitingDossier], typed: FormInput
 ) -> FormInput:
-    """Return the input with "qualified" chosen for every dossier that lacks nothing and has no verdict yet."""
+    """Return the review form's input with the verdict "qualified" selected for each complete dossier that has no verdict yet."""
     fields = (dossier.form_field_name("result") for dossier in waiting if not dossier.lacks)
     return {**typed, **{name: ("qualified",) for name in fields if typed.get(name) == ("",)}}
 

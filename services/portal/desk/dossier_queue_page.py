@@ -67,7 +67,7 @@ class _QueuePages(DeskPages):
         return self._respond(code, None)
 
     async def submit(self, request: Request, code: given.Code) -> Response:
-        """Handle the submitted verdicts: show the form again, or the review of all their events."""
+        """Handle the submitted verdicts: show the form again with errors, or show the page for signing the resulting events."""
         typed = await read_form(request)
         return await asyncio.to_thread(self._respond, code, typed)
 

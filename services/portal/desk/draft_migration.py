@@ -78,7 +78,7 @@ def similar_tasks(request: DeskRequest, name: str) -> list[Task]:
 
 
 def find_renamed_task(request: DeskRequest, name: str) -> Task | None:
-    """Return the open task that used to have this name, or ``None`` if there is none."""
+    """Return the user's pending task that had this name before its form changed, or ``None`` if there is none."""
     return next(
         (task for task in similar_tasks(request, name) if name in former_task_names(task)), None
     )
@@ -236,7 +236,7 @@ def _map_rows_to_new_criteria(
 def _field_accepts_input(
     shapes: Sequence[FieldSpec], path: Sequence[str], texts: Sequence[str], hidden: Collection[str]
 ) -> bool:
-    """Return whether the form has a field at *path* that can show *texts*."""
+    """Return whether the form has a field at *path* that can hold the given input values (*texts*)."""
     shape = next((shape for shape in shapes if shape.name == path[0]), None)
     if shape is None or f"{path[0]}/{path[-1]}" in hidden:
         return False

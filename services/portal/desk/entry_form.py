@@ -88,9 +88,7 @@ class PaperRecordForm:
     def plan_recording_permission(
         self, field: str, units: Sequence[str], cycle: str | None = None
     ) -> None:
-        """
-        If the user is the authority, add an event that permits it to act on behalf of those *units* for which it cannot yet.
-        """
+        """If the user is the authority, add an event that permits it to act on behalf of those *units* for which it cannot yet."""
         subject, code = cycle or self.cycle, self.request.code
         grants = self.plan.ledger.shared_cycle_state(subject).recording.grants
         missing = tuple(unit for unit in units if (code, unit) not in grants)
@@ -134,7 +132,7 @@ class PaperRecordForm:
         ]
 
     def add_field_error(self, field: str, vi: str, en: str) -> None:
-        """Note an error at *field*, unless it already has one."""
+        """Attach an error message to a form field, unless the field already has one."""
         self.errors.setdefault(field, self.formatter.t(vi, en))
 
     def prefill(self, field: str, *values: str) -> None:
@@ -200,7 +198,7 @@ class PaperRecordForm:
         required: bool = True,
         options: Mapping[str, str] | None = None,
     ) -> Field:
-        """Return a field with its input and error, for the template."""
+        """Return a form field with its submitted value and its error, ready for the template."""
         typed = self.typed.get(name, ())
         if kind == "yes":
             typed = ("yes",) if self.is_ticked(name) else ()

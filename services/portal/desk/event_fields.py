@@ -90,7 +90,7 @@ def describe_event(
 
 
 def cited_files(fields: Iterable[EventField]) -> Iterator[CitedFile]:
-    """Yield the files of *fields* and of their nested fields."""
+    """Yield the attached files listed in an event's displayed *fields*, including nested fields."""
     for field in fields:
         yield from field.files
         yield from cited_files((*field.parts, *(cell for row in field.rows for cell in row)))

@@ -293,7 +293,7 @@ def parse_local_datetime(text: str) -> datetime:
 
 
 def file_names(typed: FormInput) -> dict[str, str]:
-    """Return the original names of a form's files by hash; the log does not store them."""
+    """Return the original names of the files uploaded in a form, keyed by hash. The log does not store these names."""
     names: dict[str, str] = {}
     for text in (text for texts in typed.values() for text in texts if '"sha256"' in text):
         with suppress(ValidationError):

@@ -158,7 +158,7 @@ def build_event(task: Task, typed: FormInput) -> FormResult:
 
 
 def most_specific_errors(errors: Sequence[FieldError]) -> tuple[FieldError, ...]:
-    """Return *errors* without those of a table that is invalid only because of its rows."""
+    """Return the form *errors* without a table's own error if that only repeats errors in its rows."""
     return tuple(
         error
         for error in errors

@@ -88,7 +88,7 @@ class Field:
 
     @property
     def sections(self) -> tuple[Section, ...]:
-        """The table's rows, divided wherever the section changes."""
+        """The rows of a table field, grouped into consecutive sections."""
         titled = groupby(
             range(len(self.rows)), lambda row: self.row_notes.get(row, RowNote()).section
         )

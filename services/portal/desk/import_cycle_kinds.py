@@ -262,9 +262,7 @@ def _build_next_rulebook(
     reading: criteria.ParsedCriteria,
     values: Mapping[str, Any],
 ) -> u.RulebookAdoptedV3:
-    """
-    Return a new version of the rulebook with the imported scoring table; other rules come from the latest version or a template.
-    """
+    """Return a new version of the rulebook with the imported scoring table; other rules come from the latest version or a template."""
     ledger = context.request.ledger
     current = ledger.shared_cycle_state(context.subject).rulebook
     rules = (

@@ -47,7 +47,7 @@ def encode_grids(grids: tuple[Grid, ...]) -> str:
 
 
 def decode_grids(packed: str) -> tuple[Grid, ...]:
-    """Decode the hidden field; raise ``WorkbookError`` if it is damaged or exceeds the limits of a file."""
+    """Decode the table cells carried in a hidden form field; raise ``WorkbookError`` if they are damaged or too large."""
     try:
         text = zlib.decompressobj().decompress(urlsafe_b64decode(packed), _MAX_UNPACKED)
         grids = _GRIDS.validate_json(text)
@@ -80,7 +80,7 @@ class ColumnLayout(NamedTuple):
 
 @dataclass(frozen=True)
 class TableChoice:
-    """All tables of a file with the user's choices applied, the indexes of the chosen ones, and their layouts."""
+    """The tables found in an imported file, the indexes of those that the user selected, and their column mappings."""
 
     tables: list[Table]
     chosen: list[int]
@@ -125,6 +125,6 @@ def choose_tables(
 
 
 def _parse_index(text: str, limit: int) -> int | None:
-    """Return the number in *text* if it is below *limit*."""
+    """Parse *text* as an index, and return it only if it is below *limit*."""
     is_number = text.isascii() and text.isdecimal() and len(text) <= len(str(limit))
     return int(text) if is_number and int(text) < limit else None

@@ -307,7 +307,7 @@ def _preview_awards(context: ImportContext, tables: Sequence[Table], _cluster: s
 
 
 def _normalised_title_id(title: str) -> str:
-    """Return an identifier that is the same for every spelling of a title."""
+    """Return an identifier for an award title's name that is the same however the name is spelled."""
     words = normalise_words(title).replace(" ", "-")
     if 0 < len(words) <= _MAX_REFERENCE:
         return words

@@ -130,7 +130,7 @@ class _ImportPages(DeskPages):
                 return self._render(context, errors=[_problem_from_workbook_error(error)])
 
     def _reason_import_is_blocked(self, context: ImportContext) -> Word | None:
-        """Return why the import is not possible; an unknown authority or cluster results in a 404."""
+        """Return the reason why the user cannot import this table; an unknown authority or cluster results in a 404."""
         ledger, (authority, *cycle) = context.request.ledger, context.subject.split("/")
         is_known = authority in ledger.authorities() and (
             not cycle or cycle[0] in context.registry.clusters
@@ -224,7 +224,7 @@ class _ImportPages(DeskPages):
         )
 
     def _next_page(self, context: ImportContext) -> tuple[str, str] | None:
-        """Return the address and label of the step that follows this import, if the signer has one."""
+        """Return the URL and label of the set-up step that follows this import, if there is one for the user."""
         request, formatter = context.request, context.request.formatter
         desk = f"{formatter.root}{ROOT}/{request.code}"
         if request.code == context.registry.authority and self.kind in (UNITS, SCORING):
@@ -279,7 +279,7 @@ def _submitted_text(typed: FormInput, name: str) -> str:
 
 
 def _parse_settings(preview: Preview, typed: FormInput) -> tuple[dict[str, Any], dict[str, Word]]:
-    """Return the values of the settings and the errors, by name."""
+    """Parse the extra values that an import asks for, and return the values and the errors, both by name."""
     parsed = {
         setting.name: _parse_setting(setting, _submitted_text(typed, setting.name))
         for setting in preview.settings
@@ -288,7 +288,7 @@ def _parse_settings(preview: Preview, typed: FormInput) -> tuple[dict[str, Any],
 
 
 def _parse_setting(setting: ImportSetting, text: str) -> object:
-    """Return a setting's value, or the error as a ``Word``."""
+    """Parse one extra value that an import asks for, and return it or a bilingual error message (``Word``)."""
     if setting.required and not text:
         return Word("Cần điền mục này.", "This has to be filled in.")
     if setting.kind == "day":

@@ -1,4 +1,8 @@
-"""The pages on which an inviter issues invitations and an invitee accepts one. A link's secret never reaches the server."""
+"""
+The pages on which an inviter issues invitations and an invitee accepts one.
+
+The secret in an invitation link never reaches the server.
+"""
 
 from __future__ import annotations
 
@@ -61,7 +65,7 @@ class _InvitationPages(DeskPages):
     """The handlers for one language."""
 
     def show_join_page(self) -> Response:
-        """Render the invitee's page, which is the same for every link."""
+        """Render the page on which an invitation is accepted. Its HTML is the same for every invitation link."""
         return self._render_join_page(None)
 
     def show_setup_page(self) -> Response:
@@ -121,7 +125,7 @@ class _InvitationPages(DeskPages):
         unit: Annotated[str, Query(alias="don-vi")] = "",
         page: PageNumber = 1,
     ) -> Response:
-        """Render the inviter's page: whom it can invite, and what became of earlier invitations."""
+        """Render the page for issuing invitations, which lists whom the user can invite and the status of earlier invitations."""
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             ledger = request.ledger

@@ -55,7 +55,7 @@ class _UpgradePages(DeskPages):
     """The handlers for one language."""
 
     def show_changes(self, code: given.Code) -> Response:
-        """Render the list of changes."""
+        """Render the list of what changes in the newer versions of the decision rules."""
         return self._render(code, review=False)
 
     async def submit(self, request: Request, code: given.Code) -> Response:

@@ -117,7 +117,7 @@ class _KeyPages:
         return JSONResponse(body, headers={"cache-control": "no-store"})
 
     def _listed_owners(self, ledger: Ledger, formatter: Formatter) -> list[KeyOwner] | None:
-        """Return the possible owners, or ``None`` if there are so many that the user searches for one."""
+        """Return the units and authorities that can own a key, or ``None`` if there are too many to list and the user must search."""
         units = sum(len(ledger.registry(code).units) for code in ledger.authorities())
         return None if units > MAX_LISTED_OPTIONS else self._possible_key_owners(ledger, formatter)
 

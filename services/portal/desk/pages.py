@@ -45,7 +45,7 @@ if TYPE_CHECKING:
 def add_workspace_routes(
     app: FastAPI, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> None:
-    """Add the desk's pages and scripts under ``/ban-lam-viec`` and ``/en/ban-lam-viec``."""
+    """Add the pages and scripts of the units' workspace under ``/ban-lam-viec`` and ``/en/ban-lam-viec``."""
     # The first matching route wins, so fixed paths come before those that start with a unit code.
     routers = (
         script_routes(ROOT),

@@ -1,4 +1,4 @@
-"""The search behind pickers, which replace a drop-down or checkbox list that would have hundreds of choices."""
+"""The search routes for pickers: search boxes that replace a drop-down or checkbox list with hundreds of choices."""
 
 from __future__ import annotations
 

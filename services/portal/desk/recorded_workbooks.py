@@ -35,7 +35,7 @@ _UNKNOWN_UNIT: Final = (
 
 
 class Workbook(NamedTuple):
-    """An uploaded file, with its unit and its column of points if the user chose them."""
+    """An uploaded Excel score sheet, with the unit and the column of points that the user selected for it, if any."""
 
     name: str
     content: bytes
@@ -64,9 +64,7 @@ class ParsedWorkbook:
 def read_workbook(
     workbook: Workbook, rules: Rules, rulebook: RulebookAdoptedV3, *, english: bool
 ) -> ParsedWorkbook:
-    """
-    Parse an Excel score sheet that follows the template, or else as any table of criteria and points for one of ``rules.units``.
-    """
+    """Parse an Excel score sheet that follows the template, or else as any table of criteria and points for one of ``rules.units``."""
     try:
         with limits_as_workbook_errors():
             return PARSERS.run(partial(_parse_workbook, english=english), workbook, rules, rulebook)

@@ -51,7 +51,7 @@ _TOO_MUCH: Final = FieldError(
 
 
 class CheckedFile(NamedTuple):
-    """An uploaded file, what was read from it, and the total of each unit's sheet in it."""
+    """An uploaded Excel file, its parsed content, and the total points of each unit's score sheet in it."""
 
     workbook: Workbook
     parsed: ParsedWorkbook
@@ -86,7 +86,7 @@ class _RecordedWorkbookPages(RecordingPages):
             return self._render_form(self.load_recorder(code, cycle, read), {CLAIMS: (claims,)})
 
     async def submit(self, request: Request, code: given.Code, cycle: given.Cycle) -> Response:
-        """Read the uploaded workbooks, and show their errors or the review."""
+        """Parse the uploaded Excel score sheets, and show either their errors or the page for reviewing and signing them."""
         typed, workbooks = await read_uploads(request)
         async with self.parsing:
             return await asyncio.to_thread(self._handle_uploads, code, cycle, typed, workbooks)
@@ -165,7 +165,7 @@ class _RecordedWorkbookPages(RecordingPages):
 
 
 def _read_files(recorder: OnBehalfRecorder, workbooks: Iterable[Workbook]) -> list[CheckedFile]:
-    """Read each workbook, and check that no unit has two sheets."""
+    """Parse each uploaded workbook, and check that no unit has more than one score sheet."""
     formatter, rulebook = recorder.request.formatter, recorder.frame.rulebook
     rules = form_rules(recorder.request.read, "tu-cham", recorder.cycle)
     if rules is None or rulebook is None:
@@ -199,7 +199,7 @@ def _read_files(recorder: OnBehalfRecorder, workbooks: Iterable[Workbook]) -> li
 def _add_sheets(
     recorder: OnBehalfRecorder, plan: BatchPlan, file: CheckedFile, values: dict[str, Any]
 ) -> None:
-    """Add a file's score sheets to *plan*, and their refusals to the file's errors."""
+    """Add a file's score sheets to the batch *plan*. If one would be refused, add the reason to the file's errors."""
     request, workbook = recorder.request, file.workbook
     source = {**values, SOURCE_FILE.name: sha256(workbook.content).hexdigest()}
     for index, sheet in enumerate(() if file.errors else file.parsed.sheets):

@@ -77,9 +77,7 @@ class RecordingPages(DeskPages):
     """The base class of the handlers of the pages for entering events on other units' behalf."""
 
     def load_recorder(self, code: str, cycle: str, read: ReadSnapshot) -> OnBehalfRecorder:
-        """
-        Return the helper with which the user *code* enters events for other units in a cycle; an unopened cycle results in a 404.
-        """
+        """Return the helper with which the user *code* enters events for other units in a cycle; an unopened cycle results in a 404."""
         request = self.build_request_context(code, read)
         require_found(request.ledger.shared_cycle_state(cycle).opened or None, cycle)
         return OnBehalfRecorder(request, cycle)
@@ -233,7 +231,7 @@ class _RecordingHandlers(RecordingPages):
     async def submit_step(
         self, request: Request, code: given.Code, cycle: given.Cycle, step: StepName
     ) -> Response:
-        """Handle a step's form: show it again with errors, or show the review."""
+        """Handle the form that enters one step for many units: show it again with errors, or show the page for signing."""
         typed = await read_form(request)
         return await asyncio.to_thread(self._handle_step, code, cycle, step, typed)
 
@@ -341,7 +339,7 @@ def _tasks_with_titles(request: DeskRequest, tasks: Iterable[Task]) -> list[tupl
 
 
 def _entries_recorded_for_unit(request: DeskRequest, cycle: str) -> list[TimelineEntry]:
-    """Return the entries that were recorded on behalf of the requesting unit."""
+    """Return the log entries that someone else entered on behalf of the user's unit."""
     records = read_paper_records(request.read, cycle).values()
     own = [record.position for record in records if request.source == f"/units/{record.unit}"]
     return list(timeline_entries_at_positions(request.read, own).values())

@@ -73,9 +73,7 @@ def _misnamed_files(
 def units_still_missing(
     recorder: OnBehalfRecorder, plan: BatchPlan, steps: Sequence[str]
 ) -> list[str]:
-    """
-    Return the units that the user acts for and that will still lack one of the given *steps* after the batch *plan* is signed.
-    """
+    """Return the units that the user acts for and that will still lack one of the given *steps* after the batch *plan* is signed."""
     planned = {
         (event.envelope["type"], event.envelope["data"].get("unit")) for event in plan.events
     }

@@ -75,7 +75,7 @@ _PLEDGE_INPUTS: Final = {name: f"pledge/{name}" for name in ("theme", "text", "t
 
 
 def _with_target_hints(targets: FieldSpec) -> FieldSpec:
-    """Return the pledge's table of targets, with help on what may be left out."""
+    """Return the form field for the pledge's table of targets, with help text on which columns are optional."""
     words = targets.words._replace(
         help_vi="Cần ít nhất một chỉ tiêu có số liệu. Để trống ô “Mức” là “ít nhất”. Cam kết không có số liệu thì ghi vào nội dung giao ước ở trên.",
         help_en="At least one target with a figure is needed. It is a minimum unless you choose otherwise. Write commitments without a figure in the pledge's text above.",
@@ -102,7 +102,7 @@ class OnBehalfRecorder:
 
     @property
     def has_errors(self) -> bool:
-        """Whether an event could not be added."""
+        """Whether any event failed to be added to the batch."""
         return bool(self.errors or self.invalid_values)
 
     @cached_property
@@ -120,9 +120,7 @@ class OnBehalfRecorder:
         return {(row.unit, cell.step): cell for row in rows for cell in row.cells if cell.position}
 
     def recorded_steps(self, steps: Sequence[str]) -> list[tuple[str, Cell]]:
-        """
-        Return which of the given *steps* the units that the user acts for have completed, as (unit, status of the step) pairs.
-        """
+        """Return which of the given *steps* the units that the user acts for have completed, as (unit, status of the step) pairs."""
         done = self._completed_steps
         return [
             (unit, done[unit, step])
@@ -285,7 +283,7 @@ class RecordingStep(ABC):
 
     @abstractmethod
     def add_events(self, plan: BatchPlan, values: Values) -> None:
-        """Add the events that the parsed form describes to *plan*."""
+        """Add the events that the parsed form describes to the batch *plan*."""
 
     def selected_unit_rows(self, values: Values, column: str, step: str) -> dict[str, Values]:
         """
@@ -302,9 +300,7 @@ class RecordingStep(ABC):
 
 
 class PledgeStep(RecordingStep):
-    """
-    The form that enters the units' registrations and their signatures on the pledge, and the pledge's text if it is missing.
-    """
+    """The form that enters the units' registrations and their signatures on the pledge, and the pledge's text if it is missing."""
 
     title = Word("Đăng ký thi đua và ký giao ước", "Registrations and the pledge")
     board_steps = ("registration", "pledge")
@@ -375,9 +371,7 @@ class PledgeStep(RecordingStep):
         }
 
     def add_events(self, plan: BatchPlan, values: Values) -> None:
-        """
-        Add the events for the units' registrations, the pledge's draft if it is missing, their signatures and its submission.
-        """
+        """Add the events for the units' registrations, the pledge's draft if it is missing, their signatures and its submission."""
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         for unit, row in self.selected_unit_rows(values, "registered", "registration").items():
             data = {"unit": unit, "aims": [{"title": row.get("title")}]}
@@ -418,7 +412,7 @@ class YearlyReportStep(RecordingStep):
     kind: ClassVar[str] = "yearly"
 
     def row_fields(self) -> tuple[FieldSpec, ...]:
-        """Return the report's files, a tick box for a report without a file, and its date."""
+        """Return the fields of a unit's row: the report's files, a checkbox for a report that has no file, and the date."""
         [files] = [spec for spec in field_specs(u.ReportSubmittedV3) if spec.name == "evidence"]
         return (
             replace(files, words=FieldWords("Tệp báo cáo", "Report's files")),
@@ -427,7 +421,7 @@ class YearlyReportStep(RecordingStep):
         )
 
     def add_events(self, plan: BatchPlan, values: Values) -> None:
-        """Add a report for each unit that has a file or is ticked."""
+        """Add a report event for each unit for which the user attached a file or ticked the checkbox."""
         [step] = self.board_steps
         rows = self.selected_unit_rows(values, "received", step) | self.selected_unit_rows(
             values, "evidence", step
@@ -467,14 +461,14 @@ class CloseScoringStep(RecordingStep):
 
     @property
     def is_closed(self) -> bool:
-        """Whether scoring is closed."""
+        """Whether the year's scoring has already been closed."""
         return is_scoring_closed(self.recorder.request.ledger.folds["units"], self.recorder.cycle)
 
     def _recorded_points(self, unit: str) -> UnitPoints:
         return unit_points(self.recorder.request.ledger.folds["units"], self.recorder.cycle, unit)
 
     def row_note(self, unit: str) -> str:
-        """Return the points that are recorded for a unit."""
+        """Return a note that shows the points that a unit has so far."""
         formatter, points = self.recorder.request.formatter, self._recorded_points(unit)
         figures = {
             formatter.t("tự chấm", "self-score"): points.self_score,
@@ -495,9 +489,7 @@ class CloseScoringStep(RecordingStep):
         return [unit for unit in self.recorder.units if unit not in without_sheet]
 
     def shared_fields(self) -> tuple[FieldSpec, ...]:
-        """
-        Return the checkbox that closes scoring and, if no cross-check is planned, the choice of who checks the chair's score.
-        """
+        """Return the checkbox that closes scoring and, if no cross-check is planned, the choice of who checks the chair's score."""
         checker = FieldWords(
             "Đơn vị thẩm định điểm của Cụm trưởng",
             "Unit that checked the chair's scores",
@@ -515,9 +507,7 @@ class CloseScoringStep(RecordingStep):
         return (close,) if has_plan else (FieldSpec("checker", "choice", checker), close)
 
     def row_fields(self) -> tuple[FieldSpec, ...]:
-        """
-        Return the fields of a unit's row: a checkbox that accepts its own score, and bonus and penalty points with a reason.
-        """
+        """Return the fields of a unit's row: a checkbox that accepts its own score, and bonus and penalty points with a reason."""
         return (
             _build_column_spec(
                 "checked", "yes", "Giữ nguyên điểm tự chấm", "Self-score accepted", ticked=True
@@ -538,9 +528,7 @@ class CloseScoringStep(RecordingStep):
         return typed
 
     def claimed_input(self, claims: Claims) -> FormInput:
-        """
-        Return form input that prefills the bonus and penalty points that units claim, except for units that already have some.
-        """
+        """Return form input that prefills the bonus and penalty points that units claim, except for units that already have some."""
         typed: dict[str, tuple[str, ...]] = {}
         for (unit, kind), points in claims.items():
             if unit in self.remaining_units and not self._recorded_points(unit).adjustments:
@@ -548,9 +536,7 @@ class CloseScoringStep(RecordingStep):
         return typed
 
     def add_events(self, plan: BatchPlan, values: Values) -> None:
-        """
-        Add the events for the cross-check plan if it is missing, the checks, the bonuses and penalties, and the close of scoring.
-        """
+        """Add the events for the cross-check plan if it is missing, the checks, the bonuses and penalties, and the close of scoring."""
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         if plan.ledger.cross_check_plan_and_teams(recorder.cycle)[0] is None:
             self._add_plan(plan, values)
@@ -564,7 +550,11 @@ class CloseScoringStep(RecordingStep):
             recorder.add_event_on_behalf(plan, chair, u.ScoringClosed, {}, values, field="close")
 
     def _add_adjustments(self, plan: BatchPlan, unit: str, row: Values, values: Values) -> None:
-        """Add the points in a unit's row that differ from the recorded ones, and withdraw those that were cleared."""
+        """
+        Add events for a unit's bonus and penalty points in the form that differ from those in the log.
+
+        Points that the user cleared are withdrawn.
+        """
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         recorded = self._recorded_points(unit).adjustments
         is_same_reason = row.get("reason") in {None, *(item.reason for item in recorded.values())}
@@ -629,9 +619,7 @@ class CloseScoringStep(RecordingStep):
         )
 
     def _add_cross_check(self, plan: BatchPlan, unit: str, values: Values) -> None:
-        """
-        Add an event that confirms a unit's self-assessed score, except for any deduction that the rules set for a late report.
-        """
+        """Add an event that confirms a unit's self-assessed score, except for any deduction that the rules set for a late report."""
         recorder = self.recorder
         planned, _ = plan.ledger.cross_check_plan_and_teams(recorder.cycle)
         team = next(

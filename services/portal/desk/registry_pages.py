@@ -62,9 +62,7 @@ class _RegistryPages(DeskPages):
     def show_section(
         self, code: given.Code, section: Section, search: SearchText = "", page: PageNumber = 1
     ) -> Response:
-        """
-        Render one page of a table of units, clusters, keys or regulations, with links to the actions available for each row.
-        """
+        """Render one page of a table of units, clusters, keys or regulations, with links to the actions available for each row."""
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             require_found(request.source == f"/authorities/{code}" or None, code)

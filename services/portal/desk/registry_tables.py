@@ -29,7 +29,7 @@ class ClusterMembers(NamedTuple):
 
 
 class UnitRow(NamedTuple):
-    """A unit with its current clusters and its active keys."""
+    """A table row for a unit, with the clusters that it currently belongs to and its active signing keys."""
 
     unit: Unit
     clusters: list[str]
@@ -70,7 +70,7 @@ def cluster_members(registries: Iterable[Registry], day: date, search: str) -> l
 
 
 def matching_units(units: Iterable[Unit], search: str) -> list[Unit]:
-    """Return the units that match a search, those that have ceased to exist last."""
+    """Return the units that match a search text. Units that no longer exist are listed last."""
     return sorted(
         (unit for unit in units if not search or _unit_matches(search, unit)),
         key=lambda unit: (unit.ended is not None, name_key(unit.names[-1].short_vi)),
@@ -78,7 +78,7 @@ def matching_units(units: Iterable[Unit], search: str) -> list[Unit]:
 
 
 def unit_rows(registry: Registry, units: Iterable[Unit], day: date) -> list[UnitRow]:
-    """Return the rows of the given units."""
+    """Return a table row for each given unit, with its clusters and signing keys."""
     rows = {unit.code: UnitRow(unit, [], []) for unit in units}
     for membership in registry.memberships:
         if membership.unit in rows and (membership.last_day is None or day <= membership.last_day):

@@ -156,7 +156,7 @@ def correction_options(
 
 
 def superseding_tasks(desk_request: DeskRequest, event: Event) -> list[Task]:
-    """Return the user's ordinary tasks that would replace *event* and so fix a mistake in it."""
+    """Return the user's regular tasks whose event would replace *event*, which is another way to fix a mistake in it."""
     remedy = REMEDIES.get(type(event.data))
     if not isinstance(remedy, Remedy):
         return []

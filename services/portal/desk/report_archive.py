@@ -40,7 +40,7 @@ def stored_hashes(read: ReadSnapshot, cycle: str) -> set[str]:
 
 
 def attachments(reports: Sequence[Submission], stored: Collection[str]) -> list[dict[str, str]]:
-    """Return the hash and the name without extension of each stored attachment."""
+    """Return the hash and the file name, without extension, of each stored file that is attached to a report."""
     return [
         {"stem": f"{stem}-tep-{number}", "sha256": file.sha256}
         for stem, report in _with_unique_file_names(reports)

@@ -65,7 +65,7 @@ def render_review(
     filled: FormResult,
     at: datetime,
 ) -> Response | None:
-    """Render the review of a valid form; return ``None`` if the form produced no event."""
+    """Render the page on which the user reviews and signs a form's event; return ``None`` if the form produced no event."""
     event, tried = filled.event, filled.tried
     if event is None or tried is None:
         return None
@@ -158,9 +158,7 @@ def render_review(
 
 
 def _review_field_specs(task: Task) -> tuple[FieldSpec, ...]:
-    """
-    Return the field specifications for the review page. A withdrawal uses the labels of the form of the event being withdrawn.
-    """
+    """Return the field specifications for the review page. A withdrawal uses the labels of the form of the event being withdrawn."""
     shapes = field_specs(type(task.offer.data))
     if task.original is None:
         return shapes

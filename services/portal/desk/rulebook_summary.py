@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 
 def describe_threshold(question: Question, formatter: Formatter) -> str:
-    """Return the share of votes that a nominee needs, and what it is a share of."""
+    """Describe in words the share of votes that a nominee needs, and the total from which it is calculated."""
     share = format_proportion(question.threshold.model_dump(), english=formatter.english)
     base = formatter.label("base", question.base)
     return formatter.t(f"Cần đạt {share} {base}", f"A nominee needs {share} of {base}")

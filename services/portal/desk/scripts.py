@@ -14,9 +14,7 @@ STATIC: Final = Path(__file__).parent / "static"
 
 
 def script_routes(root: str) -> APIRouter:
-    """
-    Return routes that serve the workspace's scripts and the shared ones under one path, ``tep/``, so they can import each other.
-    """
+    """Return routes that serve the workspace's scripts and the shared ones under one path, ``tep/``, so they can import each other."""
     routes = APIRouter()
     desk_scripts = {path.name: path.read_bytes() for path in sorted(STATIC.glob("*.js"))}
     scripts = {**{name: script(name) for name in FILES}, **desk_scripts}

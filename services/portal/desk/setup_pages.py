@@ -37,7 +37,7 @@ CLUSTER, YEAR, TEMPLATE = "cum", "nam", "mau"
 
 
 def setup_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
-    """Return the routes of the set-up pages."""
+    """Return the routes of the pages on which an authority sets up a cluster's year."""
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
         pages = _SetupPages(read_models, renderer, live, language)
@@ -51,7 +51,11 @@ class _SetupPages(DeskPages):
     """The handlers for one language."""
 
     def show_checklist(self, request: Request, code: str) -> Response:
-        """Render the steps for one cluster and year; by default, the first cluster's latest year that is set up."""
+        """
+        Render the set-up checklist for one cluster and year.
+
+        The default is the first cluster's latest year that has been set up.
+        """
         with self.read_models.open_snapshot() as read:
             desk, query = self._authority_request_context(code, read), request.query_params
             registry = desk.ledger.registry(code)
@@ -105,7 +109,7 @@ class _SetupPages(DeskPages):
             return self._render_form(setup, setup.initial_input())
 
     async def submit(self, request: Request, code: str) -> Response:
-        """Show the submitted form again with its errors, or show the review of its events."""
+        """Handle the form that sets up a year: show it again with errors, or show the page for signing its events."""
         typed = await read_form(request)
         return await asyncio.to_thread(self._render_review, code, typed)
 
@@ -188,7 +192,7 @@ def _selectable_years(desk: DeskRequest) -> range:
 
 
 def _setup_for_chosen_cycle(desk: DeskRequest, chosen: Mapping[str, str]) -> YearSetup | None:
-    """Return the set-up of the chosen cycle, or ``None`` if the choice is incomplete."""
+    """Return the set-up form for the cluster and year that the user selected, or ``None`` if the selection is incomplete."""
     cluster, year, template = (chosen.get(name) for name in (CLUSTER, YEAR, TEMPLATE))
     if cluster not in desk.ledger.registry(desk.code).clusters or year not in {
         str(known) for known in _selectable_years(desk)

@@ -27,7 +27,7 @@ _EVENT_BY_STEP: Final = {
 
 
 def task_for_step(cycle_tasks: Iterable[Task], unit: str, cell: Cell) -> Task | None:
-    """Return the task, among those of one cycle, that completes a unit's step; ``None`` if it is not available."""
+    """Return the task in a cycle with which a unit completes a given step of the year, or ``None`` if it is not available."""
     event, kind = _EVENT_BY_STEP[cell.step]
     for task in (task for task in cycle_tasks if task.event_name == event):
         data = dict(task.offer.data)

@@ -24,9 +24,7 @@ if TYPE_CHECKING:
 
 
 class Submission(NamedTuple):
-    """
-    A logged event formatted for reading; ``kind`` is the document's type, and ``title`` is that type with the unit and year.
-    """
+    """A logged event formatted for reading; ``kind`` is the document's type, and ``title`` is that type with the unit and year."""
 
     entry: TimelineEntry
     data: EventData

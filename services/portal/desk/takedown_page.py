@@ -77,7 +77,7 @@ class _TakedownPages(DeskPages):
     """The handlers for one language."""
 
     def show_form(self, code: given.Code, position: given.Position) -> Response:
-        """Render the empty form."""
+        """Render the empty form for hiding a log entry's text or removing its files."""
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             return self._render(request, _require_entry_of_own_authority(request, position), {}, {})
@@ -85,7 +85,7 @@ class _TakedownPages(DeskPages):
     async def submit(
         self, request: Request, code: given.Code, position: given.Position
     ) -> Response:
-        """Render the review of the chosen actions, or the form with its errors."""
+        """Handle the form for hiding text or removing files: show it again with errors, or show the page for signing."""
         typed = await read_form(request)
         return await asyncio.to_thread(self._render_review, code, position, typed)
 

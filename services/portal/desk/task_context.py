@@ -25,7 +25,7 @@ def correction_help_context(desk_request: DeskRequest, task: Task) -> dict[str, 
     """
     Return the template variables that explain how the task's event can later be corrected or withdrawn.
 
-    They also list any unfinished work that the event would end.
+    If the event closes a year, they also list the work that is still unfinished.
     """
     data = task.original.data if task.original else upcast(task.offer.data)
     remedy = REMEDIES.get(type(data))

@@ -57,9 +57,7 @@ def workbook_pages(
 
 
 class _TaskContext(NamedTuple):
-    """
-    The context of the Excel upload page: its task, the workbook's validation rules, and all pending tasks with this one first.
-    """
+    """The context of the Excel upload page: its task, the workbook's validation rules, and all pending tasks with this one first."""
 
     desk_request: DeskRequest
     task: Task

@@ -1,6 +1,4 @@
-"""
-Matching of the events parsed from an Excel file to the user's pending tasks. Each event's data prefills the form of its task.
-"""
+"""Matching of the events parsed from an Excel file to the user's pending tasks. Each event's data prefills the form of its task."""
 
 from __future__ import annotations
 

@@ -56,7 +56,7 @@ class _YearEndPages(DeskPages):
     async def handle_conference_form(
         self, request: Request, code: given.Code, cycle: given.Cycle
     ) -> Response:
-        """Show or process the conference form."""
+        """Show the form that enters a conference, or handle its submission."""
         return await self._handle(request, code, cycle, self._respond_to_conference_form)
 
     async def handle_proposals_form(

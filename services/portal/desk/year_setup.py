@@ -1,4 +1,4 @@
-"""The form that opens a cluster's year, and the batch of events that it yields."""
+"""The form that opens a cluster's year, and the batch of events that it produces."""
 
 from __future__ import annotations
 
@@ -85,7 +85,7 @@ class YearSetup:
 
     @cached_property
     def regulation(self) -> dict[str, Any] | None:
-        """The starting data of the year's regulation, or ``None`` if the cycle already has one."""
+        """The initial data for the authority's regulation for this year, or ``None`` if a regulation already exists."""
         if regulation_in_force(self.registry, self.shared_cycle_state) is not None:
             return None
         before = regulation_in_force(
@@ -125,9 +125,7 @@ class YearSetup:
         return {name: (value,) for name, value in values.items()}
 
     def plan_events(self, typed: FormInput) -> BatchPlan | None:
-        """
-        Return the validated batch of events for a submitted form. If the form is invalid, set ``errors`` and return ``None``.
-        """
+        """Return the validated batch of events for a submitted form. If the form is invalid, set ``errors`` and return ``None``."""
         answers = {
             name: normalize("NFC", texts[0].strip()) for name, texts in typed.items() if texts
         }
@@ -174,7 +172,7 @@ class YearSetup:
                 )
 
     def _parse_day(self, text: str) -> date | None:
-        """Parse day/month/year; without a year, the date lies in the cycle's calendar year."""
+        """Parse a date typed as day/month/year. If the year is omitted, the cycle's calendar year is used."""
         match = _DAY.fullmatch(text)
         try:
             return match and date(
@@ -184,7 +182,7 @@ class YearSetup:
             return None
 
     def _build_events(self, answers: dict[str, str]) -> Iterator[tuple[str, str, EventData]]:
-        """Yield each event with its subject, and the field on which its refusal is shown."""
+        """Yield each set-up event with its cycle or registry, and the form field on which to show an error if it is refused."""
         frame, basis = self.shared_cycle_state, answers["basis"]
         settings = law.starting_point("organisation", self.template) if self.template else {}
         if settings and self.request.ledger.folds["units"].version() >= u.ClusterOrganised.SINCE:

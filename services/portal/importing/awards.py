@@ -52,7 +52,7 @@ _DATE_IN_DECISION: Final = re.compile(
 
 
 class ListedAward(NamedTuple):
-    """An award of a registered unit. A school year counts as the year in which it starts."""
+    """An award that a registered unit received, as read from an imported table. A school year counts as the year it starts in."""
 
     unit: str
     year: int
@@ -64,14 +64,19 @@ class ListedAward(NamedTuple):
 
 
 class ParsedAwards(NamedTuple):
-    """The listed awards in order."""
+    """The awards read from an imported table, in the table's order."""
 
     awards: list[ListedAward]
     problems: list[Problem]
 
 
 def read_awards(tables: Iterable[Table], registry: Registry) -> ParsedAwards:
-    """Read awards. A blank unit or year repeats the one above, and a row with only a year starts that year."""
+    """
+    Parse units' past awards from an imported table.
+
+    A blank unit or year cell repeats the value above it. A row that contains only a year sets the year for
+    the rows below.
+    """
     reading, directory = ParsedAwards([], []), units.UnitDirectory(registry)
     for table in tables:
         years = {

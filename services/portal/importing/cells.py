@@ -88,11 +88,11 @@ class Cell(NamedTuple):
         return f"{name}, {where}" if name else where[0].upper() + where[1:]
 
     def error(self, vi: str, en: str) -> Problem:
-        """Return an error at this cell."""
+        """Return an import error that is located at this cell."""
         return Problem(vi, en, self)
 
     def warning(self, vi: str, en: str) -> Problem:
-        """Return a warning at this cell."""
+        """Return an import warning that is located at this cell."""
         return Problem(vi, en, self, is_error=False)
 
     def parse_name(self, limit: int = 300) -> str:

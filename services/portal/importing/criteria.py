@@ -76,7 +76,7 @@ class ParsedCriteria(NamedTuple):
 
 @dataclass
 class CriterionRow:
-    """A row of a scoring table before its role in the outline is known."""
+    """A row of an imported scoring table, before it is classified as a criterion, a heading or guidance."""
 
     row: Row
     name: str
@@ -86,14 +86,12 @@ class CriterionRow:
 
     @property
     def points_cell(self) -> Cell:
-        """The cell that holds, or should hold, the maximum."""
+        """The cell that holds, or should hold, the row's maximum points."""
         return self.row.cell(MAXIMUM.key)
 
 
 class CriteriaOutline:
-    """
-    The rows of an imported scoring table as a tree of headings and criteria, plus each total row and the headings it falls under.
-    """
+    """The rows of an imported scoring table as a tree of headings and criteria, plus each total row and the headings it falls under."""
 
     def __init__(self, tables: Iterable[Table]) -> None:
         self.problems: list[Problem] = []
@@ -172,7 +170,7 @@ class _CriteriaReader:
         )
 
     def _remove_bonus_and_penalties(self, parent: Node, depth: int) -> None:
-        """Take out the parts for bonus and penalty points, which are awarded separately and not self-scored."""
+        """Remove the scoring table's sections for bonus and penalty points, which are awarded separately and not self-assessed."""
         for node in list(parent.children):
             item = self._items[node.key]
             is_bonus = BONUS.match(normalise_words(item.name)) is not None
@@ -248,7 +246,7 @@ class _CriteriaReader:
         return item.points
 
     def _rows_are_alternative_scores(self, maximum: Decimal, node: Node) -> bool:
-        """Return whether the rows under a criterion describe alternatives or deductions instead of its parts."""
+        """Return whether the rows under a scoring criterion list alternative scores or deductions, and not parts that add up."""
         points = [self._items[child.key].points for child in node.walk()]
         given = [value for value in points if value is not None and value > 0]
         if any(not child.style.startswith((BULLET, "a")) for child in node.walk()):
@@ -290,9 +288,7 @@ class _CriteriaReader:
                 self._problems.append(_wrong_sum_error(cell, stated, so_far))
 
     def _iter_criteria(self) -> Iterator[CriterionV3]:
-        """
-        Yield the scoring criteria in order. A top-level heading is stored as the section title of the first criterion under it.
-        """
+        """Yield the scoring criteria in order. A top-level heading is stored as the section title of the first criterion under it."""
         groups = {node.code.partition(".")[0] for node in self._root.children}
         prefix = "A." if len(groups) > _MAX_GROUPS else ""
         first_rows: dict[str, Row] = {}

@@ -36,14 +36,14 @@ def to_roman_numeral(number: int) -> str:
 
 
 class NumberedText(NamedTuple):
-    """A text and the parts of its number, such as ``("1", "2")``. A bullet is its own number."""
+    """A row's text and the parts of its item number, such as ``("1", "2")`` for 1.2. A bullet character counts as a number."""
 
     parts: tuple[str, ...]
     text: str
 
 
 def split_number(text: str, number: str = "") -> NumberedText:
-    """Separate a row's number from its text; the number is in its own cell or leads the text."""
+    """Separate a table row's item number, such as ``1.2``, from its text. The number is in its own cell or starts the text."""
     match = _ALONE.fullmatch(number)
     if match is None:
         # A heading that is merged across both columns is in the number's cell.
@@ -57,7 +57,7 @@ def split_number(text: str, number: str = "") -> NumberedText:
 
 @dataclass(eq=False)
 class Node:
-    """An item of an outline. ``key`` is the caller's index of its row."""
+    """An item in the tree built from a numbered list. ``key`` is the index of its row in the caller's table."""
 
     key: int
     code: str
@@ -85,7 +85,7 @@ class Outline:
         self.path: list[Node] = []
 
     def add(self, key: int, parts: tuple[str, ...], *, is_heading: bool = False) -> Node:
-        """Add a row with the given number. A row without one is numbered by its position."""
+        """Add a row with the given item number to the tree. A row without a number is numbered by its position."""
         style = HEADING if is_heading and not parts else self._numbering_style(parts)
         styles = [node.style for node in self.path]
         if style == HEADING:

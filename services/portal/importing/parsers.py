@@ -21,9 +21,7 @@ if TYPE_CHECKING:
 
 
 class FormValidationResult(NamedTuple):
-    """
-    The result of validating an Excel form: the report, the evidence files it names and, if it has errors, an annotated copy.
-    """
+    """The result of validating an Excel form: the report, the evidence files it names and, if it has errors, an annotated copy."""
 
     report: Report
     file_names: tuple[str, ...] = ()

@@ -132,7 +132,7 @@ def _find_score_tables(grids: Iterable[Grid], column: int | None) -> list[Table]
 
 
 def _claimed_points(source: CriteriaOutline, node: Node) -> Decimal:
-    """Return the points of a bonus or minus section: those in its own row, or else the sum of the rows below."""
+    """Return the points that a unit claims in a bonus or penalty section: those in its heading row, or else the sum of its rows."""
     with suppress(CellError):
         if points := source.items[node.key].row.cell(SCORE.key).parse_number():
             return abs(points)
@@ -146,9 +146,7 @@ def _name_key(name: str) -> str:
 def _find_criterion_code(
     number: str, named: Sequence[str], scoring: ScoringTableV3, *, by_number: bool
 ) -> str | None:
-    """
-    Return the code of the scoring criterion or heading with this name. If the name is not conclusive, the row's number is used.
-    """
+    """Return the code of the scoring criterion or heading with this name. If the name is not conclusive, the row's number is used."""
     if len(named) == 1:
         return named[0]
     headings = {parent for code in scoring.lines for parent in parents(code)}

@@ -31,10 +31,10 @@ _ROW_NUMBER: Final = re.compile(r"(?:[\d.]{1,8}|[IVX]{1,4}|[A-Za-zđ]|[-+])[.)]?
 
 class ColumnSpec(NamedTuple):
     """
-    A kind of column that an import can use.
+    The specification of one column that an import looks for in a table.
 
-    ``headings`` are the usual headings, separated by commas, best first and without diacritics. A heading
-    that contains a phrase of ``unlike`` is never proposed.
+    ``headings`` are the usual headings, separated by commas, best first and without diacritics. A column
+    whose heading contains one of the phrases in ``unlike`` is never matched automatically.
     """
 
     key: str
@@ -59,7 +59,7 @@ class Row:
     is_total: bool = False
 
     def cell(self, key: str, *, inherit: bool = False) -> Cell:
-        """Return the cell of a field. With *inherit*, a cell that is merged with those above it has their text."""
+        """Return the row's cell for a field. With *inherit*, a cell that is merged with the cells above it gets their text."""
         grid, column = self.table.grid, self.table.columns.get(key)
         if column is None:
             return Cell("", grid, self.index, None)
@@ -90,7 +90,7 @@ class Row:
 @dataclass(frozen=True)
 class Table:
     """
-    A grid with its interpretation: the first row of data and the column of each field.
+    An imported grid of cells with its detected layout: where the data starts and which column holds each field.
 
     ``header`` is the first row of the header, or ``None`` if none was found and the columns were guessed.
     """
@@ -130,7 +130,7 @@ class Table:
         ]
 
     def with_column(self, field: ColumnSpec, column: int) -> Table:
-        """Return this table with *column* assigned to *field* alone."""
+        """Return a copy of this table in which *column* is mapped to *field* and to no other field."""
         others = {key: other for key, other in self.columns.items() if other != column}
         return replace(self, columns={**others, field.key: column})
 
@@ -149,7 +149,7 @@ class Table:
         return self.with_column(field, candidates[0]) if len(candidates) == 1 else self
 
     def rows(self, problems: list[Problem]) -> Iterator[Row]:
-        """Yield the rows of data and of totals, and add a warning to *problems* for every other row with text."""
+        """Yield the table's data rows and total rows. Any other non-empty row is skipped, with a warning added to *problems*."""
         grid, hidden = self.grid, set(self.grid.hidden)
         header = () if self.header is None else grid.rows[self.header : self.first_row]
         is_signed = False
@@ -196,7 +196,12 @@ def find_table(grid: Grid, fields: Sequence[ColumnSpec]) -> Table:
 
 
 def find_tables(grids: Iterable[Grid], fields: Sequence[ColumnSpec]) -> list[Table]:
-    """Find the table of each grid. A Word table without a header continues the one before it, if it is as wide."""
+    """
+    Detect the table in each grid of cells.
+
+    A Word table without a header is treated as a continuation of the previous table if it has as many
+    columns.
+    """
     tables: list[Table] = []
     for grid in grids:
         table = find_table(grid, fields)

@@ -47,7 +47,7 @@ _FIGURE_DIGITS: Final = 15
 
 
 class ParsedTargets(NamedTuple):
-    """The targets in order, numbered from one."""
+    """The pledge targets read from an imported table, in order and numbered from one."""
 
     targets: tuple[TargetV2, ...]
     problems: list[Problem]

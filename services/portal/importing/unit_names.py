@@ -60,9 +60,7 @@ def _spellings_by_unit(units: Sequence[Named]) -> dict[str, set[str]]:
 
 
 def _name_variants(unit: Named, units: Sequence[Named]) -> set[str]:
-    """
-    Return the ways to write a unit's name: its names, its code, and each name without the leading words shared with other units.
-    """
+    """Return the ways to write a unit's name: its names, its code, and each name without the leading words shared with other units."""
     spellings = {normalise_words(text) for text in (unit.full, unit.name, unit.code)}
     for field in ("name", "full"):
         words = normalise_words(getattr(unit, field)).split()

@@ -70,9 +70,7 @@ _ABBREVIATIONS: Final = {
 
 
 class ListedUnit(NamedTuple):
-    """
-    A unit in an imported list. ``cluster`` is its cluster's code, or empty; ``is_new`` is false if it is already registered.
-    """
+    """A unit in an imported list. ``cluster`` is its cluster's code, or empty; ``is_new`` is false if it is already registered."""
 
     code: str
     name: str
@@ -84,7 +82,7 @@ class ListedUnit(NamedTuple):
 
 
 class ParsedUnits(NamedTuple):
-    """The listed units in order, and the names of their clusters by code."""
+    """The units read from an imported list, in order, and the names of their clusters by code."""
 
     units: list[ListedUnit]
     clusters: dict[str, str]
@@ -92,7 +90,7 @@ class ParsedUnits(NamedTuple):
 
 
 class UnitDirectory:
-    """The registered units of an authority by name, however the name is abbreviated."""
+    """A lookup of an authority's registered units by name, whether the name is written in full or abbreviated."""
 
     def __init__(self, registry: Registry) -> None:
         self._registry = registry
@@ -103,9 +101,7 @@ class UnitDirectory:
                     self._codes.setdefault(name_key(text), {})[unit.code] = None
 
     def find_codes_by_name(self, name: str) -> list[str]:
-        """
-        Return the codes of the units with this name. Units that no longer exist are returned only if no existing unit matches.
-        """
+        """Return the codes of the units with this name. Units that no longer exist are returned only if no existing unit matches."""
         codes = list(self._codes.get(name_key(name), ()))
         return [code for code in codes if self._registry.units[code].ended is None] or codes
 

@@ -104,7 +104,7 @@ class _Numbering:
         self._started: set[tuple[str | None, int]] = set()
 
     def next_list_label(self, paragraph: Element) -> str:
-        """Count a paragraph and return the number or bullet in front of it, if it has one."""
+        """Advance the automatic numbering for a Word paragraph, and return the number or bullet shown in front of it, if any."""
         properties = paragraph.find("pPr/numPr")
         style = self._styles.get(_attribute_value(paragraph, "pPr/pStyle"))
         if properties is None and style is not None:
@@ -160,9 +160,7 @@ def _format_number(number: int, style: str | None) -> str:
 
 
 class _DocumentReader:
-    """
-    A reader of a Word document's paragraphs and tables. It reads them in one pass, because automatic numbering depends on order.
-    """
+    """A reader of a Word document's paragraphs and tables. It reads them in one pass, because automatic numbering depends on order."""
 
     def __init__(self, parts: Mapping[str, bytes]) -> None:
         self.grids: list[Grid] = []
@@ -170,7 +168,7 @@ class _DocumentReader:
         self._bounds = Bounds()
 
     def read_blocks(self, container: Element) -> str:
-        """Collect the tables in the body or a cell, and return the text outside them."""
+        """Collect the tables in a Word document's body or in a table cell, and return the text outside those tables."""
         lines: list[str] = []
         caption = ""
         for block in _find_descendants(container, "p", "tbl"):

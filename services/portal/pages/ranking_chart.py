@@ -53,6 +53,6 @@ def ranking_chart(rows: Sequence[RankedUnit]) -> RankingChart | None:
 
 
 def _tick_step(spread: Decimal) -> int:
-    """Return the smallest of 1, 2, 5, 10, 20 and so on that divides *spread* into few enough intervals."""
+    """Return the axis tick spacing: the smallest of 1, 2, 5, 10, 20 and so on that divides *spread* into few enough intervals."""
     steps: Iterator[int] = (base * 10**power for power in count() for base in (1, 2, 5))
     return next(step for step in steps if spread <= step * _MAX_INTERVALS)

@@ -54,7 +54,7 @@ _CATEGORIES: Final = {
 
 
 class FoundDocument(NamedTuple):
-    """A kind of document whose name matches, and the cycles that match the rest of the query."""
+    """A search result: a kind of document whose name matches part of the query, and the cycles that match the rest."""
 
     kind: DocumentKind
     cycles: list[str]
@@ -70,7 +70,7 @@ class UnitDocuments(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class SearchResults:
-    """Everything that matches a query. Only the entries are limited to one page."""
+    """All results of a search. The log entries are paginated; the other results are not."""
 
     query: SearchQuery
     units: list[str]
@@ -86,7 +86,7 @@ class SearchResults:
         return len(about_units | {found.kind.code for found in self.documents})
 
     def excerpt(self, text: str) -> list[tuple[str, bool]]:
-        """Return the words of *text* around its best match, each with whether it is in the query."""
+        """Return an excerpt of *text* around its best match, as a list of words, each flagged if it is in the search query."""
         words = re.sub(r"\s*\n\s*", " · ", text).split()
         tokens, wanted = [tokenise(word) for word in words], set(self.query.whole)
         hits = [index for index, word in enumerate(tokens) if wanted.intersection(word)]

@@ -53,9 +53,7 @@ def _on_award_withdrawn(_entry: ProjectedEntry, item: u.AwardImported, rows: Buf
 
 
 class ImportedAward(NamedTuple):
-    """
-    An award that a unit received before this log existed. The log has only the authority's statement of it, not the decision.
-    """
+    """An award that a unit received before this log existed. The log has only the authority's statement of it, not the decision."""
 
     year: int
     title_vi: str

@@ -115,9 +115,7 @@ def find_entries(
 
 
 def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[bool]) -> list[int]:
-    """
-    Return the log positions of the matching search index rows that contain text hidden by an authority, or a copy of such text.
-    """
+    """Return the log positions of the matching search index rows that contain text hidden by an authority, or a copy of such text."""
     index, entries = read.table(search_entries), read.table(timeline)
     statement = (
         select(index.c.position, index.c.text, entries.c.subject, entries.c.unit)
@@ -133,7 +131,7 @@ def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[b
 
 
 def _with_event_types(phrase: Phrase) -> list[Phrase]:
-    """Return *phrase* and, as alternatives, the tokens of the event types whose names contain it."""
+    """Return the search alternatives for *phrase*: the phrase itself, and the index tokens of event types whose names contain it."""
     named = (
         (token,) for token, name in _event_type_names().items() if contains_phrase(name, phrase)
     )

@@ -98,7 +98,7 @@ def withheld_positions(read: ReadSnapshot) -> list[tuple[str, int]]:
 
 
 def is_cited(read: ReadSnapshot, sha256: str, unit: str) -> bool:
-    """Return whether a recorded event cites a unit's upload, which is private until then."""
+    """Return whether an event in the log refers to a unit's uploaded file. The file is private until one does."""
     return any(row["unit"] == unit for row in read.rows(cited_files, sha256=sha256))
 
 

@@ -211,7 +211,7 @@ def unit_codes(read: ReadSnapshot) -> list[str]:
 
 
 def unit_summaries(read: ReadSnapshot, codes: Iterable[str]) -> list[Row]:
-    """Return the registry rows of the given units, in the given order, with the name of each unit's kind."""
+    """Return the database rows of the given units, in the given order, each with the name of the unit's kind."""
     kinds = kinds_of_units(read)
     return [
         {**row, "kind_vi": kinds.get(row["unit"])} for row in read.preload(units, "unit", codes)

@@ -34,7 +34,7 @@ class EvidenceCopy:
 
     @property
     def count(self) -> int | None:
-        """The number of evidence files in the backup, or ``None`` without a folder."""
+        """The number of evidence files in the backup, or ``None`` if there is no evidence folder."""
         return None if self._folder is None else len(self._copied)
 
     @property
@@ -66,9 +66,7 @@ class EvidenceCopy:
         return deletion_lock(self._folder / SPOOL_FOLDER)
 
     def finish(self) -> None:
-        """
-        Complete the copy: add the upload records and the files uploaded since the first pass, and drop the files deleted since.
-        """
+        """Complete the copy: add the upload records and the files uploaded since the first pass, and drop the files deleted since."""
         # Records come first, so that each one's content is included even if uploads continue.
         for name, path in self._list("uses").items():
             self._draft.copy(path, name)

@@ -158,7 +158,7 @@ _SUBSCRIBER_LINE: Final = re.compile(
 
 
 def subscriber_grants(subscriber: str) -> Grants:
-    """Return the permissions to consume one stream with consumer groups, without changing its entries."""
+    """Return the Redis ACL permissions that let a subscriber read one stream with consumer groups, but not change its entries."""
     commands = "+xreadgroup +xack +xautoclaim +xclaim +xpending +xgroup|create +xinfo|groups"
     return ((commands, (Names().events(subscriber),)),)
 

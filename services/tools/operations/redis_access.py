@@ -49,7 +49,7 @@ class AccessNotGrantedError(RejectError):
 
 
 class SubscriberNameError(RejectError):
-    """The name cannot be given to a subscriber."""
+    """An error raised when a name is not allowed for a subscriber."""
 
     remedy = (
         "Dùng 2 đến 32 chữ thường, chữ số hoặc dấu gạch ngang, như so-noi-vu. / "
@@ -140,7 +140,7 @@ class RedisAccessManager:
         return publisher in await self.granted_publishers()
 
     async def subscribe(self, subscriber: str, digest: str) -> None:
-        """Create a subscriber's Redis user, stream and consumer group. An existing group keeps its place."""
+        """Create a subscriber's Redis user, stream and consumer group. An existing group keeps its read position."""
         user, rule = SUBSCRIBER + subscriber, subscriber_acl_rule(subscriber, digest)
         try:
             stream = self.names.events(subscriber)
@@ -160,7 +160,7 @@ class RedisAccessManager:
             raise UnknownSubscriberError(subscriber)
 
     async def subscriber_positions(self) -> dict[str, tuple[int, int]]:
-        """Return, for each subscriber, the last log position that its slowest group has read and the last one written."""
+        """Return, for each subscriber, the last log position read by its slowest consumer group and the last one in its stream."""
         positions = {}
         for subscriber in await subscribers_with_redis_user(self.client):
             stream, read, written = self.names.events(subscriber), [], 0

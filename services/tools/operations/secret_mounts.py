@@ -58,7 +58,7 @@ SECRETS_BY_MOUNT: Final = {
 
 
 def link_mounts(folder: Path) -> None:
-    """Fill each container's folder from the secrets in *folder*, and remove any other files from it."""
+    """Link the secrets in *folder* into the folder of each container that needs them, and remove any other files there."""
     for mount, secrets in SECRETS_BY_MOUNT.items():
         target = folder / MOUNTS / mount
         target.mkdir(parents=True, exist_ok=True)

@@ -302,7 +302,11 @@ def parked_list(
 
 
 def _parked_count(figures: Mapping[str, Figures]) -> int | None:
-    """Return the number of parked entries from the metrics, because a members-only API needs credentials."""
+    """
+    Return the number of log entries that the read models had to skip.
+
+    It is read from the metrics, because the API of a members-only installation needs credentials.
+    """
     counts = (values.get(("thidua_parked_entries", "")) for values in figures.values())
     return max((int(count) for count in counts if count is not None), default=None)
 

@@ -78,10 +78,10 @@ def create_proxy_app(
     subject_header: str | None,
 ) -> ASGIApp:
     """
-    Return an app that forwards each request by the routing table; *address* gives the URL of a process.
+    Return a reverse proxy app that forwards each request to the process that serves its path; *address* returns a process's URL.
 
-    Over TLS, clients connect directly, so the headers that only a proxy may set are dropped, including the
-    *subject_header* that names a client's certificate.
+    If the app terminates TLS itself, no trusted proxy is in front of it. It then drops the request headers
+    that only a proxy may set, including *subject_header*, which names a client's certificate.
     """
     proxy_headers = {
         b"x-forwarded-for",

@@ -45,7 +45,7 @@ class UnexpectedAnswerError(StopError):
 
 
 class CatchUpTimeoutError(StopError):
-    """The services did not catch up in time; the message gives the door's last status or the connection error."""
+    """The services did not catch up in time; the message gives the gateway's last status or the connection error."""
 
     remedy = (
         "Máy đang chậm, hoặc một tiến trình đã dừng: xem nhật ký của nó. / "

@@ -66,7 +66,7 @@ class Sandbox:
 
     @property
     def root_publisher(self) -> Publisher:
-        """The holder of the root key, as whom the tools read a members-only sandbox."""
+        """A publisher with the log's root key, which the tools use to sign in to a members-only sandbox."""
         founding = self.founding
         source = f"/authorities/{founding.authority}"
         return Publisher(founding.origin, source, founding.root_kid, founding.root)

@@ -107,7 +107,7 @@ class DataFolder:
 
     @property
     def public_url_file(self) -> Path:
-        """The file with the address that people open, for the links that operator commands print."""
+        """The file that holds the site's public URL, which operator commands use to print links."""
         return self.runtime_dir / "public_url"
 
     @property

@@ -50,11 +50,11 @@ def ensure_log(
     ask: Callable[[InvitationLink, Mapping[str, str]], Mapping[str, str]],
 ) -> InvitationLink | None:
     """
-    Initialise the log unless the folder already has one; return the first user's link if it was initialised now.
+    Initialise a log unless the data folder already has one. For a new log, return the first user's invitation link.
 
-    The log's name and its authority come from the command-line *options* or from ``settings.env``. Without the
-    authority's name, ``ask(link, given)`` supplies them. If the folder's log has been lost, no new log is
-    created in its place.
+    The log's name and its authority come from the command-line *options* or from ``settings.env``. If the
+    authority's name is not given there, the callback ``ask(link, given)`` is called to obtain them. If the
+    folder's log has been lost, no new log is created in its place.
     """
     saved = read_settings(folder)
     if not folder.genesis_record_file.exists() and asyncio.run(existing_log_name(redis_url)):

@@ -1,4 +1,4 @@
-"""Where the site of ``thidua serve`` listens, and the address that people open."""
+"""The address on which ``thidua serve`` listens, and the public URL that users open."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ class SiteAddressError(RejectError):
 
 @dataclass(frozen=True, slots=True)
 class SiteAddress:
-    """The listening address, the certificate and key files if the site uses TLS, and the public address if it has one."""
+    """The site's network settings: its listening address, its TLS certificate and key files, and its public URL, if any."""
 
     host: str
     port: int

@@ -57,7 +57,7 @@ Site = Annotated[
 
 
 class InvitationRefusedError(RejectError):
-    """The log refused an event of the root key, or no key awaits the given check code."""
+    """An error raised when the log refuses an invitation event, or when no unconfirmed key has the given check code."""
 
 
 class PagesUnavailableError(RetryError):

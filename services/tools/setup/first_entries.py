@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 def initialise_log(
     home: Path, redis_url: str, settings: Mapping[str, str], link: InvitationLink
 ) -> None:
-    """Create the keys in *home*, and write the genesis entries and the invitation of *link* in one step."""
+    """Initialise a log: create its keys in *home*, and write its first entries and the invitation for *link* in one step."""
     genesis = plan_new_log(
         home,
         origin=settings[ORIGIN],

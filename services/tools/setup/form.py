@@ -1,4 +1,4 @@
-"""The temporary web server that asks the holder of the set-up link for the authority's name and the access mode."""
+"""The temporary web server whose set-up form asks the first user for the authority's name and who may read the site."""
 
 from __future__ import annotations
 
@@ -48,7 +48,7 @@ def ask_in_browser(
     given: Mapping[str, str],
     on_listening: Callable[[], None],
 ) -> dict[str, str]:
-    """Serve the form at *address* until the holder of *link* submits it, and return the log's identity and access mode."""
+    """Serve the set-up form at *address* until the user who has *link* submits it; return the log's identity and access mode."""
     identity: Future[dict[str, str]] = Future()
     config = uvicorn.Config(
         setup_app(link, given, identity),
@@ -75,7 +75,11 @@ def ask_in_browser(
 def setup_app(
     link: InvitationLink, given: Mapping[str, str], identity: Future[dict[str, str]]
 ) -> Starlette:
-    """Return the application, which sets *identity* from the first valid submission; *given* settings are not asked."""
+    """
+    Return the web app of the set-up form, which asks only for the settings that are not in *given*.
+
+    The first valid submission is stored in *identity*.
+    """
     templates = Environment(
         loader=FileSystemLoader(_HERE), autoescape=True, undefined=StrictUndefined
     )

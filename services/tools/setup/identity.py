@@ -53,14 +53,14 @@ def code_from_name(name: str) -> str:
 
 
 def check_identity(given: Mapping[str, str]) -> None:
-    """Raise :class:`InvalidIdentityError` for the first invalid one of the identity settings in *given*."""
+    """Validate the log name, authority name and authority code in *given*; raise :class:`InvalidIdentityError` if one is invalid."""
     for setting in _FORMATS:
         if setting in given and not _is_valid(setting, given[setting]):
             raise InvalidIdentityError(setting, given[setting])
 
 
 def complete_identity(given: Mapping[str, str]) -> dict[str, str]:
-    """Return the three validated settings, with defaults for all but the authority's name."""
+    """Return the validated log name, authority name and authority code. Only the authority's name has no default."""
     check_identity(given)
     name = unicodedata.normalize("NFC", given[NAME].strip())
     return {

@@ -24,7 +24,7 @@ _REFERENCE_DIGITS: Final = 16
 
 @dataclass(frozen=True, slots=True)
 class InvitationLink:
-    """A new one-time key, for an invitation that the root key signs."""
+    """A link that invites someone to register a signing key. It contains a newly generated one-time key."""
 
     _private: ec.EllipticCurvePrivateKey = field(
         default_factory=lambda: ec.generate_private_key(ec.SECP256R1()), repr=False
@@ -32,18 +32,18 @@ class InvitationLink:
 
     @property
     def secret(self) -> str:
-        """The link's fragment."""
+        """The one-time private key, encoded for the link's URL fragment."""
         return encode_base64url(
             self._private.private_numbers().private_value.to_bytes(_SCALAR_BYTES)
         )
 
     @property
     def public_reference(self) -> str:
-        """The public value by which the link's holder finds the invitation."""
+        """The public value that the link's holder sends to the server to look up the invitation."""
         return sha256(f"thidua-invitation\n{self.secret}".encode()).hexdigest()[:_REFERENCE_DIGITS]
 
     def url(self, site: str, path: str = JOIN_PATH) -> str:
-        """Return the link under the address *site*."""
+        """Return the invitation link's full URL, given the site's base URL."""
         return f"{site.rstrip('/')}{path}#{self.secret}"
 
     def to_invitation_event(self, origin: str, authority: str) -> InvitationIssued:

@@ -46,7 +46,11 @@ def judge_letterhead_change(data: u.LetterheadSet, context: RegistryContext) -> 
 
 
 def judge_award_imported(data: u.AwardImported, context: RegistryContext) -> Judgement:
-    """Validate an imported award. It may predate the unit's entry in the registry, but cannot lie in the future."""
+    """
+    Validate an award from before the log existed, which the authority enters from its own files.
+
+    It may predate the unit's entry in the registry, but cannot lie in the future.
+    """
     if data.unit not in context.registry.units:
         return Refused(Code.UNIT_UNKNOWN, {"given": data.unit, "date": str(context.day)})
     latest = max(date(data.year, 1, 1), data.decided_on or date.min)

@@ -23,8 +23,8 @@ def needs_confirmation(owner: str, registries: Iterable[Registry]) -> bool:
     """
     Return whether a key registered by invitation must wait for the inviter's confirmation.
 
-    It must if *owner* already has an active key. The log's root key does not count, because it belongs to the
-    server rather than to a person.
+    Confirmation is needed if *owner* already has an active key. The log's root key does not count, because it
+    belongs to the server rather than to a person.
     """
     for registry in registries:
         is_genesis_authority = (
@@ -38,7 +38,12 @@ def needs_confirmation(owner: str, registries: Iterable[Registry]) -> bool:
 
 
 def judge_invitation_issued(data: u.InvitationIssued, context: RegistryContext) -> Judgement:
-    """Validate an invitation: the authority invites whomever it may register keys for, and an owner its own staff."""
+    """
+    Validate an invitation to register a signing key.
+
+    The authority may invite anyone for whom it may register keys. Any other key owner may invite only its own
+    staff.
+    """
     _, kind, code = data.owner.split("/")
     if kind == "services":
         return Refused(Code.UNIT_UNKNOWN, {"given": code, "date": str(context.day)})
@@ -54,7 +59,12 @@ def judge_invitation_issued(data: u.InvitationIssued, context: RegistryContext) 
 
 
 def judge_invitation_accepted(data: u.InvitationAccepted, context: RegistryContext) -> Judgement:
-    """Validate an acceptance: it must be signed with the one-time key of an open invitation, and keep to its terms."""
+    """
+    Validate the acceptance of an invitation to register a signing key.
+
+    The event must be signed with the invitation's one-time key, which must be unused and unexpired, and must
+    match the invitation's terms.
+    """
     invitation = context.registry.invitations.get(data.invitation)
     if invitation is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.INVITATION, "given": data.invitation})
@@ -78,7 +88,7 @@ def judge_invitation_accepted(data: u.InvitationAccepted, context: RegistryConte
 
 
 def judge_invitation_revoked(data: u.InvitationRevoked, context: RegistryContext) -> Judgement:
-    """Validate a revocation: the invitation must be unused, or its key must still await confirmation."""
+    """Validate the revocation of an invitation: it must be unused, or the key registered with it must still await confirmation."""
     invitation = context.registry.invitations.get(data.invitation)
     if invitation is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.INVITATION, "given": data.invitation})

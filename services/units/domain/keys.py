@@ -78,7 +78,7 @@ def judge_key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement
 
 
 def judge_read_token_issued(data: u.ReadTokenIssued, context: RegistryContext) -> Judgement:
-    """Validate a new read token: no authority may have issued it before, and it must not have expired."""
+    """Validate the issue of a read-only access token: no authority may have issued it before, and it must not have expired."""
     if any(data.digest in registry.read_tokens for registry in context.all):
         return Refused(Code.ALREADY_DONE, {"what": Fact.READ_TOKEN})
     if data.valid_to is not None and data.valid_to < context.day:
@@ -154,7 +154,7 @@ def check_key_prefix(kid: str, owner: str) -> Refused | None:
 
 
 def check_key_owner(owner: str, context: RegistryContext) -> Refused | None:
-    """Refuse *owner* unless this registry may hold its keys."""
+    """Refuse *owner* if it is not a unit, authority or service whose keys this authority's registry may hold."""
     _, kind, code = owner.split("/")
     if kind == "services":
         unknown_service = (

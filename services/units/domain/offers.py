@@ -68,9 +68,10 @@ def available_actions_in_scope(
     view: View[Cycle], subject: str, source: str, rx: datetime
 ) -> Iterator[Offer]:
     """
-    Yield actions like :func:`available_actions`, at a cost that does not grow with the number of clusters.
+    Yield the actions that *source* might take in one cycle or registry, at a cost independent of the number of clusters.
 
-    The registry's actions on one cluster are listed with that cluster's cycle, and units' first keys are left out.
+    Unlike in :func:`available_actions`, a registry action that concerns one cluster is listed under that
+    cluster's cycle, and the actions that register each unit's first key are left out.
     """
     authority, _, rest = subject.partition("/")
     if not rest:

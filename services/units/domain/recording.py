@@ -1,4 +1,4 @@
-"""Rules and available actions for grants to record on a unit's behalf, and for disputes of what was recorded."""
+"""Rules and available actions for permissions to enter events on a unit's behalf, and for disputes of such events."""
 
 from __future__ import annotations
 
@@ -28,7 +28,12 @@ if TYPE_CHECKING:
 def judge_recording_permission_granted(
     data: r.RecordingGranted, context: CycleContext
 ) -> Judgement:
-    """Validate a grant: the recorder is the authority or a member, and each unit is a member at some time of the year."""
+    """
+    Validate a permission for someone (the recorder) to enter events on behalf of the listed units.
+
+    The recorder must be the authority or a member. Each unit must be a member of the cluster at some time in
+    the year.
+    """
     frame = context.shared_cycle_state
     if refusal := check_cycle_open(context) or _check_role(context):
         return refusal
@@ -46,7 +51,12 @@ def judge_recording_permission_granted(
 
 
 def judge_recording_permission_ended(data: r.RecordingEnded, context: CycleContext) -> Judgement:
-    """Validate the end of a grant, by the authority or by a unit for itself. The year may be closed."""
+    """
+    Validate the end of a permission to enter events on units' behalf.
+
+    The authority may end it for any unit, and a unit for itself. This is allowed even after the year is
+    closed.
+    """
     for unit in data.units:
         if refusal := _check_publisher_is_unit(context, unit, or_authority=True):
             return refusal
@@ -59,9 +69,10 @@ def judge_record_response(
     data: r.RecordConfirmed | r.RecordDisputed, context: CycleContext
 ) -> Judgement:
     """
-    Validate a unit's confirmation or dispute of a record made on its behalf. The year may be closed.
+    Validate a unit's confirmation or dispute of an event that someone else entered on its behalf.
 
-    Each replaces the other until a dispute is answered.
+    This is allowed even after the year is closed. The unit may change between confirming and disputing until
+    a dispute has been answered.
     """
     record = _check_publisher_is_unit(context, data.unit) or _find_record(data, context)
     if isinstance(record, Refused):
@@ -76,9 +87,10 @@ def judge_record_response(
 
 def judge_dispute_answered(data: r.DisputeAnswered, context: CycleContext) -> Judgement:
     """
-    Validate the answer to a dispute. Neither of the two parties answers it, unless the recorder is the authority.
+    Validate the answer to a unit's dispute of an event that was entered on its behalf.
 
-    A dispute of a registration, report or score is upheld only once the record is no longer in force.
+    Neither that unit nor the one that entered the event may answer; the authority always may. A dispute of a
+    registration, report or score can be upheld only after the disputed event has been corrected or withdrawn.
     """
     record = _check_role(context) or _find_record(data, context)
     if isinstance(record, Refused):
@@ -97,7 +109,7 @@ def judge_dispute_answered(data: r.DisputeAnswered, context: CycleContext) -> Ju
 
 
 def check_no_open_dispute(cycle: Cycle) -> Refused | None:
-    """Refuse to close scoring while the dispute of a record is unanswered."""
+    """Refuse to close scoring while a unit's dispute of an event entered on its behalf is unanswered."""
     units = sorted({record.unit for record in cycle.records.values() if record.state == "disputed"})
     if not units:
         return None
@@ -111,7 +123,11 @@ def _check_role(context: CycleContext) -> Refused | None:
 def _check_publisher_is_unit(
     context: CycleContext, unit: str, *, or_authority: bool = False
 ) -> Refused | None:
-    """Refuse any publisher but *unit*, which may have left the cluster since something was recorded for it."""
+    """
+    Refuse the event unless its publisher is *unit* or, if *or_authority* is true, the authority.
+
+    The unit need not be a member: it may have left the cluster since an event was entered on its behalf.
+    """
     if context.event.unit == unit:
         return check_unit_exists(context.registry, unit, context.day)
     if or_authority and Role.AUTHORITY in publisher_roles(context):
@@ -146,9 +162,10 @@ def _members_during_year(context: CycleContext) -> tuple[str, ...]:
 
 def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
     """
-    Yield the actions that make or end a grant and that answer a dispute.
+    Yield the actions that grant or end permission to enter events on units' behalf, and that answer a dispute.
 
-    Confirming and disputing are actions on a record, so they are offered with the record.
+    The actions that confirm or dispute such an event are not included; they are offered where that event is
+    shown.
     """
     frame, unit = context.shared_cycle_state, context.event.unit
     subject, recording = frame.subject, frame.recording

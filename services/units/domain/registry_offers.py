@@ -54,7 +54,7 @@ def available_registry_actions(context: RegistryContext) -> Iterator[Offer]:
 
 
 def available_general_registry_actions(context: RegistryContext) -> Iterator[Offer]:
-    """Yield the candidate registry actions, except those that exist once for every cluster or unit."""
+    """Yield the actions that might change an authority's registry, except those that are repeated for every cluster or unit."""
     yield from _available_own_key_actions(context)
     delegates = [(unit, commitment) for (unit, _), commitment in context.registry.delegates.items()]
     for unit, commitment in (*delegates, *sorted(context.registry.former_delegates)):
@@ -156,7 +156,7 @@ def _available_yearly_rule_actions(context: RegistryContext) -> Iterator[Offer]:
 
 
 def _lacks_regulation(registry: Registry, year: int) -> bool:
-    """Return whether some cluster has no regulation of its own group for *year*, and so needs the general regulation."""
+    """Return whether the authority still needs a general regulation for *year*, because some cluster has no group regulation."""
     groups = [rules for rules in registry.group_regulations.values() if rules.year == year]
     covered = {cluster for rules in groups for cluster in rules.clusters}
     return year not in registry.regulations and not (groups and covered >= registry.clusters.keys())

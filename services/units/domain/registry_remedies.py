@@ -162,9 +162,9 @@ def _describe_dependants(
     item: EventData, after: Registry, context: RegistryContext, view: View[Cycle]
 ) -> Iterator[str]:
     """
-    Describe each record that depends on the registry event *item*.
+    Describe each piece of data that depends on the registry event *item*.
 
-    Any such record prevents the event from being withdrawn.
+    Any such dependency prevents the event from being withdrawn.
     """
     match item:
         case u.UnitRegisteredV2(unit=code):

@@ -31,8 +31,8 @@ def judge_report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> 
     Validate a unit's report; it may replace the previous one until the unit is cross-checked.
 
     A late report is accepted but earns fewer points. A correction keeps the report's original date, so it
-    changes no points and is accepted after the cross-check too. Only a recorder's correction states the date
-    again, because the recorder may have mistyped it.
+    changes no points and is accepted after the cross-check too. The exception is a correction by someone who
+    entered the report on the unit's behalf: it may change the date, which that person may have mistyped.
     """
     if refusal := check_publisher(context, data, data.unit):
         return refusal
@@ -87,7 +87,7 @@ def judge_evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Ju
 
 
 def judge_evidence_checked(data: u.EvidenceChecked, context: CycleContext) -> Judgement:
-    """Validate a new verdict on the signatures in a stored file; the year may be closed."""
+    """Validate the result of checking the digital signatures in a stored file. It is accepted even after the year is closed."""
     if context.event.source != EVIDENCE_STORE_SOURCE:
         return Refused(
             Code.ROLE_REQUIRED,
@@ -149,7 +149,11 @@ def check_not_cross_checked(context: CycleContext, unit: str) -> Refused | None:
 
 
 def _check_restated_date(data: u.ReportSubmittedV3, context: CycleContext) -> Refused | None:
-    """Refuse a new date once the ranking, whose ties it can break, or cross-checked points depend on the old one."""
+    """
+    Refuse to change a report's submission date once other results depend on that date.
+
+    The date can determine the unit's cross-checked points for punctuality, and can break ties in the ranking.
+    """
     arrived = context.cycle.report_arrival_time(data.unit, data.kind, context.version)
     if arrived is None or local_day(arrived) == context.day:
         return None

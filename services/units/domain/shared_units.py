@@ -1,9 +1,9 @@
 """
 Rules for a unit that belongs to the clusters of a second authority.
 
-Each authority's registry is a subject of its own, and the rules of a cycle read only one of them. The service
-therefore copies the unit's details into the second registry, in the same append as the event that changes
-them. Keys are never copied.
+Each authority has a separate registry of units, and the rules for a cluster's year read only one registry.
+The service therefore copies the unit's details into the second registry, in the same append as the event that
+changes them. Keys are never copied.
 """
 
 from __future__ import annotations
@@ -28,7 +28,11 @@ if TYPE_CHECKING:
 
 
 def judge_unit_shared_with_authority(data: u.UnitShared, context: RegistryContext) -> Judgement:
-    """Validate the consent to a unit joining a second authority's clusters; the unit or its own authority gives it."""
+    """
+    Validate the consent that lets a unit join the clusters of a second authority.
+
+    Only the unit itself or its own authority may give it.
+    """
     registry, source = context.registry, context.event.source
     allowed = [Fact.AUTHORITY_SOURCE(registry.authority), Fact.UNIT_SOURCE(data.unit)]
     if source not in allowed:
@@ -92,7 +96,11 @@ def shared_unit_update_events(context: RegistryContext) -> Iterator[Own]:
 
 
 def _build_unit_reference(unit: Unit, authority: str) -> u.UnitReferenced:
-    """Describe a unit with the latest part of its history, because the event must fit in one log entry."""
+    """
+    Build the event that copies a unit's details into another authority's registry.
+
+    Only the unit's latest names and predecessors are included, because the event must fit in one log entry.
+    """
     return u.UnitReferenced(
         unit=unit.code,
         authority=authority,

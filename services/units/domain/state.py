@@ -117,7 +117,7 @@ RecordState = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]
 
 @dataclass(frozen=True)
 class RecordOnBehalfOfUnit:
-    """An event of any service that was recorded on a unit's behalf; ``is_changeable`` is false if it cannot be corrected."""
+    """The state of an event that someone entered on a unit's behalf; ``is_changeable`` is false if it cannot be corrected."""
 
     unit: str
     recorder: str
@@ -486,7 +486,7 @@ def _apply_protest_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycl
 
 
 def _without_protest_answer(cycle: Cycle, unit: str, name: str, *, is_open: bool) -> Cycle:
-    """Return *cycle* without the points that an earlier answer to a protest set."""
+    """Return the state *cycle* with the effect on points of an earlier answer to a score protest undone."""
     protest = cycle.protests.get((unit, name))
     if protest is None:
         return cycle

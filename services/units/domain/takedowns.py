@@ -1,4 +1,4 @@
-"""Rules for withholding text and deleting files. They apply to closed years too."""
+"""Rules for hiding a log entry's text and for deleting evidence files. Both are allowed in closed years too."""
 
 from __future__ import annotations
 
@@ -10,21 +10,30 @@ from thidua.refusals import Code
 
 
 def judge_text_takedown(data: u.TextWithheld, context: RegistryContext) -> Judgement:
-    """Refuse to withhold an entry twice. A judge does not know positions, so readers check whose entry it is."""
+    """
+    Validate an order to hide a log entry's text; it is refused if the text is already hidden.
+
+    The decision rules cannot look up entries by position, so the log's readers check that the entry belongs
+    to this authority.
+    """
     if data.position in context.registry.withheld_entries:
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     return Recorded()
 
 
 def judge_file_taken_down(data: u.FileTakenDown, context: RegistryContext) -> Judgement:
-    """Refuse to take down a file twice."""
+    """Validate an order to remove an evidence file; it is refused if the file's removal was already ordered."""
     if data.file in context.registry.files_taken_down:
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     return Recorded()
 
 
 def judge_evidence_deleted(data: u.EvidenceDeleted, context: CycleContext) -> Judgement:
-    """Validate a tombstone: only the evidence store publishes it, for a file that it has announced."""
+    """
+    Validate the event that records the deletion of an evidence file.
+
+    Only the evidence store may publish it, and only for a file that the log lists as stored.
+    """
     if context.event.source != EVIDENCE_STORE_SOURCE:
         facts = {"required": [EVIDENCE_STORE_SOURCE], "held": [context.event.source]}
         return Refused(Code.ROLE_REQUIRED, facts)

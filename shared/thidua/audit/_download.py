@@ -86,7 +86,7 @@ class RemoteArchive:
         self._client = client
 
     def claimed_policy(self) -> Policy:
-        """Return the keys that the server claims. They prove nothing until they match a fingerprint."""
+        """Return the public keys that the server states for its log. They must not be trusted until they match a known fingerprint."""
         size = self._checkpoint().size
         log_key = self._download_if_exists(LOG_KEY, MOST_NOTE_BYTES)
         if log_key is None:
@@ -98,7 +98,7 @@ class RemoteArchive:
         Bring the entries, the hash tree and the checkpoint in *folder* up to date, and return the log's size.
 
         Raise ``ArchiveFaultError`` if the served log is not signed by the policy's key or does not extend the
-        copy. The copy then keeps its own checkpoint.
+        copy. In that case the local checkpoint is left unchanged.
         """
         local_size = _count_local_entries(folder, policy)
         newest = self._checkpoint()
@@ -125,10 +125,10 @@ class RemoteArchive:
 
     def copy_notes(self, folder: Path, size: int) -> bool:
         """
-        Download the earlier checkpoints and the published fingerprints of the first *size* entries.
+        Download the archive's older signed checkpoints and published read-model hashes, up to the log position *size*.
 
-        Return ``False`` if the server has no listing, as before release 0.3.0. Only the latest fingerprints
-        are fetched then.
+        Servers before release 0.3.0 cannot list these files. For them, only the latest hashes are fetched and
+        ``False`` is returned.
         """
         listing = self._download_if_exists(f"?size={size}", _MAX_LISTING_BYTES) or b""
         lines = listing.decode(errors="replace").splitlines()
@@ -159,7 +159,12 @@ class RemoteArchive:
                 return
 
     def _is_current(self, folder: Path, path: str) -> bool:
-        """Return whether the copy has the file. A pack can have grown since it was copied."""
+        """
+        Return whether the local copy has an up-to-date version of an archive file.
+
+        Only a pack (a ``.tar.gz`` of older checkpoints) can change, by growing, so its size is compared with
+        the server's.
+        """
         if not (folder / path).exists():
             return False
         if not path.endswith(PACK):
@@ -172,7 +177,7 @@ class RemoteArchive:
         return read_checkpoint(self._download(CHECKPOINT, MOST_NOTE_BYTES))
 
     def _entries(self, after: int, size: int) -> list[bytes]:
-        """Download the next bundle and return its entries whose position is greater than *after*."""
+        """Download the next file of log entries, and return those whose position is greater than *after*."""
         index = after // WIDTH
         width = min(WIDTH, size - index * WIDTH)
         where = bundle_path(index, width)

@@ -173,7 +173,7 @@ class Authenticity:
         return opened
 
     def record_counts(self) -> dict[str, int]:
-        """Return the report's counts on records made on a unit's behalf; empty if the log has none."""
+        """Return statistics on the events that were entered on a unit's behalf, for the audit report; empty if there are none."""
         counts = {
             "records": self._records,
             "recorder-keys": len(self._recorder_keys),
@@ -218,7 +218,7 @@ class Authenticity:
         return self._heads.get((service, kid), _EMPTY_HEAD)
 
     def key(self, kid: str) -> Key | None:
-        """Return the registered or one-time key that currently has the id *kid*, or ``None``."""
+        """Return the key that currently has the id *kid*: a registered key or an invitation's one-time key, or ``None``."""
         return self._registries.event_key(kid)
 
     def registries(self) -> dict[str, Registry]:

@@ -28,10 +28,10 @@ def fetch(
     """
     Download the new entries of the archive at *url* into *folder*, and verify the copy against *policy*.
 
-    This is for programs that read the log. ``thidua archive copy`` also fetches the signed notes that an audit
-    needs. Raises ``ArchiveFaultError`` if verification fails or the download does not extend the local copy, and
-    :class:`ArchiveAwayError` if the server is unavailable. An interrupted download resumes where it stopped.
-    A members-only installation needs *auth*, such as ``ClientProof.auth``.
+    This is for programs that read the log. ``thidua archive copy`` also fetches the older checkpoints and
+    read-model hashes that an audit needs. Raises ``ArchiveFaultError`` if verification fails or the download
+    does not extend the local copy, and :class:`ArchiveAwayError` if the server is unavailable. An interrupted
+    download resumes where it stopped. A members-only installation needs *auth*, such as ``ClientProof.auth``.
     """
     with connect(url, transport, auth) as remote:
         remote.copy_log(folder, policy)

@@ -1,4 +1,4 @@
-"""The archive that a command is given (a folder, a ZIP file or a URL), and the keys that it is checked against."""
+"""Access to the log archive named on the command line (a folder, a ZIP file or a URL), and to the keys that verify it."""
 
 from __future__ import annotations
 
@@ -58,7 +58,7 @@ _NO_LISTING: Final = (
 
 @dataclass(frozen=True, slots=True)
 class TrustAnchor:
-    """What the user trusts: a policy file, a key fingerprint, or both."""
+    """The keys that the user trusts for verifying an archive, given as a policy file, a key fingerprint, or both."""
 
     policy_file: Path | None
     fingerprint: str | None
@@ -77,7 +77,12 @@ class TrustAnchor:
             raise typer.BadParameter(message, param_hint="--fingerprint") from None
 
     def policy(self, folder: Path, claimed: Callable[[], Policy]) -> Policy:
-        """Return the policy for the archive in *folder*. Its *claimed* keys count only if they match the fingerprint."""
+        """
+        Return the trust policy with which to verify the archive in *folder*.
+
+        Without a policy file, the keys stored in the archive itself (*claimed*) are used, but only if they
+        match the user's fingerprint.
+        """
         if self.policy_file is None:
             return require_fingerprint(claimed(), self.fingerprint or "")
         policy = policy_in(self.policy_file, folder)
@@ -135,7 +140,7 @@ def copy_archive(
 def connect_to_site(
     url: str, read_token_file: Path | None
 ) -> AbstractContextManager[RemoteArchive]:
-    """Open the archive at *url*. A site's address without a path stands for its ``/archive/``."""
+    """Open the log archive at *url*. If the URL has no path, ``/archive/`` is assumed."""
     # Imported here, so that offline verification loads no HTTP client.
     from thidua.audit._download import connect  # noqa: PLC0415 - only needed for a URL
     from thidua.cli.answers import identity  # noqa: PLC0415 - only needed for a URL

@@ -113,7 +113,7 @@ class Where:
     key_store: str | None = None
 
     def settings(self) -> Identity:
-        """Resolve the settings from these options, the environment, the project file and the user's file."""
+        """Resolve the command's settings from these options, the environment, the project file and the user's file."""
         return identity(
             key_file=self.key_file,
             kid=self.kid,

@@ -130,7 +130,7 @@ def report(found: Verified) -> str:
 
 
 def _format_records(found: Verified) -> list[str]:
-    """Return the lines that say what the log proves about events recorded on a unit's behalf."""
+    """Return the report lines that explain what the log does and does not prove about events entered on a unit's behalf."""
     if not (records := found.counts.get("records")):
         return []
     lines = [f"Nhập thay đơn vị / recorded on a unit's behalf: {records}"]

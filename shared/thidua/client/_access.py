@@ -1,4 +1,4 @@
-"""Credentials for reading a members-only installation: sessions signed with a key, and read tokens."""
+"""Credentials for reading an installation that only members may read: sessions signed with a key, and read-only tokens."""
 
 from __future__ import annotations
 
@@ -35,17 +35,17 @@ class Session(Value):
 
 
 def sign_session(origin: str, kid: str, key: SigningKey) -> str:
-    """Return a session that is valid for an hour."""
+    """Return a signed session token, which allows reading a members-only installation for an hour."""
     session = Session(aud=origin, exp=WallClock().now_ms() // 1000 + _PROGRAM_SESSION_SECONDS)
     return sign(session.model_dump_json().encode(), key, kid, SESSION_TYPE)
 
 
 def read_token_digest(token: str) -> str:
-    """Return the digest under which a read token is registered."""
+    """Return the hash under which a read-only access token is registered in the log."""
     return encode_base64url(hashlib.sha256(token.encode()).digest())
 
 
 def is_challenge(status: int, headers: Mapping[str, str]) -> bool:
-    """Return whether a response asks for a session or a read token."""
+    """Return whether an HTTP response denies access and asks the client for a session or a read token."""
     scheme = headers.get("www-authenticate", "").partition(" ")[0]
     return status == HTTPStatus.UNAUTHORIZED and scheme == CHALLENGE

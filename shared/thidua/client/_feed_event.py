@@ -26,7 +26,7 @@ DataT = TypeVar("DataT")
 
 class FeedEvent(BaseModel, Generic[DataT]):
     """
-    An accepted and sealed event, parsed from its CloudEvents JSON.
+    An accepted and archived event, parsed from its CloudEvents JSON.
 
     ``data`` is an instance of the newest contract of the event's type, whichever version ``type`` names. It
     stays a dictionary if this release does not know the type. Annotate a handler with
@@ -85,7 +85,11 @@ class FeedEvent(BaseModel, Generic[DataT]):
 
     @property
     def unit(self) -> str | None:
-        """The acting unit: the represented one, or else the signer. ``None`` for an authority or a service."""
+        """
+        The code of the unit whose event this is: the unit on whose behalf it was entered, or else the signer.
+
+        It is ``None`` for an event of an authority or a service.
+        """
         kind, _, code = self.source.removeprefix("/").partition("/")
         return self.onbehalfof or (code if kind == "units" else None)
 

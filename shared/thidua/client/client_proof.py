@@ -63,7 +63,7 @@ class ClientProof:
 
 
 class _Authentication(httpx.Auth):
-    """An httpx authentication flow that fetches new credentials on each challenge, which renews a session."""
+    """An httpx authentication flow that fetches new credentials whenever the server asks for them, so that sessions are renewed."""
 
     def __init__(self, proof: ClientProof) -> None:
         self._proof = proof

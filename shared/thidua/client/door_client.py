@@ -110,8 +110,9 @@ class Publisher:
 
         The event refers to the previous event that this key sent to the same service. Call :meth:`entered`
         once it is in the log, so that the next event refers to it. If the event corrects an earlier one, give
-        the reason as *correction*. To record a unit's paper under a grant, give the unit as *onbehalfof*, the
-        paper's file hash or its number and date as *document*, and the day of receipt as *stated*.
+        the reason as *correction*. To enter a paper document on behalf of another unit, which needs the
+        authority's permission, give that unit as *onbehalfof*. Also give the document's file hash or its
+        number and date as *document*, and the day of its receipt as *stated*.
         """
         service = service_of(wire_type)
         if service is None:
@@ -183,8 +184,8 @@ class DoorClient:
     """
     An HTTP client for the door (ingestion gateway).
 
-    Methods raise ``DoorUnreachableError`` if the door does not respond and ``DoorBusyError`` if it is
-    temporarily unavailable. *proof* holds the client credentials, if the door's operator requires any.
+    Methods raise ``DoorUnreachableError`` if the gateway does not respond and ``DoorBusyError`` if it is
+    temporarily unavailable. *proof* holds the client credentials, if the gateway's operator requires any.
     """
 
     def __init__(self, url: str, *, timeout: float = 30.0, proof: ClientProof = _NO_PROOF) -> None:
@@ -199,7 +200,7 @@ class DoorClient:
         self._proof = proof
 
     def sign_in(self, publisher: Publisher) -> None:
-        """Read a members-only installation with *publisher*'s key, unless other credentials were given."""
+        """Use *publisher*'s key to sign in to an installation that only members may read, unless other credentials were given."""
         if self._proof.access is None:
             self._http.auth = replace(self._proof, access=publisher.session).auth
 
@@ -250,7 +251,7 @@ class DoorClient:
         return self._request("GET", f"/v1/receipts/{event_hash}")
 
     def original_receipt(self, event_hash: str) -> Reply:
-        """Fetch the receipt of the recorded event that this event repeats exactly, or else its own receipt."""
+        """Fetch an event's receipt. If the event is an exact duplicate of an earlier one, fetch the earlier event's receipt instead."""
         return self._request("GET", f"/v1/receipts/{event_hash}?original=true")
 
     def signed_receipt(self, event_hash: str) -> str:

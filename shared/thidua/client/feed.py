@@ -1,4 +1,4 @@
-"""Consuming events: the client of the HTTP feed, and the filling of gaps in a Redis stream from that feed."""
+"""Clients for consuming events: one for the HTTP feed, and one that uses the feed to fill gaps in a Redis stream."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _MAX_RETRY_SECONDS: Final = 30.0
 
 
 class HistoryLostError(StopError):
-    """The cursor belongs to a history that the log no longer has, usually because it was restored from a backup."""
+    """An error raised when a feed cursor refers to entries that the log no longer has, usually after a restore from a backup."""
 
     remedy = (
         "Sổ đã được khôi phục: bỏ các sự kiện đã nhận sau vị trí ghi trong log-restored rồi đọc lại từ vị trí đó. / "
@@ -87,7 +87,7 @@ class FeedFilter:
     units: Collection[str] = ()
 
     def matches(self, event: _Filterable) -> bool:
-        """Return whether *event* is selected."""
+        """Return whether *event* passes this filter."""
         return (
             (not self.types or _short_name(event.type) in map(_short_name, self.types))
             and (not self.clusters or event.cluster in self.clusters)
@@ -104,7 +104,11 @@ _NO_PROOF: Final = ClientProof()
 
 
 class FeedPage(BaseModel):
-    """Consecutive events. ``cursor`` advances even if no event matched, and ``more`` is false at the end of the log."""
+    """
+    One page of consecutive events from the feed.
+
+    ``cursor`` advances even if no event matched the filter, and ``more`` is false at the end of the log.
+    """
 
     model_config = ConfigDict(frozen=True, extra="ignore")
 
@@ -201,7 +205,11 @@ class Feed:
         wait: bool = True,
         on_retry: Callable[[FeedUnavailableError], object] | None = None,
     ) -> Iterator[FeedPage]:
-        """Yield the pages behind :meth:`follow`, for a consumer that also stores the cursor of an empty page."""
+        """
+        Yield the feed page by page, where :meth:`follow` yields it event by event.
+
+        This lets a consumer save its cursor even after a page with no matching events.
+        """
         delay = 0.0
         while True:
             # "latest" is resolved at once, so that no event is missed if the connection drops during a wait.
@@ -238,7 +246,7 @@ class _Pages(Protocol):
 
 class GapFiller:
     """
-    An adapter that turns a stream with gaps and repeats into every event once, in order.
+    An adapter that delivers each event of a Redis stream once and in order. It skips repeats and fetches missed events over HTTP.
 
     ``cursor`` belongs to the last event that the caller has finished with: it advances when the caller asks
     for the next one. An event whose handler raised is therefore yielded again. Store each event's ``cursor``
@@ -252,7 +260,9 @@ class GapFiller:
 
     def receive(self, event: FeedEvent[Any]) -> Iterator[FeedEvent[Any]]:
         """
-        Yield the events missed before *event*, and then the event itself. Yield nothing for a repeat.
+        Yield any events that the stream skipped before *event*, and then *event* itself.
+
+        Yield nothing if it was already delivered.
 
         Raise :class:`HistoryLostError` if the log no longer contains the cursor.
         """
@@ -266,7 +276,7 @@ class GapFiller:
         self._last_repeat = event.cursor if is_repeat else None
 
     def catch_up(self) -> Iterator[FeedEvent[Any]]:
-        """Yield the events between the cursor and the end of the feed."""
+        """Yield all events from the HTTP feed that come after the current cursor."""
         after, more = self.cursor, True
         while more:
             page = self._feed.page(after)

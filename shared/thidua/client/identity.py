@@ -267,7 +267,7 @@ class Identity:
         )
 
     def _read_access(self) -> str:
-        """Return the read token if one is configured, and otherwise a session signed with the key."""
+        """Return the credential for reading a members-only site: the configured read token, or else a session signed with the key."""
         if "read_token_file" in self.values or "key_file" not in self.values:
             return read_token(Path(self.need("read_token_file")).expanduser())
         return sign_session(self.need("origin"), self.need("kid"), self.key())

@@ -191,8 +191,9 @@ class Outbox:
 
         Queueing the same id with the same content again returns the existing event. Raises ``IdUsedError`` if
         the content differs (unless the earlier event was dropped), ``NoTypeError`` if no service handles the
-        type, and ``MalformedError`` if the data is too large. *correction* is the reason, if the event corrects
-        an earlier one. *paper* holds the attributes of a record, as in :attr:`Item.paper`.
+        type, and ``MalformedError`` if the data is too large. *correction* is the reason, if the event
+        corrects an earlier one. *paper* holds the extra attributes of an event that is entered from a paper
+        document, as in :attr:`Item.paper`.
         """
         service = service_of(wire_type)
         if service is None:

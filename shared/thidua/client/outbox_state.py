@@ -95,7 +95,7 @@ class Item:
 
     @property
     def event_hash(self) -> str | None:
-        """The hash that identifies the event; for an exact repeat, that of the event recorded earlier."""
+        """The hash that identifies the event. If it duplicated an event already in the log, this is that earlier event's hash."""
         if self.answer is not None and self.answer.get("already_recorded"):
             return str(self.answer["hash"])
         return None if self.signed is None else self.signed.hash

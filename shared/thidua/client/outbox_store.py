@@ -80,7 +80,12 @@ class OutboxStore:
 
     @contextmanager
     def changing(self) -> Iterator[sqlite3.Connection]:
-        """Open a write transaction. It raises the same errors as ``reading`` and then stores nothing."""
+        """
+        Open a write transaction on the outbox database, which is rolled back if the block fails.
+
+        Raise ``JournalDamagedError`` or ``JournalUnwritableError`` if the file cannot be used; nothing is
+        stored in that case.
+        """
         with self._open_connection(new=True) as connection:
             connection.execute("BEGIN IMMEDIATE")
             try:
@@ -154,7 +159,11 @@ def _connect_to_sqlite(database: Path | str) -> sqlite3.Connection:
 
 
 def _add_column(connection: sqlite3.Connection, name: str) -> None:
-    """Add a column to the events in an outbox of release 0.2.0. That release can still use the file afterwards."""
+    """
+    Add a missing column to the events table of an outbox created by release 0.2.0.
+
+    That release can still use the file afterwards.
+    """
     query = "SELECT 1 FROM pragma_table_info('events') WHERE name = ?"
     if connection.execute(query, (name,)).fetchone() is None:
         connection.execute("BEGIN IMMEDIATE")

@@ -161,8 +161,9 @@ class PublisherClient:
         Pass an ``event_id`` if the program may be killed: publishing the same id again is idempotent. A
         dropped event stays dropped unless *again* is true. Raises ``FormFaultsError`` with all schema errors
         before anything is queued (unless ``check=False``), and ``IdUsedError`` for a known id with different
-        content. To correct an earlier event, publish it again and give the reason as *correction*. To record
-        a unit's paper under a grant, pass *onbehalfof*, *document* and *stated*, as for ``Publisher.sign``.
+        content. To correct an earlier event, publish it again and give the reason as *correction*. To enter a
+        paper document on behalf of another unit, which needs the authority's permission, pass *onbehalfof*,
+        *document* and *stated*, as for ``Publisher.sign``.
         """
         item = self.queue(
             wire_type,
@@ -331,7 +332,7 @@ class PublisherClient:
     def _original_receipt_if_duplicate(
         self, event_hash: str, receipt: dict[str, Any]
     ) -> dict[str, Any]:
-        """Replace the refusal of an event that another outbox had already sent with that event's receipt."""
+        """If an event was refused as an exact duplicate of a recorded one, return that one's receipt; otherwise return *receipt*."""
         if receipt.get("code") != Code.DUPLICATE_ID:
             return receipt
         original = self.door.original_receipt(event_hash).document

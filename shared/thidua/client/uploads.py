@@ -185,7 +185,11 @@ class EvidenceClient:
             raise DoorUnreachableError(self.url, str(error) or type(error).__name__) from error
 
     def delete(self, sha256: str) -> None:
-        """Delete an own file that no recorded event cites. Raises :class:`NotTakenError` if the server refuses."""
+        """
+        Delete a file that this publisher uploaded and that no event in the log refers to.
+
+        Raises :class:`NotTakenError` if the server refuses.
+        """
         path = f"/v1/evidence/{sha256}"
         statement = RequestStatement(
             aud=self.origin, request=f"DELETE {path}", hash=hashlib.sha256().hexdigest(), exp=0

@@ -1,4 +1,4 @@
-"""The stored files that an event cites, and the office that discloses them."""
+"""Lookup of the uploaded files that an event refers to. Such a reference makes a private file visible to the cluster."""
 
 from __future__ import annotations
 
@@ -23,11 +23,11 @@ def cited_files_by_owner(
     data: EventData, source: str, document: str | None
 ) -> set[tuple[str, str]]:
     """
-    Return a pair of office code and file hash for each upload that a recorded event discloses.
+    Return the (uploader's code, file hash) of each private upload that an event makes visible by referring to it.
 
-    An event discloses only its signer's uploads. Hashes are visible in the log, so a checker, an officer or a
-    recorder could otherwise open a unit's private file by citing it. Events of services, such as the store's
-    announcements, cite nothing.
+    Only uploads of the event's own signer become visible. File hashes are public in the log, so anyone else
+    could otherwise open a unit's private file by referring to it. Events that services publish, such as
+    ``evidence-stored``, make nothing visible.
     """
     if document is None and not _fields_with_files(type(data)):
         return set()

@@ -195,8 +195,8 @@ def outline(payload: bytes, wanted: Container[bytes]) -> Outline | None:
     Return the source, id and subject of a recorded event whose data the caller does not need.
 
     The argument *wanted* lists the event types whose data is needed. Return ``None`` if the event must be
-    parsed in full with :func:`believe_envelope`. That includes every record made on a unit's behalf, because
-    the unit can dispute it.
+    parsed in full with :func:`believe_envelope`. That includes every event entered on a unit's behalf,
+    because the unit can dispute it.
     """
     kind = type_of(payload)
     if not kind or kind.encode() in wanted:

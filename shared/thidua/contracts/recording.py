@@ -1,7 +1,8 @@
 """
-Events that govern recording on a unit's behalf: the grant, its end, and the unit's response to a record.
+Events that grant and end the permission to enter events on a unit's behalf, and that confirm or dispute such entries.
 
-A *record* is an ordinary event with the envelope attributes ``onbehalfof``, ``document`` and ``stated``.
+An event entered on a unit's behalf is called a *record*. It is an ordinary event with the envelope attributes
+``onbehalfof``, ``document`` and ``stated``.
 """
 
 from __future__ import annotations

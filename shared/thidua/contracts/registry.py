@@ -114,8 +114,8 @@ def upcast(data: EventData) -> EventData:
     """
     Convert *data* to the newest version of its event type.
 
-    This is the only place that converts earlier versions, so judges, states and read models handle one class
-    per event type.
+    This is the only place that converts earlier versions, so the decision rules, states and read models
+    handle one class per event type.
     """
     kind = _NEWEST.get(type(data))
     return data if kind is None else kind.from_former(data)
@@ -195,17 +195,29 @@ class Event(NamedTuple):
 
     @property
     def unit(self) -> str | None:
-        """The code of the acting unit: the represented one, or else the signer. ``None`` for an authority or a service."""
+        """
+        The code of the unit whose event this is: the unit on whose behalf it was entered, or else the signer.
+
+        It is ``None`` for an event of an authority or a service.
+        """
         return self.onbehalfof or (self.source[7:] if self.source.startswith("/units/") else None)
 
     @property
     def day(self) -> date:
-        """The local date that decides lateness and membership: the stated date, or else the day of arrival."""
+        """
+        The local date on which the event counts as made, for deadlines and membership.
+
+        This is the document date if the event was entered from paper, and otherwise the day of its arrival.
+        """
         return self.stated or local_day(self.rx)
 
     @property
     def effective(self) -> datetime:
-        """The start of the stated day, or else the arrival time. Timers use ``rx`` instead."""
+        """
+        The time at which the event takes effect: the start of its document date if entered from paper, or else its arrival time.
+
+        Timers always use the arrival time, ``rx``.
+        """
         return self.rx if self.stated is None else start_of_local_day(self.stated)
 
     @property

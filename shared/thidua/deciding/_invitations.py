@@ -1,4 +1,4 @@
-"""The effect of invitation events on an authority's registry."""
+"""Functions that apply events about key invitations to an authority's registry."""
 
 from __future__ import annotations
 
@@ -15,14 +15,14 @@ if TYPE_CHECKING:
 
 
 def with_invitation_issued(registry: Registry, data: u.InvitationIssued, event: Event) -> Registry:
-    """Add an invitation, which expires a number of days after its arrival."""
+    """Return the registry with a new invitation to register a key, which expires a number of days after the event's arrival."""
     expires = event.rx + timedelta(days=data.days)
     key = Key(data.kid, data.owner, data.alg, data.spki, use="accept", expires=expires)
     return _with_invitation(registry, Invitation(key, data.use, event.kid))
 
 
 def with_invitation_accepted(registry: Registry, data: u.InvitationAccepted) -> Registry:
-    """Use up an invitation, and register the invitee's key unless it needs confirmation."""
+    """Return the registry with an invitation marked as used and the invitee's key added, unless that key needs confirmation."""
     invitation = registry.invitations[data.invitation]
     used = replace(invitation, key=replace(invitation.key, status="rotated"))
     if data.pending:
@@ -39,7 +39,11 @@ def with_invitation_revoked(registry: Registry, kid: str) -> Registry:
 
 
 def without_issuer(registry: Registry, issuer_kid: str) -> Registry:
-    """Revoke the unused invitations that a revoked key issued, since whoever stole it may hold their links."""
+    """
+    Return the registry with all unused invitations that the key *issuer_kid* issued revoked.
+
+    This is done when that key is revoked, because whoever stole it may hold the invitation links.
+    """
     for kid, invitation in registry.invitations.items():
         if invitation.issued_with == issuer_kid and invitation.key.status == "active":
             registry = with_invitation_revoked(registry, kid)

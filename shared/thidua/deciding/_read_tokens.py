@@ -1,4 +1,4 @@
-"""The registry's record of a read token."""
+"""The data that an authority's registry keeps about a read-only access token."""
 
 from __future__ import annotations
 

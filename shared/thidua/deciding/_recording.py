@@ -1,8 +1,8 @@
 """
-The rules that every judge applies to events that are recorded on a unit's behalf or from paper.
+The rules that every service applies to events that are entered from paper documents, usually on a unit's behalf.
 
-A record that passes them is decided by the ordinary rules of its type, as if the represented unit had
-published it on the stated day. ``Event.rx`` keeps the arrival time, on which timers depend.
+An event that passes these rules is then decided by the ordinary rules of its type, as if the unit had
+published it on the document's date. ``Event.rx`` keeps the real arrival time, on which timers depend.
 """
 
 from __future__ import annotations
@@ -45,7 +45,11 @@ _SUBJECT_FIELDS: Final = ("unit", "nominee", "units", "nominees", "chosen", "mar
 
 
 def with_on_behalf_recording(judge: Judge[S]) -> Judge[S]:
-    """Return *judge* extended with the rules and the state of recording. Its cycle state must have a ``frame``."""
+    """
+    Return a service's decision rules (*judge*) extended to handle events that are entered on a unit's behalf.
+
+    The service's cycle state must have the attribute ``frame``, the state that all services share.
+    """
     return dataclasses.replace(
         judge,
         judge=partial(_judge_with_recording_rules, judge),
@@ -54,12 +58,16 @@ def with_on_behalf_recording(judge: Judge[S]) -> Judge[S]:
 
 
 def is_file_hash(document: str | None) -> bool:
-    """Return whether the attribute ``document`` is the hash of a file, and not a document's number and date."""
+    """Return whether an event's ``document`` attribute is a file hash, as opposed to a paper document's number and date."""
     return document is not None and _FILE.fullmatch(document) is not None
 
 
 def is_recordable(data: EventData) -> bool:
-    """Return whether the event may be recorded from paper. Keys, secret ballots and individual votes never are."""
+    """
+    Return whether events of this type may be entered from a paper document.
+
+    Events about keys, secret ballots and individual votes never may.
+    """
     kind = type(data)
     if data.SCOPE is Scope.REGISTRY:
         remedy = REMEDIES.get(kind)
@@ -72,7 +80,7 @@ def is_recordable(data: EventData) -> bool:
 
 
 def is_about_unit(data: EventData, unit: str) -> bool:
-    """Return whether the event, or the item that it withdraws, is about *unit*."""
+    """Return whether the event concerns *unit*. For a withdrawal, the withdrawn event is examined."""
     item = (withdrawn_event_data(data) if isinstance(data, Withdrawal) else None) or data
     values = (getattr(item, name, None) for name in _SUBJECT_FIELDS)
     return any(
@@ -106,7 +114,12 @@ def _judge_with_recording_rules(
 
 
 def _check_attributes(event: Event, view: View[Any], rx: datetime) -> Refused | None:
-    """Check that the type can be recorded, by an existing signer, with a document and a date that has come."""
+    """
+    Check the attributes of an event that is entered from a paper document.
+
+    Its type must allow this, its signer must exist, and it must name a source document and a date that is not
+    in the future.
+    """
     data, unit, today = event.data, event.onbehalfof, local_day(rx)
     is_own_vote = isinstance(data, b.WrittenOpinionReceived) and data.member == unit
     if not is_recordable(data) or is_own_vote or (unit and data.SCOPE is Scope.REGISTRY):
@@ -129,7 +142,13 @@ def _check_attributes(event: Event, view: View[Any], rx: datetime) -> Refused | 
 
 
 def _check_record(event: Event, unit: str, frame: Frame) -> Refused | None:
-    """Check the recorder's grant, its conflict of interest, and that the record replaces only its own records."""
+    """
+    Check that the signer may enter this event on behalf of *unit*.
+
+    The signer needs permission for that unit. If the event concerns the signer's own unit, which is a
+    conflict of interest, the source document must be an uploaded file. The event may replace only data that
+    the same signer entered on a unit's behalf.
+    """
     recorder, data = signer_code(event.source), event.data
     if (recorder, unit) not in frame.recording.grants:
         return Refused(Code.GRANT_REQUIRED, {"recorder": recorder, "unit": unit})

@@ -1,4 +1,4 @@
-"""The state behind recording on a unit's behalf: the grants of a cycle, and who published each of its items."""
+"""The state needed to enter events on units' behalf: who has permission in a cycle, and who submitted each piece of data."""
 
 from __future__ import annotations
 
@@ -37,7 +37,12 @@ REPLACES_RECORD: Final = "Đơn vị tự nộp thay cho bản nhập thay"
 
 
 class ItemAuthor(NamedTuple):
-    """The unit whose act an item is, its recorder's code (``None`` if the unit signed it), and its latest event's hash."""
+    """
+    The author of one piece of submitted data, such as a unit's report.
+
+    It holds the unit that the data belongs to, the code of whoever entered it on that unit's behalf (``None``
+    if the unit signed it), and the hash of the latest event about it.
+    """
 
     unit: str
     recorder: str | None
@@ -47,25 +52,30 @@ class ItemAuthor(NamedTuple):
 @dataclass(frozen=True)
 class RecordingPermissions:
     """
-    A cycle's grants, as pairs of recorder and unit, and the author of each item that a service decides.
+    Who may enter events on behalf of which units in a cycle, and who submitted each piece of data.
 
-    ``authors`` also lists the units' own items, because a grant can be made after they were submitted.
+    ``grants`` holds (recorder, unit) pairs. ``authors`` also covers data that units submitted themselves,
+    because a permission can be granted afterwards.
     """
 
     grants: frozenset[tuple[str, str]] = frozenset()
     authors: Mapping[ItemKey, ItemAuthor] = field(default_factory=dict, compare=False)
 
     def units_granted_to(self, recorder: str) -> tuple[str, ...]:
-        """Return the sorted codes of the units for which *recorder* may record."""
+        """Return the sorted codes of the units on whose behalf *recorder* may enter events."""
         return tuple(sorted(unit for holder, unit in self.grants if holder == recorder))
 
     @property
     def recorders(self) -> tuple[str, ...]:
-        """The sorted codes of the holders of a grant."""
+        """The sorted codes of those who may enter events on another unit's behalf."""
         return tuple(sorted({recorder for recorder, _ in self.grants}))
 
     def replaces_record(self, event: Event) -> bool:
-        """Return whether *event* is a unit's own submission of a once-only item that was recorded on its behalf."""
+        """
+        Return whether a unit's own *event* repeats a submission that someone already entered on its behalf.
+
+        This applies only to event types that a unit may submit just once.
+        """
         kind = type(event.data)
         if kind not in SUBMITTED_ONCE or event.onbehalfof or event.correction is not None:
             return False
@@ -79,14 +89,14 @@ def signer_code(source: str) -> str:
 
 
 def item_key(kind: type[EventData], data: EventData) -> ItemKey:
-    """Return the key of the item of type *kind* that *data* refers to."""
+    """Return the key that identifies what an event is about: the event type *kind* and the identifying fields of *data*."""
     remedy = REMEDIES.get(kind)
     names = remedy.key if isinstance(remedy, Remedy) else ()
     return kind, *(getattr(data, name, None) for name in names)
 
 
 def affected_items(data: EventData) -> tuple[ItemKey, ...]:
-    """Return the keys of the items that an event publishes, supersedes or withdraws, starting with its own."""
+    """Return the keys of the submitted data that an event creates, supersedes or withdraws, starting with the event's own key."""
     if isinstance(data, Withdrawal):
         item = withdrawn_event_data(data)
         return () if item is None else (item_key(type(item), item),)
@@ -112,7 +122,7 @@ def _affected_types(kind: type[EventData]) -> tuple[type[EventData], ...]:
 def with_grant_change(
     recording: RecordingPermissions, data: r.RecordingGranted | r.RecordingEnded
 ) -> RecordingPermissions:
-    """Return *recording* after a grant was made or ended."""
+    """Return the permissions to enter events on units' behalf, updated with an event that grants or ends such a permission."""
     pairs = {(data.recorder, unit) for unit in data.units}
     is_granted = isinstance(data, r.RecordingGranted)
     return replace(
@@ -121,7 +131,7 @@ def with_grant_change(
 
 
 def with_authorship(recording: RecordingPermissions, event: Event) -> RecordingPermissions:
-    """Return *recording* with the author of each item that the recorded *event* affects."""
+    """Return the state *recording* updated with who submitted each piece of data that the accepted *event* affects."""
     data, unit, authors = event.data, event.unit, recording.authors
     keys = affected_items(data)
     if not keys:

@@ -303,7 +303,11 @@ def _with_unit_referenced(registry: Registry, data: u.UnitReferenced) -> Registr
 
 
 def _with_reference_ended(registry: Registry, data: u.UnitReferenceEnded) -> Registry:
-    """End the memberships of another authority's unit; a unit that never had one leaves the registry."""
+    """
+    Return the registry after a unit of another authority has lost the consent to belong to this authority's clusters.
+
+    The unit's memberships end. If it never had any, it is removed from the registry.
+    """
     if all(m.unit != data.unit for m in registry.memberships):
         units, referenced = omit(registry.units, data.unit), omit(registry.referenced, data.unit)
         return replace(registry, units=units, referenced=referenced)

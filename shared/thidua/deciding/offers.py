@@ -1,5 +1,5 @@
 """
-Available actions and tasks of a publisher, computed by the judges (deciders) so that no rule is duplicated.
+Available actions and tasks of a publisher, computed from the services' decision rules (judges) so that no rule is duplicated.
 
 A service lists candidate events with complete data, and its judge decides which of them it would record.
 Pages, reminders and commands use this module to show a user what to do next.
@@ -113,7 +113,11 @@ def free_name(stem: str, taken: Container[str]) -> str:
 
 
 def _replaces_record(event: Event, view: View[Any]) -> bool:
-    """Return whether *event* repeats what was recorded for its unit. That is accepted, but it is no longer a task."""
+    """
+    Return whether a unit's *event* repeats a submission that someone already entered on its behalf.
+
+    Such an event is accepted, but the unit is no longer required to send it.
+    """
     is_once_only = type(event.data) in SUBMITTED_ONCE
     return is_once_only and view.cycle(event.subject).frame.recording.replaces_record(event)
 

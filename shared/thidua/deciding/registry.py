@@ -110,7 +110,7 @@ class Key:
     expires: datetime | None = None
 
     def has_expired(self, now: datetime) -> bool:
-        """Return whether the key's time has run out; only an invitation's one-time key expires."""
+        """Return whether the key has expired. Only the one-time key of an invitation can expire."""
         return self.expires is not None and now >= self.expires
 
     def may_say(self, wire_type: str) -> bool:
@@ -126,10 +126,11 @@ class Key:
 @dataclass(frozen=True)
 class Invitation:
     """
-    An invitation to register a key for the purpose ``use``; its one-time key is ``rotated`` once it is used.
+    An invitation to register a signing key for the purpose given in ``use``.
 
-    ``issued_with`` is the id of the inviter's key. ``requested`` is the id of the invitee's key, if that key
-    needs the inviter's confirmation.
+    The invitation has a one-time key, whose status becomes ``rotated`` once it is used. ``issued_with`` is
+    the id of the inviter's key. ``requested`` is the id of the invitee's key, if that key needs the inviter's
+    confirmation.
     """
 
     key: Key
@@ -205,7 +206,7 @@ class Registry:
     )
 
     def event_key(self, kid: str) -> Key | None:
-        """Return the registered or one-time key *kid*, for checking an event's signature."""
+        """Return the key with the id *kid* for checking an event's signature: a registered key or an invitation's one-time key."""
         invitation = self.invitations.get(kid)
         return self.keys.get(kid) if invitation is None else invitation.key
 
@@ -217,7 +218,7 @@ class Registry:
         return {code: unit for code, unit in self.units.items() if code not in self.referenced}
 
     def home_authority(self, unit: str) -> str:
-        """Return the authority whose registry holds the keys of *unit*, which is one of ``units``."""
+        """Return the authority that registered *unit* and holds its keys; *unit* must be in this registry's ``units``."""
         return self.referenced.get(unit, self.authority)
 
     def members(self, cluster: str, day: date) -> tuple[str, ...]:

@@ -269,6 +269,6 @@ class Registries(dict[str, Registry]):
         return None if registry is None else registry.keys.get(kid)
 
     def event_key(self, kid: str) -> Key | None:
-        """Return the registered or one-time key *kid* of any authority, for checking an event's signature."""
+        """Return the key with the id *kid* for checking an event's signature: any authority's registered or one-time invitation key."""
         registry = self.get(self._keys_in.get(kid, ""))
         return None if registry is None else registry.event_key(kid)

@@ -1,4 +1,4 @@
-"""Recognition of the rows that offices add below a table: totals, notes and a signature block."""
+"""Detection of the rows that users add below a spreadsheet table: totals, notes and a signature block."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ def is_total_row(texts: Iterable[str]) -> bool:
 
 
 def is_signature_row(texts: Iterable[str]) -> bool:
-    """Return whether every filled cell of a row belongs to a signature block: a place and date, or a signer's office."""
+    """Return whether a row contains only parts of a document's signature block, such as a place and date or a job title."""
     first_lines = [text.strip().partition("\n")[0] for text in texts if text.strip()]
     return bool(first_lines) and all(
         _PLACE_AND_DATE.fullmatch(line) or _SIGNATURE.fullmatch(normalise_words(line))

@@ -1,5 +1,5 @@
 """
-Removal of unused formatting from an .xlsx file, so that the cost of reading it follows its filled cells.
+Removal of unused formatting from an .xlsx file, so that reading it takes time only for the cells that are filled.
 
 Formatting a whole column, or pasting between workbooks for years, leaves thousands of empty rows and unused
 styles. The elements are defined in ECMA-376 part 1, sections 18.3 and 18.8.
@@ -36,9 +36,10 @@ def without_trailing_empty_rows(part: bytes) -> bytes:
 
 def prepare_for_editing(parts: dict[str, bytes]) -> dict[str, bytes]:
     """
-    Return checked workbook parts without unused styles, and with each hyperlink on the first cell of its range.
+    Return a validated workbook's XML parts with unused styles removed and each hyperlink limited to the first cell of its range.
 
-    openpyxl creates an object for every style and for every cell of a linked range.
+    This saves memory, because openpyxl creates an object for every style and for every cell of a linked
+    range.
     """
     sheets = {
         name: _LINKED_RANGE.sub(_link_first_cell, part)
@@ -65,7 +66,11 @@ def _link_first_cell(match: re.Match[bytes]) -> bytes:
 
 
 def _prune_styles(styles: ET.Element, used: set[int]) -> dict[int, int]:
-    """Remove the cell formats that are not in *used* and whatever only they refer to; return the new numbers."""
+    """
+    Remove the cell formats that are not in *used*, together with the fonts, fills and other entries that only they use.
+
+    Return a mapping from each remaining format's old index to its new one.
+    """
     numbers = _keep_used_styles(styles, "cellXfs", used)
     cell_formats = styles.findall("{*}cellXfs/*")
     named = _renumber_styles(styles, "cellStyleXfs", "xfId", cell_formats)

@@ -1,4 +1,4 @@
-"""Whether a formula of an .xls file can only give a number, judged from its tokens ([MS-XLS] 2.5.198)."""
+"""Detection, from its tokens ([MS-XLS] 2.5.198), of whether a formula in an .xls file can only produce a number."""
 
 from __future__ import annotations
 
@@ -20,7 +20,11 @@ _NUMERIC_FUNCTIONS: Final = frozenset(
 
 
 def has_numeric_result(tokens: bytes) -> bool:
-    """Return whether the result is certainly a number. A plain reference or an unknown token may give text."""
+    """
+    Return whether an .xls formula is certain to produce a number.
+
+    A plain cell reference or an unknown token may produce text, so the result is then false.
+    """
     stack: list[bool] = []
     at = 0
     while at < len(tokens):
@@ -44,7 +48,7 @@ def has_numeric_result(tokens: bytes) -> bool:
 def _describe_token(
     kind: int, rest: bytes, stack: list[bool]
 ) -> tuple[int, int, bool | None] | None:
-    """Return a token's size, its number of arguments and whether it yields a number; ``None`` if it is unknown."""
+    """Return an .xls formula token's size, its number of arguments and whether it produces a number; ``None`` if it is unknown."""
     if kind in _NUMBER_SIZES or kind in _OPERAND_SIZES:
         return (_NUMBER_SIZES | _OPERAND_SIZES)[kind], 0, kind in _NUMBER_SIZES
     if kind in _ARITHMETIC or kind in _OTHER_BINARY:

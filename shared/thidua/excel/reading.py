@@ -104,7 +104,11 @@ class SheetReading:
         return lines
 
     def _without_footer(self, lines: list[_ParsedRow]) -> list[_ParsedRow]:
-        """Leave out totals, notes and the signature block, unless such a row names an item of the form's lists."""
+        """
+        Return the rows without the totals, notes and signature block that users add below a table.
+
+        A row is kept if it names an item from one of the form's drop-down lists.
+        """
         parsed = {line.row.number: line.row for line in lines}
         columns = [item for item in self.form.columns if item.heading in self.headings.places]
         lists = [column.key for column in columns if column.choice is not None]

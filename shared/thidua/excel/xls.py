@@ -240,7 +240,11 @@ class _RecordScanner:
         return self._shared.get(tokens) or has_numeric_result(tokens)
 
     def _scan_shared_formula(self, data: bytes, formulas: Formulas) -> None:
-        """Handle the tokens that the preceding formula cell shares with later ones, which point to that cell."""
+        """
+        Handle the .xls record that defines a shared formula, and note whether that formula produces a number.
+
+        The formula belongs to the preceding formula cell; later cells use it by pointing to that cell.
+        """
         if self._last_formula is not None:
             place, pointer = self._last_formula
             self._shared[pointer[2:]] = is_number = self._has_numeric_result(data[8:])

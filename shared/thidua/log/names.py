@@ -105,7 +105,7 @@ class Names:
         return f"{self.prefix}receipts:{publisher}"
 
     def events(self, subscriber: str) -> str:
-        """Return the key of the stream with a subscriber's copy of the latest accepted and sealed events."""
+        """Return the key of the stream with a subscriber's copy of the latest accepted and archived events."""
         return f"{self.prefix}events:{subscriber}"
 
     def ids(self, shard: str) -> str:

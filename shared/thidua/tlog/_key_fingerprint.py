@@ -1,5 +1,5 @@
 """
-The key fingerprint: a short code for the paper record that identifies a log's checkpoint key and root key.
+The key fingerprint: a short code, kept on paper, that identifies a log's two main public keys (checkpoint key and root key).
 
 With the fingerprint, a verifier can take both keys from an untrusted archive. It does not cover witnesses,
 which change over time. ``shared/verifiers/policy.mjs`` implements the same format.
@@ -75,7 +75,12 @@ def key_fingerprint(policy: Policy) -> str:
 
 
 def parse_key_fingerprint(text: str) -> str:
-    """Return a typed fingerprint in its printed form, so that a typing error is never taken for a forgery."""
+    """
+    Parse a key fingerprint that a user typed, and return it in its standard format.
+
+    Its check digits are verified, so that a typing error is reported as such and not mistaken for a forged
+    log.
+    """
     digits = re.sub(r"[\s.–-]", "", text.upper()).translate(_LOOKALIKES)
     if not digits.isascii() or len(digits) != _DIGITS + _CHECK_DIGITS:
         raise MistypedFingerprintError
@@ -93,7 +98,7 @@ def require_fingerprint(policy: Policy, fingerprint: str) -> Policy:
 
 
 def claimed_policy(log_key: bytes, first_entry: bytes) -> Policy:
-    """Return the keys that an archive claims. They prove nothing until they match a fingerprint."""
+    """Return the public keys that an archive states for itself. They must not be trusted until they match a known fingerprint."""
     try:
         opened = recorded_event(read_entry(1, first_entry)).data
     except (ThiduaError, EnvelopeError, FormError):
@@ -105,7 +110,7 @@ def claimed_policy(log_key: bytes, first_entry: bytes) -> Policy:
 
 
 def read_claimed_policy(folder: Path) -> Policy:
-    """Return the keys that the archive in *folder* claims."""
+    """Read the public keys that the archive in *folder* states for itself, without verifying them."""
     size = read_checkpoint(read_inside(folder, CHECKPOINT, MOST_NOTE_BYTES)).size
     try:
         log_key = read_inside(folder, LOG_KEY, MOST_NOTE_BYTES)

@@ -22,7 +22,7 @@ _ACTIVE_STATES: Final = ("proposed", "decided")
 
 
 def proposal_codes(facts: DocumentData) -> list[str]:
-    """Return the codes of the proposals that were neither refused nor revoked, oldest first."""
+    """Return the codes of the commendation proposals that were neither refused nor revoked, oldest first."""
     return list(_active_proposals(facts))
 
 

@@ -27,9 +27,7 @@ def decision_label(facts: DocumentData, code: str) -> str:
 
 
 def _awards_by_decision(facts: DocumentData) -> dict[str, list[Award]]:
-    """
-    Group the awards by title and decision, so that a draft decision does not repeat the awards and rewards of an earlier one.
-    """
+    """Group the awards by title and decision, so that a draft decision does not repeat the awards and rewards of an earlier one."""
     titles: dict[str, dict[str | None, list[Award]]] = {}
     for award in sorted(facts.awards, key=lambda award: award.decision_position or sys.maxsize):
         if award.state != "refused":

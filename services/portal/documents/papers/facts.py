@@ -257,7 +257,7 @@ class DocumentData:
         return str(revised[-1]) if revised else target.first_value
 
     def find_completed_step(self, unit: str, step: str) -> Row | None:
-        """Return the record that a unit completed a step of the year, such as its registration, or ``None``."""
+        """Return the database row that shows a unit completed a step of the year, such as its registration, or ``None``."""
         return self.read.first(steps, cycle=self.cycle, unit=unit, step=step)
 
     def assemble_document(self, title: str, *blocks: Block, source: str = "") -> OfficialDocument:

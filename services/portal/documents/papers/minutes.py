@@ -53,7 +53,7 @@ if TYPE_CHECKING:
 
 
 class _AgendaItem(NamedTuple):
-    """One matter that the conference dealt with, and what it concluded about it."""
+    """One matter that a conference dealt with, and the conference's conclusion on it."""
 
     title: str
     blocks: list[Block]
@@ -116,7 +116,7 @@ def conference_minutes(facts: DocumentData) -> OfficialDocument | None:
 
 
 def _log_positions_during_conference(facts: DocumentData) -> range:
-    """Return the log positions from the conference's convening to its closing."""
+    """Return the range of log positions between the events that convened and closed the conference."""
     [row] = facts.read.rows(conferences, cycle=facts.cycle, conference=facts.about)
     return range(row["position"] or row["opened_at"], row["closed_at"] or sys.maxsize)
 

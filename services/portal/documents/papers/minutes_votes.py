@@ -27,7 +27,7 @@ def winners(ballot: Ballot) -> list[str]:
 
 
 def question_name(facts: DocumentData, ballot: Ballot) -> str:
-    """Return the title or office that a ballot is about, with the year of an office."""
+    """Return the name of the award title or office that a ballot decides; for an office, the year is included."""
     year = f" năm {facts.formatter.year(ballot.for_year)}" if ballot.for_year else ""
     return f"{facts.formatter.title_or_office_name(ballot.about)}{year}"
 

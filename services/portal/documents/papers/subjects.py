@@ -59,7 +59,7 @@ def year_if_pledge_exists(facts: DocumentData) -> list[str]:
 
 
 def current_and_former_members(facts: DocumentData) -> list[str]:
-    """Return the members, including those that took part in the year and have since left."""
+    """Return the cluster's member units, including those that took part in the year and have since left."""
     took_part = (row["unit"] for row in facts.read.rows(steps, cycle=facts.cycle))
     return facts.sort_units_by_name({*facts.units, *took_part})
 
