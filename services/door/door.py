@@ -179,16 +179,18 @@ class Door:
         """
         for event, _ in events:
             self.receipts.discard_response(event.hash)
-        places = await self._add_to_inboxes(events, "jws", drain)
-        if places is None:
+        admitted = await self._add_to_inboxes(events, "jws", drain)
+        if admitted is None:
             return None
+        places = admitted.places
         stored = [
-            event
-            for inbox_id, (event, _) in zip(places, events, strict=True)
-            if isinstance(inbox_id, str)
+            item for place, item in zip(places, events, strict=True) if isinstance(place, str)
         ]
-        self.metrics.count_accepted([event.service for event in stored])
-        self.receipts.mark_pending([event.hash for event in stored])
+        self.metrics.count_accepted([event.service for event, _ in stored])
+        self.receipts.mark_pending(
+            (event.hash, rx_ms if self.sandbox else admitted.arrivals[event.service])
+            for event, rx_ms in stored
+        )
         return [
             _clock_moved_backward_error(place, event, rx_ms) if isinstance(place, int) else None
             for place, (event, rx_ms) in zip(places, events, strict=True)
@@ -199,7 +201,7 @@ class Door:
         events: Sequence[tuple[AuthenticatedEvent, int]],
         kind: Literal["jws", "dry"],
         drain: Drain | None = None,
-    ) -> Sequence[str | int] | None:
+    ) -> Admitted | None:
         items = [
             Admission(event.service, event.subject, kind, event.jws, rx_ms, event.trace)
             for event, rx_ms in events
@@ -213,8 +215,8 @@ class Door:
             log.warning("redis_away", error=type(error).__name__)
             raise busy_error() from None
         match answer:
-            case Admitted(places=places):
-                return places
+            case Admitted():
+                return answer
             case Fenced():
                 return None
             case ClockJumped(apart_ms=apart_ms):
@@ -233,8 +235,13 @@ class Door:
         wait: float,
         arrival: str | None = None,
         client: ClientCredentials = ANONYMOUS,
+        signed: bool = False,
     ) -> list[Answer]:
-        """Submit signed events and return an HTTP status and body for each: a receipt, an error, or a URL to poll."""
+        """
+        Submit signed events and return an HTTP status and body for each: a receipt, an error, or a URL to poll.
+
+        With *signed*, each receipt also contains its signed form.
+        """
         results: dict[int, Answer] = {}
         sent: dict[int, tuple[AuthenticatedEvent, int]] = {}
         for index, checked in enumerate(
@@ -260,15 +267,21 @@ class Door:
                 if error is not None:
                     results[index] = self._reject_event(error)
                     del sent[index]
+        arrivals: dict[str, int | None] = {}
         if wait > 0:
             awaited = [event.hash for event, _ in sent.values() if event.hash not in logged]
+            # An event that is logged just after the timeout is no longer pending, but still gets a 202.
+            arrivals = {name: self.receipts.pending_since(name) for name in awaited}
             await self.receipts.wait_for_outcomes(awaited, wait)
             logged |= await self.reading.entries_by_hash(awaited)
         for index, (event, _) in sent.items():
-            response = self.reading.build_outcome_response(event.hash, logged.get(event.hash))
+            entry = logged.get(event.hash)
+            response = self.reading.build_outcome_response(event.hash, entry)
             results[index] = with_validation_errors(
-                response or pending_response(event.hash), event.jws
+                response or pending_response(event.hash, arrivals.get(event.hash)), event.jws
             )
+            if signed and entry and (token := self.reading.sign_entry_receipt(event.hash, entry)):
+                results[index][1]["signed_receipt"] = token
         return _results_in_request_order(results)
 
     def _reject_event(self, error: NotAdmittedError) -> Answer:
@@ -310,10 +323,11 @@ class Door:
                 )
         runs: dict[int, tuple[str, AuthenticatedEvent]] = {}
         if new_events:
-            places = await self._add_to_inboxes(
+            admitted = await self._add_to_inboxes(
                 [(event, rx_ms) for _, event, rx_ms in new_events], "dry"
             )
-            for (index, event, rx_ms), place in zip(new_events, places or (), strict=True):
+            places = () if admitted is None else admitted.places
+            for (index, event, rx_ms), place in zip(new_events, places, strict=True):
                 if isinstance(place, int):
                     results[index] = error_response(
                         _clock_moved_backward_error(place, event, rx_ms)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import json
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, Final
 
 from services.door.admission import NotAdmittedError
@@ -16,6 +17,7 @@ from services.door.responses import (
     logged_event_response,
     pending_response,
 )
+from thidua.client._receipt_files import sign_arrivals
 from thidua.client.receipts import DOOR, ReceiptClaims, hash_in, sign_receipt
 from thidua.clock import format_ms
 from thidua.contracts import SERVICES
@@ -59,6 +61,7 @@ class LogReader:
         self.places = EventIndex(event_log.client, event_log.names)
         self.answered_to = "0-0"
         self._key = key
+        self._kid: str | None = None
         self._lock = asyncio.Lock()
 
     async def load_initial_state(self, index: EntryIndex) -> None:
@@ -175,7 +178,8 @@ class LogReader:
             )
         answer = self.receipts.find_unlogged_response(event_hash)
         if answer is None:
-            return pending_response(event_hash) if self.receipts.is_pending(event_hash) else None
+            rx_ms = self.receipts.pending_since(event_hash)
+            return None if rx_ms is None else pending_response(event_hash, rx_ms)
         return error_response(NotAdmittedError(Code(answer.code), answer.facts, event=event_hash))
 
     async def signed_receipt(self, event_hash: str) -> str | None:
@@ -188,13 +192,43 @@ class LogReader:
         entry = (await self.entries_by_hash([event_hash])).get(event_hash)
         if entry is None:
             return None
-        if self._key is not None:
-            kid = self.receipts.find_key_id(own_source(DOOR), self._key.verifying_key.spki)
-            if kid is not None:
-                return sign_receipt(
-                    ReceiptClaims.of(self.origin, event_hash, entry), self._key, kid
-                )
-        raise NotAdmittedError(Code.RECEIPT_UNSIGNED, {"given": event_hash}, event=event_hash)
+        token = self.sign_entry_receipt(event_hash, entry)
+        if token is None:
+            raise NotAdmittedError(Code.RECEIPT_UNSIGNED, {"given": event_hash}, event=event_hash)
+        return token
+
+    def sign_entry_receipt(self, event_hash: str, entry: Entry) -> str | None:
+        """Sign the receipt for a log entry; return ``None`` if this gateway has no registered key."""
+        signer = self._registered_signer()
+        claims = ReceiptClaims.of(self.origin, event_hash, entry)
+        return None if signer is None else sign_receipt(claims, *signer)
+
+    def with_arrival_receipts(
+        self, body: dict[str, Any], results: Iterable[Answer]
+    ) -> dict[str, Any]:
+        """Add to a response *body* the signed arrival times of the events in *results* that are still pending."""
+        pending: dict[str, list[str]] = {}
+        for status, result in results:
+            if status == HTTPStatus.ACCEPTED and "rx" in result:
+                pending.setdefault(result["rx"], []).append(result["hash"])
+        if not pending or (signer := self._registered_signer()) is None:
+            return body
+        tokens = [
+            token
+            for rx, hashes in pending.items()
+            for token in sign_arrivals(self.origin, rx, hashes, *signer)
+        ]
+        return {**body, "arrival_receipts": tokens}
+
+    def _registered_signer(self) -> tuple[SigningKey, str] | None:
+        """Return this gateway's key and its id, if the key is active in the log."""
+        if self._key is None:
+            return None
+        # The search reads every key, so it is repeated only when its result no longer applies.
+        registered = self.receipts.find_key(self._kid or "")
+        if registered is None or registered.status != "active":
+            self._kid = self.receipts.find_key_id(own_source(DOOR), self._key.verifying_key.spki)
+        return None if self._kid is None else (self._key, self._kid)
 
     async def list_publisher_receipts(
         self, publisher: str, after: int, most: int

@@ -46,6 +46,7 @@ class RecordedReceipt(_ResponseModel):
     rx: str
     by: str
     tracker: Digest | None = None
+    signed_receipt: str | None = None
     dry_run: Literal[True] | None = None
 
 
@@ -94,15 +95,22 @@ class Problem(_ResponseModel):
     entry_hash: EventHash | None = None
     rx: str | None = None
     by: str | None = None
+    signed_receipt: str | None = None
     dry_run: Literal[True] | None = None
 
 
 class Pending(_ResponseModel):
-    """The response for an event that is stored but not yet decided. Poll the ``receipt`` URL for the outcome."""
+    """
+    The response for an event that is stored but not yet decided. Poll the ``receipt`` URL for the outcome.
+
+    ``arrival_receipts`` holds the door's signature (a JWS) on the arrival time ``rx``. Keep it as evidence.
+    """
 
     hash: EventHash
     status: Literal["pending"]
     receipt: str
+    rx: str | None = None
+    arrival_receipts: list[str] | None = None
     dry_run: Literal[True] | None = None
 
 
@@ -123,9 +131,10 @@ class PendingInBatch(Pending, _BatchItem):
 
 
 class Batch(_ResponseModel):
-    """The response to a batch: one result per event, in the order submitted."""
+    """The response to a batch: one result per event, in the order submitted, and arrival receipts for pending ones."""
 
     results: list[RecordedInBatch | ProblemInBatch | PendingInBatch]
+    arrival_receipts: list[str] | None = None
 
 
 class Page(_ResponseModel):

@@ -63,7 +63,7 @@ class RecentEvents:
         self._latest: dict[str, int] = {}
         self._previous: dict[str, int] = {}
         self._answers: dict[str, UnloggedResponse] = {}
-        self._stored: dict[str, None] = {}
+        self._stored: dict[str, int] = {}
         self._waiting: dict[str, list[asyncio.Future[None]]] = {}
         self._shutting_down = False
 
@@ -112,20 +112,25 @@ class RecentEvents:
         self._stored.pop(event_hash, None)
         self._wake_waiters(event_hash)
 
-    def mark_pending(self, event_hashes: Iterable[str]) -> None:
-        """Mark events that this replica has added to an inbox as awaiting a decision."""
-        for event_hash in event_hashes:
+    def mark_pending(self, arrivals: Iterable[tuple[str, int]]) -> None:
+        """
+        Mark events that this replica has added to an inbox, given by hash and arrival time, as awaiting a decision.
+
+        An event that is queued twice is decided at its first arrival, so that time is kept.
+        """
+        for event_hash, rx_ms in arrivals:
             if len(self._stored) >= MAX_ANSWERS:
                 del self._stored[next(iter(self._stored))]
-            self._stored[event_hash] = None
+            self._stored.setdefault(event_hash, rx_ms)
 
-    def is_pending(self, event_hash: str) -> bool:
-        """Return whether an event that this replica stored is still awaiting a decision."""
-        return event_hash in self._stored
+    def pending_since(self, event_hash: str) -> int | None:
+        """Return the arrival time of an event that this replica stored, if it is still awaiting a decision."""
+        return self._stored.get(event_hash)
 
     def discard_response(self, event_hash: str) -> None:
         """Discard the previous response to an event, because the event is being submitted again."""
-        self._answers.pop(event_hash, None)
+        if self._answers.pop(event_hash, None) is not None:
+            self._stored.pop(event_hash, None)
 
     def find_key(self, kid: str) -> Key | None:
         """Return the key registered under *kid*, if any."""

@@ -104,6 +104,11 @@ def read_preferred_wait(prefer: str | None) -> float:
     return 0.0
 
 
+def prefers_signed_receipts(prefer: str | None) -> bool:
+    """Return whether a ``Prefer`` header asks for each receipt's signed form."""
+    return any(part.strip().lower() == "signed" for part in (prefer or "").split(","))
+
+
 def read_client(request: Request, subject_header: str) -> ClientCredentials:
     """Return the client credentials in a request's headers."""
     subject = request.headers.get(subject_header) if subject_header else None

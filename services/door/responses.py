@@ -41,9 +41,12 @@ def problem_details(error: NotAdmittedError) -> dict[str, Any]:
     return document
 
 
-def pending_response(event_hash: str) -> Answer:
+def pending_response(event_hash: str, rx_ms: int | None = None) -> Answer:
     """Return the 202 response, with the receipt URL, for an event that is stored but not yet decided."""
-    return 202, {"hash": event_hash, "status": "pending", "receipt": f"/v1/receipts/{event_hash}"}
+    body = {"hash": event_hash, "status": "pending", "receipt": f"/v1/receipts/{event_hash}"}
+    if rx_ms is not None:
+        body["rx"] = format_ms(rx_ms)
+    return 202, body
 
 
 def busy_error(event: str | None = None) -> NotAdmittedError:

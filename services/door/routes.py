@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import json
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
+from functools import partial
 from hashlib import sha256
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
@@ -42,6 +43,7 @@ from services.door.openapi import (
 )
 from services.door.requests import (
     check_idempotency_key,
+    prefers_signed_receipts,
     read_body,
     read_client,
     read_preferred_wait,
@@ -67,7 +69,7 @@ DRY_RUN_SECONDS: Final = 10.0
 """The default number of seconds to wait for the result of a dry run."""
 ACCEPTED: Final = 202
 REFUSED: Final = 422
-VARY: Final = {"vary": "Accept"}
+VARY: Final = {"vary": "Accept, Prefer"}
 
 IfNoneMatch = Annotated[str | None, Header(description="RFC 9110 §13.1.2")]
 
@@ -106,6 +108,8 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
 
         `Prefer: wait=5` waits for the decision. Resubmitting an event returns the same receipt.
         `dry_run=true` returns the response that the event would get now and records nothing.
+        If an event is still pending, `arrival_receipts` holds its signed arrival time.
+        `Prefer: signed` adds `signed_receipt` to each receipt.
         """
         tracing = door.tracing
         with (
@@ -125,7 +129,8 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
                 check_idempotency_key(idempotency_key, tokens[0])
             if dry_run:
                 wait = wait or min(DRY_RUN_SECONDS, settings.wait_most)
-            submit = door.dry_run_events if dry_run else door.submit
+            signed = prefers_signed_receipts(prefer)
+            submit = door.dry_run_events if dry_run else partial(door.submit, signed=signed)
             results = await submit(tokens, wait=wait, arrival=thidua_arrival, client=client)
             if request_trace is not None:
                 request_trace.status = results[0][0] if not batch else 0
@@ -134,9 +139,12 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
             status, document = results[0]
             if status == ACCEPTED:
                 headers["location"] = document["receipt"]
-            return json_response(status, document, headers)
+            return json_response(
+                status, door.reading.with_arrival_receipts(document, results), headers
+            )
         bodies = [{"http_status": status, **document} for status, document in results]
-        return json_response(200 if wait else ACCEPTED, {"results": bodies}, headers)
+        document = door.reading.with_arrival_receipts({"results": bodies}, results)
+        return json_response(200 if wait else ACCEPTED, document, headers)
 
     @router.get(
         "/v1/receipts/{event_hash}",
@@ -155,6 +163,9 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
             ),
         ] = False,
         accept: Annotated[str | None, Header(description=f"`{JOSE}` = signed")] = None,
+        prefer: Annotated[
+            str | None, Header(description="`signed` = kèm / adds `signed_receipt`")
+        ] = None,
         if_none_match: IfNoneMatch = None,
     ) -> Response:
         """Return an event's outcome by its hash. `signed=true` returns a JWS that `thidua` can verify offline."""
@@ -170,7 +181,10 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
             return json_response(404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash[:64]}))
         status, document = result
         if status not in (200, REFUSED):
-            return json_response(status, document)
+            return json_response(status, door.reading.with_arrival_receipts(document, [result]))
+        if prefers_signed_receipts(prefer) and "position" in document:
+            with suppress(NotAdmittedError):
+                document["signed_receipt"] = await door.reading.signed_receipt(event_hash)
         return _response_with_etag(_encode_json(document), "application/json", if_none_match, VARY)
 
     @router.get(

@@ -1,4 +1,4 @@
-"""``thidua outbox list|flush|drop``: commands that manage the local queue of outgoing events."""
+"""``thidua outbox list|flush|drop|receipts``: commands that manage the local queue of outgoing events."""
 
 from __future__ import annotations
 
@@ -107,6 +107,22 @@ def flush_outbox(
             "Sửa rồi bỏ sự kiện bị trả lại: thidua outbox drop N / correct the rejected event, then drop the original"
         )
     raise typer.Exit(outcome_of(items))
+
+
+@app.command("receipts")
+def export_receipts(
+    source: Source = None, origin: Origin = None, outbox: OutboxFolder = None
+) -> None:
+    """
+    Xuất biên nhận để kiểm tra sổ. / Print the signed receipts and events, for ``thidua verify --receipts``.
+
+    The output contains the events' content, including that of refused ones.
+    """
+    lines = identity(source=source, origin=origin, outbox=outbox).outbox().evidence()
+    if not lines:
+        note("Hộp gửi chưa ký sự kiện nào. / This outbox has not signed any event.")
+        raise typer.Exit(Exit.NOT_FOUND)
+    typer.echo("\n".join(lines))
 
 
 @app.command("drop")

@@ -17,16 +17,21 @@ from thidua.contracts import service_of
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import RejectError, RetryError
 from thidua.signing import parse_jws, sign
+from thidua.tlog.faults import ArchiveFaultError
+from thidua.tlog.notes import Checkpoint, read_checkpoint
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
+    from thidua.contracts.envelope import Seen
     from thidua.signing import SigningKey
 
 JOSE = "application/jose"
 _NO_PROOF = ClientProof()
 _OK = 200
 _SERVER_ERROR = 500
+_CHECKPOINT_SECONDS = 2.0
+"""Another process serves the checkpoint, and its outage must not hold events back."""
 
 
 class DoorUnreachableError(RetryError):
@@ -87,6 +92,8 @@ class Publisher:
     kid: str
     key: SigningKey
     heads: dict[str, ChainHead] = field(default_factory=dict)
+    seen: Seen | None = None
+    """A checkpoint to name in every event. The log's history before it can then no longer be changed unnoticed."""
 
     def session(self) -> str:
         """Return a value for the ``Thidua-Access`` header, which permits reading for an hour."""
@@ -119,6 +126,7 @@ class Publisher:
             raise NoTypeError(wire_type)
         head = self.heads.get(service, ChainHead())
         optional = {
+            "seen": self.seen and self.seen.model_dump(),
             "correction": correction,
             "onbehalfof": onbehalfof,
             "document": document,
@@ -186,7 +194,10 @@ class DoorClient:
 
     Methods raise ``DoorUnreachableError`` if the gateway does not respond and ``DoorBusyError`` if it is
     temporarily unavailable. *proof* holds the client credentials, if the gateway's operator requires any.
+    If the attribute ``wants_signed_receipts`` is true, the reply to a logged event has the field ``signed_receipt``.
     """
+
+    wants_signed_receipts = False
 
     def __init__(self, url: str, *, timeout: float = 30.0, proof: ClientProof = _NO_PROOF) -> None:
         self.url = url.rstrip("/")
@@ -209,7 +220,7 @@ class DoorClient:
         headers = {"content-type": JOSE, "prefer": f"wait={wait}"}
         if arrival is not None:
             headers["thidua-arrival"] = format_instant(arrival)
-        return self._request("POST", "/v1/events", content=jws, headers=headers)
+        return self._submit(jws, headers)
 
     def rehearse(self, jws: str) -> Reply:
         """Submit an event as a dry run and return the response; nothing is recorded."""
@@ -226,10 +237,14 @@ class DoorClient:
         if len(tokens) == 1:
             return [self.send(tokens[0], wait=wait)]
         headers = {"content-type": "application/json", "prefer": f"wait={wait}"}
-        reply = self._request("POST", "/v1/events", content=json.dumps(tokens), headers=headers)
+        reply = self._submit(json.dumps(tokens), headers)
         results = reply.document.get("results")
         if not isinstance(results, list) or len(results) != len(tokens):
             raise DoorBusyError(self.url, _error_code(reply), reply.retry_after)
+        if arrival_receipts := reply.document.get("arrival_receipts"):
+            for result in results:
+                if result.get("status") == "pending":
+                    result["arrival_receipts"] = arrival_receipts
         return [
             Reply(int(result.get("http_status", reply.status)), result, reply.retry_after)
             for result in results
@@ -248,7 +263,8 @@ class DoorClient:
 
     def receipt(self, event_hash: str) -> Reply:
         """Fetch an event's receipt by the event's hash."""
-        return self._request("GET", f"/v1/receipts/{event_hash}")
+        headers = {"prefer": "signed"} if self.wants_signed_receipts else {}
+        return self._request("GET", f"/v1/receipts/{event_hash}", headers=headers)
 
     def original_receipt(self, event_hash: str) -> Reply:
         """Fetch an event's receipt. If the event is an exact duplicate of an earlier one, fetch the earlier event's receipt instead."""
@@ -267,6 +283,14 @@ class DoorClient:
             raise NoReceiptError(event_hash)
         return response.text.strip()
 
+    def checkpoint(self) -> Checkpoint | None:
+        """Fetch the archive's latest checkpoint, unverified; return ``None`` if this address does not serve one now."""
+        try:
+            response = self._http.get("/archive/checkpoint", timeout=_CHECKPOINT_SECONDS)
+            return read_checkpoint(response.content) if response.status_code == _OK else None
+        except (httpx.HTTPError, ArchiveFaultError):
+            return None
+
     def status(self) -> dict[str, Any]:
         """Fetch the log's current position and the progress of its consumers."""
         return self._request("GET", "/v1/status").document
@@ -274,6 +298,11 @@ class DoorClient:
     def close(self) -> None:
         """Close the connection."""
         self._http.close()
+
+    def _submit(self, content: str, headers: dict[str, str]) -> Reply:
+        if self.wants_signed_receipts:
+            headers["prefer"] += ", signed"
+        return self._request("POST", "/v1/events", content=content, headers=headers)
 
     def _request(self, method: str, path: str, **options: Any) -> Reply:
         try:

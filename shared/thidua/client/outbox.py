@@ -28,6 +28,7 @@ from thidua.journal import held
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.signing import parse_jws
+from thidua.tlog.notes import Checkpoint, read_checkpoint
 
 if TYPE_CHECKING:
     import sqlite3
@@ -91,6 +92,10 @@ FROM events e LEFT JOIN signatures s ON s.hash = e.signed
 _SELECT_SIGNATURES: Final = "SELECT n, kid, service, seq, prev, hash, jws FROM signatures"
 _UNSENT: Final = f"e.{UNSENT_STATES}"
 _IN_LOG: Final = "e.state IN ('recorded', 'refused')"
+_INSERT_RECEIPT: Final = "INSERT OR IGNORE INTO receipts VALUES (?)"
+_SELECT_EVIDENCE: Final = """
+SELECT jws FROM receipts UNION ALL SELECT s.jws FROM signatures s JOIN events e ON e.signed = s.hash
+"""
 _SELECT_REOPENED: Final = """
 SELECT e.n, s.hash, e.answer FROM events e JOIN signatures s ON s.hash = e.signed
 WHERE e.state = 'signed' AND e.answer IS NOT NULL AND s.kid = ? AND s.service = ? ORDER BY e.n
@@ -305,10 +310,35 @@ class Outbox:
                     f"{_SELECT_SIGNATURES} WHERE hash = ?", (event_hash,)
                 ).fetchone()
                 version = Version(*row)
+                answer = dict(receipt)
+                if token := answer.pop("signed_receipt", None):
+                    connection.execute(_INSERT_RECEIPT, (token,))
                 state = State(receipt["outcome"])
-                _update_item(connection, version.n, state, receipt, signed=version.hash)
+                _update_item(connection, version.n, state, answer, signed=version.hash)
                 if version.seq > _load_chain_head(connection, version.kid, version.service).seq:
                     _store_chain_head(connection, version.kid, version.service, version.link)
+
+    def keep_receipts(self, tokens: Collection[str]) -> None:
+        """Store signed receipts. They are never removed, even if the log loses their events."""
+        if tokens:
+            with self._store.changing() as connection:
+                connection.executemany(_INSERT_RECEIPT, ((token,) for token in tokens))
+
+    def evidence(self) -> list[str]:
+        """Return the lines of a receipts file: every signed receipt and the current signed form of every event."""
+        with self._store.reading() as connection:
+            return [row[0] for row in connection.execute(_SELECT_EVIDENCE)]
+
+    def swap_checkpoint(self, checkpoint: Checkpoint) -> Checkpoint | None:
+        """Store the checkpoint that a log has just shown, and return the one that it showed before."""
+        with self._store.changing() as connection:
+            query = "SELECT note FROM checkpoints WHERE origin = ?"
+            row = connection.execute(query, (checkpoint.origin,)).fetchone()
+            connection.execute(
+                "INSERT OR REPLACE INTO checkpoints VALUES (?, ?)",
+                (checkpoint.origin, checkpoint.note),
+            )
+        return None if row is None else read_checkpoint(row[0].encode())
 
     def stick(self, number: int, problem: dict[str, Any]) -> None:
         """Mark an event as stuck because the server rejected it permanently."""

@@ -40,6 +40,11 @@ CORRECTIONS_VERSION: Final = 2
 _LOCK_TIMEOUT: Final = 60.0
 """Seconds to wait for another process's lock on the database; a change takes milliseconds."""
 UNSENT_STATES: Final = "state IN ('queued', 'signed', 'stuck')"
+_EVIDENCE_SCHEMA: Final = """
+CREATE TABLE IF NOT EXISTS receipts (jws TEXT PRIMARY KEY);
+CREATE TABLE IF NOT EXISTS checkpoints (origin TEXT PRIMARY KEY, note TEXT NOT NULL);
+"""
+"""The tables that an outbox of release 0.2.0 lacks. That release ignores them."""
 _SCHEMA: Final = f"""
 CREATE TABLE events (
   n INTEGER PRIMARY KEY, id TEXT NOT NULL, type TEXT NOT NULL, subject TEXT NOT NULL, data TEXT NOT NULL, time TEXT NOT NULL,
@@ -54,7 +59,7 @@ CREATE TABLE signatures (
 );
 CREATE INDEX signatures_by_chain ON signatures (kid, service);
 CREATE TABLE heads (kid TEXT, service TEXT, seq INTEGER NOT NULL, hash TEXT NOT NULL, PRIMARY KEY (kid, service));
-"""
+{_EVIDENCE_SCHEMA}"""
 
 
 class OutboxDamagedError(JournalDamagedError):
@@ -124,6 +129,7 @@ class OutboxStore:
                 if version:
                     _add_column(connection, "correction")
                     _add_column(connection, "paper")
+                    connection.executescript(_EVIDENCE_SCHEMA)
             self._created = bool(version)
         self._created = self._created and exists
         return self._created

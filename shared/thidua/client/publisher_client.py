@@ -16,24 +16,33 @@ from datetime import UTC, date, datetime
 from secrets import randbelow
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua.client.door_client import DoorBusyError, DoorClient, DoorUnreachableError
+from thidua.client.door_client import (
+    DoorBusyError,
+    DoorClient,
+    DoorUnreachableError,
+)
 from thidua.client.outbox import State
 from thidua.client.outbox_state import IN_LOG
 from thidua.client.validation import checked_form
+from thidua.contracts.envelope import Seen
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import RetryError, StopError
 from thidua.refusals import Code
+from thidua.signing.base64url import encode_base64url
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
     from thidua.client.door_client import Publisher, Reply
     from thidua.client.outbox import Item, Outbox, Version
+    from thidua.tlog.notes import Checkpoint
 
 BATCH: Final = 50
 WAIT_SECONDS: Final = 10
 _FIRST_PAUSE: Final = 0.5
 LONGEST_PAUSE: Final = 60.0
+_CHECKPOINT_SECONDS: Final = 60.0
+"""The time for which a client names the same checkpoint before it fetches the latest."""
 _CHAIN_CODES: Final = frozenset({Code.CHAIN_EXPECTED, Code.CHAIN_FORK})
 
 
@@ -90,6 +99,13 @@ def pauses(chance: Callable[[], float], longest: float = LONGEST_PAUSE) -> Itera
         pause = min(2 * pause, longest)
 
 
+def _is_rollback(before: Checkpoint, now: Checkpoint) -> bool:
+    """Return whether a log evidently lost entries between two checkpoints, without having been initialised again."""
+    log_keys = [[line.key_id for line in note.signatures[:1]] for note in (before, now)]
+    is_same_log = log_keys[0] == log_keys[1] and not now.origin.startswith("sandbox/")
+    return is_same_log and now.size <= before.size and now.root != before.root
+
+
 def _random_fraction() -> float:
     return randbelow(1000) / 1000
 
@@ -135,11 +151,13 @@ class PublisherClient:
     """The (key id, service) chains for which this client has confirmed that the log matches the outbox."""
     _unconfirmed_chains: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
     """The chains that could not be confirmed against the log; the next flush checks them again."""
+    _checkpoint_fetched_at: float | None = field(default=None, init=False, repr=False)
 
     def __post_init__(self) -> None:
         # Programs may pass their own replacement for the door's client.
         if isinstance(self.door, DoorClient):
             self.door.sign_in(self.publisher)
+            self.door.wants_signed_receipts = True
 
     def publish(
         self,
@@ -296,6 +314,7 @@ class PublisherClient:
                 run = [item for item in run if not self._store_receipt_if_logged(progress, item)]
                 if not run:
                     continue
+                self._update_seen_checkpoint()
                 versions = self.outbox.sign(run, self.publisher)
                 replies = self.door.send_all([version.jws for version in versions], wait=self.wait)
                 self._apply_replies(progress, versions, replies)
@@ -308,6 +327,20 @@ class PublisherClient:
             progress.block_service(item.service, str((item.answer or {}).get("code")), retry=False)
         return progress
 
+    def _update_seen_checkpoint(self) -> None:
+        """Choose the checkpoint that the next events name: the latest, or after a rollback the one that was lost."""
+        now, fetched_at = self.clock(), self._checkpoint_fetched_at
+        is_recent = fetched_at is not None and now - fetched_at < _CHECKPOINT_SECONDS
+        if is_recent or not isinstance(self.door, DoorClient):
+            return
+        self._checkpoint_fetched_at = now
+        latest = self.door.checkpoint()
+        if latest is None or latest.origin != self.publisher.origin:
+            return
+        before = self.outbox.swap_checkpoint(latest)
+        named = before if before is not None and _is_rollback(before, latest) else latest
+        self.publisher.seen = Seen(size=named.size, root=encode_base64url(named.root))
+
     def _apply_replies(
         self, progress: _SendRound, versions: list[Version], replies: list[Reply]
     ) -> None:
@@ -318,6 +351,9 @@ class PublisherClient:
             if reply.in_log
         ]
         self.outbox.settle((version.hash, document) for version, document in entered)
+        self.outbox.keep_receipts(
+            {token for reply in replies for token in reply.document.get("arrival_receipts", ())}
+        )
         progress.settled += [version.n for version, _ in entered]
         for version, reply in zip(versions, replies, strict=True):
             if reply.in_log:
@@ -337,7 +373,13 @@ class PublisherClient:
             return receipt
         original = self.door.original_receipt(event_hash).document
         is_recorded = original.get("outcome") == "recorded"
-        return {**original, "already_recorded": True} if is_recorded else receipt
+        if not is_recorded:
+            return receipt
+        return {
+            **original,
+            "already_recorded": True,
+            "signed_receipt": receipt.get("signed_receipt"),
+        }
 
     def _sync_chain_with_log(self, progress: _SendRound, service: str, *, adopt: bool) -> None:
         """
@@ -393,11 +435,9 @@ class PublisherClient:
             raise DoorBusyError(self.door.url, f"HTTP {reply.status}", reply.retry_after)
         if reply.is_pending:
             raise DoorBusyError(self.door.url, reply.outcome, reply.retry_after)
-        return (
-            self._original_receipt_if_duplicate(event_hash, reply.document)
-            if reply.in_log
-            else None
-        )
+        if not reply.in_log:
+            return None
+        return self._original_receipt_if_duplicate(event_hash, reply.document)
 
     def _signed_events_between_heads(
         self, known: ChainHead, found: ChainHead

@@ -7,7 +7,8 @@
 --      n lines 'SERVICE SUBJECT ARRIVAL KIND' (the arrival, in ms, is used only in a sandbox; the kind is 'jws', 'dry' or 'wake')
 --      and n item contents; each line and content ends with a line feed, which items never contain,
 --      n, n x (event hash, answer), n, n x (event hash, position, outcome, code): sent to the drained publisher
--- Returns, per item, the inbox id or 'clock <ms>' if a sandbox subject already has a later arrival; then the clock time.
+-- Returns, per item, the inbox id or 'clock <ms>' if a sandbox subject already has a later arrival; then the clock time;
+-- then each service's name and the arrival time of its last item.
 local prefix, sandbox, expected, apart, publisher = ARGV[1], ARGV[2] == '1', ARGV[3], ARGV[4], ARGV[5]
 local run = string.match(redis.call('INFO', 'server'), 'run_id:(%w+)')
 if redis.call('GET', KEYS[1]) ~= run then return {'gate'} end
@@ -31,7 +32,7 @@ if most > 0 then
     if waiting + count > most then return {'full', service, waiting} end
   end
 end
-local ids, ends = {}, 0
+local ids, arrivals, ends = {}, {}, 0
 for service, subject, arrival, kind in string.gmatch(ARGV[10], '(%S+) (%S+) (%S+) (%S+)\n') do
   local begins = ends + 1
   ends = string.find(ARGV[11], '\n', begins, true)
@@ -51,7 +52,7 @@ for service, subject, arrival, kind in string.gmatch(ARGV[10], '(%S+) (%S+) (%S+
     else
       redis.call('XADD', prefix .. 'inbox:' .. service, id, 'rx', text, kind, item, 'traceparent', trace)
     end
-    ids[i] = id
+    ids[i], arrivals[service] = id, text
   end
 end
 if publisher ~= '' then
@@ -70,4 +71,6 @@ if publisher ~= '' then
   redis.call('XTRIM', prefix .. 'in:' .. publisher, 'MINID', ARGV[7])
   redis.call('XDEL', prefix .. 'in:' .. publisher, ARGV[7])
 end
-return {'ok', ids, string.format('%.0f', now)}
+local times = {}
+for service, text in pairs(arrivals) do times[#times + 1] = {service, text} end
+return {'ok', ids, string.format('%.0f', now), times}

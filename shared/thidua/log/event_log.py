@@ -177,9 +177,13 @@ class Admitted:
     The field ``places`` holds each item's id in its inbox. A sandbox (a test log) skips an item that is dated
     before the simulated clock. For a skipped item, ``places`` holds the clock's time in milliseconds instead
     of an id.
+
+    ``arrivals`` holds the arrival time of each service's last item. Outside a sandbox, all of its items have
+    that time.
     """
 
     places: Sequence[str | int]
+    arrivals: Mapping[str, int] = field(default_factory=dict, compare=False)
 
 
 @dataclass(frozen=True, slots=True)

@@ -105,7 +105,11 @@ class MemoryLog:
             self.answers += drain.answers
             self.receipts += drain.receipts
             self._offsets[f"in:{drain.publisher}"] = drain.new
-        return Admitted([self._add_to_inbox(item, sandbox=sandbox) for item in items])
+        places = [self._add_to_inbox(item, sandbox=sandbox) for item in items]
+        stored = (item for item, place in zip(items, places, strict=True) if isinstance(place, str))
+        return Admitted(
+            places, {item.service: self.inboxes[item.service][-1].rx_ms for item in stored}
+        )
 
     async def wake(self, service: str, subject: str, rx_ms: int, *, sandbox: bool) -> bool:
         """Ask a service, through its inbox, to process the deadlines of *subject*. Return ``False`` if the log is closed."""

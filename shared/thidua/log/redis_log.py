@@ -146,9 +146,12 @@ class RedisLog:
             for receipt, position in drain.receipts:
                 arguments += (receipt.hash, position, receipt.outcome, receipt.code or "")
         match await _ADMIT_SCRIPT(self.client, (names.open, names.clock, names.offsets), arguments):
-            case [b"ok", places, now]:
+            case [b"ok", places, now, arrivals]:
                 self.watch.saw(int(now))
-                return Admitted([_parse_admit_result(place.decode()) for place in places])
+                return Admitted(
+                    [_parse_admit_result(place.decode()) for place in places],
+                    {service.decode(): int(rx_ms) for service, rx_ms in arrivals},
+                )
             case [b"jumped", now]:
                 self.watch.saw(int(now))
                 return ClockJumped(self.watch.apart_ms)

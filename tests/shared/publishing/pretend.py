@@ -61,6 +61,7 @@ class PretendDoor(DoorClient):
         self.inbox: list[str] = []
         self.said: dict[str, dict[str, Any]] = {}
         self.calls = 0
+        self.latest_checkpoint = None
 
     def send_all(self, tokens: Any, *, wait: int = 10) -> list[Reply]:
         fault = self._inject_fault()
@@ -88,6 +89,9 @@ class PretendDoor(DoorClient):
         return self._receipt(event_hash) or Reply(
             404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash})
         )
+
+    def checkpoint(self) -> Any:
+        return self.latest_checkpoint
 
     def recorded(self, service: str) -> list[str]:
         """Return the ids of a service's logged events, in log order."""

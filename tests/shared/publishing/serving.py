@@ -33,6 +33,8 @@ def served(door: PretendDoor, receipts: dict[str, str]) -> Iterator[str]:
         def do_GET(self) -> None:
             url = urlsplit(self.path)
             query = parse_qs(url.query)
+            if url.path == "/archive/checkpoint":
+                return self._respond(404, {})
             if url.path.endswith("/head"):
                 kid = url.path.removeprefix("/v1/keys/").removesuffix("/head")
                 service = query["service"][0]
