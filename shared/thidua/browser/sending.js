@@ -60,7 +60,7 @@ const CHANGED = {
 /**
  * Sign an event with the unlocked key, send it, and return the receipt with the event's `hash`.
  *
- * `event` is `{ id, type, subject, time, data }`, plus the reason as `correction` if it corrects an earlier event.
+ * `event` is `{ id, type, subject, time, seen, data }`, plus the reason as `correction` if it corrects an earlier event.
  * Its id is generated with its form, and repeated calls with the same id
  * submit one event. `time` defaults to now, by the door's clock if this machine's is wrong. The key's pending events are
  * resolved first. `called` is a label for showing the outcome later.
@@ -149,6 +149,12 @@ export function watchPending(place, open, told) {
   return look();
 }
 
+/** Store a response's signed receipts, and the event unless it is recorded. */
+export function keepReceipts(origin, response, event) {
+  const signed = [response.signed_receipt, response.outcome !== "recorded" && event, ...(response.arrival_receipts ?? [])].filter(Boolean);
+  return Promise.allSettled(signed.map((token) => keep("receipts", { id: token.split(".")[2], origin, token })));
+}
+
 const serviceOf = (type) => type.split(".")[1];
 const eventAndLabel = ({ event, called }) => ({ event, called });
 const outboxId = (origin, id) => `${origin} ${id}`;
@@ -216,18 +222,23 @@ async function signAndStore(item, signer) {
 }
 
 /** Send the signed event and return the door's response; when resending, first check for an existing receipt. */
-async function submitEvent({ door, token, hash }, resumed) {
+async function submitEvent({ origin, door, token, hash }, resumed) {
   const receipt = `/v1/receipts/${hash}`;
+  const headers = { "content-type": "application/jose", prefer: "wait=10, signed" };
+  const request = async (path, options) => {
+    const response = await requestJson(door, path, UNKNOWN, { headers, ...options });
+    await keepReceipts(origin, response[1], token);
+    return response;
+  };
   if (resumed) {
-    const known = await requestJson(door, receipt, UNKNOWN);
+    const known = await request(receipt);
     if (known[1].position !== undefined) return known;
   }
   const until = Date.now() + OUTCOME_TIMEOUT_MS;
-  const headers = { "content-type": "application/jose", prefer: "wait=10" };
-  let answer = await requestJson(door, "/v1/events", UNKNOWN, { method: "POST", headers, body: token });
+  let answer = await request("/v1/events", { method: "POST", body: token });
   while ((answer[0] === 202 || answer[1].code === "RECEIPT_UNKNOWN") && Date.now() < until) {
     await new Promise((resolve) => setTimeout(resolve, 500));
-    answer = await requestJson(door, receipt, UNKNOWN);
+    answer = await request(receipt);
   }
   return answer;
 }

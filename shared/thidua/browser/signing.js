@@ -93,7 +93,7 @@ export async function signDocument(signer, typ, document) {
 
 /** Sign the next event in the key's hash chain, and return its token and the hash that identifies its receipt. */
 export async function signEvent(signer, head, event) {
-  const { origin, id, type, subject, time, correction, onbehalfof, document, stated, data } = event;
+  const { origin, id, type, subject, time, seen, correction, onbehalfof, document, stated, data } = event;
   const { token, said } = await signDocument(signer, "thidua-event+jws", {
     specversion: "1.0",
     id,
@@ -105,6 +105,7 @@ export async function signEvent(signer, head, event) {
     aud: origin,
     seq: head.seq + 1,
     prev: head.hash,
+    seen,
     correction: correction ?? undefined,
     onbehalfof: onbehalfof ?? undefined,
     document: document ?? undefined,

@@ -1,4 +1,4 @@
-/** IndexedDB storage that persists between visits: encrypted key files, the unlocked key and pending events. */
+/** IndexedDB storage that persists between visits: encrypted key files, the unlocked key, pending events and receipts. */
 
 import { Refused } from "./faults.js";
 
@@ -11,32 +11,34 @@ const STORAGE_UNAVAILABLE = {
   detail_en: "Nothing was signed or sent.",
   fix_en: "Open the page in a normal window (not a private one), check that the disk has free space, and try again.",
 };
-const STORES = { keys: ["root", "kid"], open: "root", outbox: "id" };
+// An open tab would block an upgrade, so receipts have their own database.
+const STORES = { thidua: { keys: ["root", "kid"], open: "root", outbox: "id" }, "thidua-receipts": { receipts: "id" } };
 
-let opened = null;
+let opened = {};
 
-function database() {
-  opened ??= new Promise((resolve, reject) => {
-    const asked = indexedDB.open("thidua", 1);
+function database(store) {
+  const databaseName = store in STORES.thidua ? "thidua" : "thidua-receipts";
+  opened[databaseName] ??= new Promise((resolve, reject) => {
+    const asked = indexedDB.open(databaseName, 1);
     asked.onupgradeneeded = () => {
-      for (const [name, keyPath] of Object.entries(STORES)) asked.result.createObjectStore(name, { keyPath });
+      for (const [name, keyPath] of Object.entries(STORES[databaseName])) asked.result.createObjectStore(name, { keyPath });
     };
     asked.onsuccess = () => {
       // The browser closes the database when the user clears the site's data.
       asked.result.onclose = () => {
-        opened = null;
+        opened = {};
       };
       resolve(asked.result);
     };
     asked.onerror = () => reject(asked.error);
   });
-  return opened;
+  return opened[databaseName];
 }
 
 /** Run `work` in a durable transaction and return its result; throws Refused if the browser blocks storage. */
 async function inTransaction(store, mode, work) {
   try {
-    const all = await database();
+    const all = await database(store);
     return await new Promise((resolve, reject) => {
       const turn = all.transaction(store, mode, { durability: "strict" });
       const asked = work(turn.objectStore(store));
@@ -44,17 +46,15 @@ async function inTransaction(store, mode, work) {
       turn.onabort = () => reject(turn.error);
     });
   } catch (error) {
-    opened = null;
+    opened = {};
     if (error instanceof DOMException || error === null) throw new Refused(STORAGE_UNAVAILABLE);
     throw error;
   }
 }
 
-/** Return the record with the given key, or undefined. */
 export const kept = (store, key) => inTransaction(store, "readonly", (all) => all.get(key));
-/** Return all records of a store. */
 export const everything = (store) => inTransaction(store, "readonly", (all) => all.getAll());
-/** Insert a record, replacing any record with the same key. */
+/** Insert or replace a record. */
 export function keep(store, record) {
   // Browsers may evict a site's storage unless it is persistent. Firefox asks the user, so do not wait for the answer.
   if (store === "keys") navigator.storage?.persist?.().catch(() => {});
@@ -70,5 +70,4 @@ export const renew = (store, key, change) =>
     };
     return asked;
   });
-/** Delete a record. */
 export const remove = (store, key) => inTransaction(store, "readwrite", (all) => all.delete(key));

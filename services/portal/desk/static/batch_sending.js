@@ -1,11 +1,12 @@
 /**
  * The sender of a batch: it signs events in chain order and sends consecutive events of one type in one request.
  *
- * Nothing is stored in the browser. Event ids are derived from content, so the server knows what is left to send.
+ * Only receipts are stored in the browser. Event ids are derived from content, so the server knows what is left to send.
  */
 
+import { seenCheckpoint } from "./checkpoint.js";
 import { Refused, Unanswered } from "./faults.js";
-import { settlePending } from "./sending.js";
+import { keepReceipts, settlePending } from "./sending.js";
 import { signEvent } from "./signing.js";
 import { storeFile } from "./uploading.js";
 
@@ -45,7 +46,7 @@ async function request(path, options = {}, isFinal = (body) => !isUndecided(body
     try {
       const response = await fetch(path, { ...options, signal: controller.signal, credentials: "same-origin", cache: "no-store" });
       const body = await response.json();
-      if (isFinal(body)) return { body, skew: Date.parse(response.headers.get("date")) - Date.now() || 0 };
+      if (await isFinal(body)) return { body, skew: Date.parse(response.headers.get("date")) - Date.now() || 0 };
       seconds = Number(response.headers.get("retry-after")) || 1;
     } catch {
       // The connection dropped. Sending the same tokens again is safe.
@@ -58,13 +59,17 @@ async function request(path, options = {}, isFinal = (body) => !isUndecided(body
 }
 
 /** Post signed events and return their final results, or null if the request has too many for this door. */
-async function post(signed, query = "") {
+async function post(origin, signed, query = "") {
   const options = {
     method: "POST",
-    headers: { "content-type": "application/json", prefer: "wait=20" },
+    headers: { "content-type": "application/json", prefer: "wait=20, signed" },
     body: JSON.stringify(signed.map(({ token }) => token)),
   };
-  const isFinal = (body) => !(body.results ?? [body]).some((result) => isUndecided(result) && !CHAIN_CONFLICTS.includes(result.code));
+  const isFinal = async (body) => {
+    const logged = (body.results ?? []).map((result, index) => !result.dry_run && keepReceipts(origin, result, signed[index].token));
+    await Promise.all([keepReceipts(origin, body), ...logged]);
+    return !(body.results ?? [body]).some((result) => isUndecided(result) && !CHAIN_CONFLICTS.includes(result.code));
+  };
   const { body } = await request(`/v1/events${query}`, options, isFinal);
   if (body.results !== undefined) return body.results;
   if (body.code === "TOO_LARGE" && signed.length > 1) return null;
@@ -134,7 +139,7 @@ export class BatchSender {
     for (const event of run) await this.upload(event, signer);
     const signed = await this.sign(run, signer);
     const [trial] = await this.dryRun(signed[0]);
-    const results = isRecorded(trial) ? await post(signed) : [trial];
+    const results = isRecorded(trial) ? await post(this.origin, signed) : [trial];
     if (results === null) {
       this.limit = Math.ceil(run.length / 2);
       return;
@@ -157,7 +162,7 @@ export class BatchSender {
   async dryRun(signed) {
     const until = Date.now() + (this.awaitsReactions ? REACTION_MS : 0);
     for (;;) {
-      const results = await post([signed], "?dry_run=true");
+      const results = await post(this.origin, [signed], "?dry_run=true");
       const [{ outcome, code }] = results;
       if (outcome !== "refused" || code === "DUPLICATE_ID" || Date.now() >= until) return results;
       await pause(250);
@@ -180,9 +185,10 @@ export class BatchSender {
     const { body, skew } = await request(`/v1/keys/${kid}/head?service=${service}`, {}, ({ heads }) => heads !== undefined);
     let head = body.heads[service].seq ? body.heads[service] : EMPTY_CHAIN;
     const time = new Date(Date.now() + (Math.abs(skew) > MAX_CLOCK_SKEW_MS ? skew : 0)).toISOString();
+    const seen = await seenCheckpoint(this.origin);
     const signed = [];
     for (const { sending: _, ...event } of run) {
-      const { token, hash } = await signEvent(signer, head, { origin: this.origin, time, ...event });
+      const { token, hash } = await signEvent(signer, head, { origin: this.origin, time, seen, ...event });
       head = { seq: head.seq + 1, hash };
       signed.push({ token });
     }

@@ -4,6 +4,7 @@ import { offerKeyFile, passphraseError } from "./key_file.js";
 import { attendOpening, offerKeys } from "./key_opening.js";
 import { at, onSubmit, registered, root, showFieldError, tell, tellFault, words } from "./key_parts.js";
 import { changePassphrase, forgetKey, openStoredKey, storedKeyFile, watchKey } from "./keys.js";
+import { offerReceipts } from "./receipt_export.js";
 import { signOut } from "./signed_in.js";
 
 const { keys: all, owners } = await registered();
@@ -68,3 +69,4 @@ at("forget").addEventListener("click", async () => {
 
 await watchKey(root, show);
 at("ready").hidden = true;
+await offerReceipts();

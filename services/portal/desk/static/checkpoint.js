@@ -1,0 +1,37 @@
+/** The checkpoint that this browser names in its events, so that the history before them cannot be changed unnoticed. */
+
+const TIMEOUT_MS = 2000;
+
+/** Return `{ size, root, key }` for a checkpoint of the log `origin`, or null for any other text. */
+function parse(note, origin) {
+  const [name, size, root, ...rest] = note.split("\n");
+  if (name !== origin || !/^\d{1,15}$/.test(size) || !/^[A-Za-z0-9+/]{43}=$/.test(root)) return null;
+  // The log's signature comes first and starts with the id of its key.
+  const key = rest.find((line) => line.startsWith("— "))?.split(" ")[2]?.slice(0, 5);
+  return { size: Number(size), root: root.replaceAll("+", "-").replaceAll("/", "_").slice(0, 43), key };
+}
+
+/**
+ * Return the event attribute `seen`: the latest checkpoint or, after a rollback, the one that was lost.
+ *
+ * Returns undefined if the archive does not answer, which must not keep anybody from signing.
+ */
+export async function seenCheckpoint(origin) {
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
+  try {
+    const response = await fetch("/archive/checkpoint", { signal: timeout.signal, cache: "no-store" });
+    const latest = parse(await response.text(), origin);
+    if (latest === null) return undefined;
+    const name = `thidua/checkpoint/${origin}`;
+    const before = JSON.parse(localStorage.getItem(name));
+    localStorage.setItem(name, JSON.stringify(latest));
+    const isSameLog = before !== null && before.key === latest.key && !origin.startsWith("sandbox/");
+    const { size, root } = isSameLog && latest.size <= before.size ? before : latest;
+    return { size, root };
+  } catch {
+    return undefined;
+  } finally {
+    clearTimeout(timer);
+  }
+}

@@ -1,0 +1,54 @@
+"""The browser keeps the door's signatures, and the desk names the checkpoint that it saw."""
+
+from __future__ import annotations
+
+import base64
+from pathlib import Path
+
+import pytest
+
+from services.portal import desk
+from tests.shared.browser.door import Chains, Door
+from tests.shared.browser.test_sending import FILES, KID, ORIGIN, ROOT, event, open_key, script
+from thidua.signing import Algorithm, SigningKey
+from thidua.signing.base64url import encode_base64url
+
+pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
+
+TREE_ROOT = b"\xfb" * 32
+SEND = """
+const { seenCheckpoint } = await import("/checkpoint.js");
+const signer = await keys.openStoredKey(root);
+await sending.signAndSend({ door: "", origin, event: { ...event, seen: await seenCheckpoint(origin) } }, signer);
+return (await store.everything("receipts")).map(({ token }) => token);
+"""
+
+
+def checkpoint(size):
+    return f"{ORIGIN}\n{size}\n{base64.b64encode(TREE_ROOT).decode()}\n\n— {ORIGIN} AAAAAAAA\n".encode()
+
+
+def test_a_pending_event_leaves_both_receipts_and_names_the_checkpoint(page):
+    chains = Chains({KID: SigningKey.generate(Algorithm.ES256)})
+    source = Path(desk.__file__).parent / "static" / "checkpoint.js"
+    files = {**FILES, "checkpoint.js": source.read_bytes(), "archive/checkpoint": checkpoint(9)}
+
+    def decide_later(path, body):
+        if path == "/v1/events":
+            chains.take(body)
+            return 202, {"status": "pending", "arrival_receipts": ["a.r.rival"]}
+        if path.startswith("/v1/receipts/"):
+            return 200, {**chains.answer(path, body)[1], "signed_receipt": "r.e.ceipt"}
+        return None
+
+    with Door(chains, files, decide_later) as door:
+        page.goto(door.url)
+        open_key(page, door)
+        kept = script(page, SEND, root=ROOT, origin=ORIGIN, event=event("first"))
+        files["archive/checkpoint"] = checkpoint(7)
+        script(page, SEND, root=ROOT, origin=ORIGIN, event=event("after-rollback"))
+
+    assert set(kept) == {"a.r.rival", "r.e.ceipt", door.bodies[0].decode()}
+    assert [(sent.seen.size, sent.seen.root) for sent in chains.events] == [
+        (9, encode_base64url(TREE_ROOT))
+    ] * 2
