@@ -40,7 +40,7 @@ def test_the_seed_years_archive_holds_in_every_check(sealed_year: Copy) -> None:
     assert found.counts["signatures"] == found.size - found.counts["said"]
     assert found.counts["reached"] == found.size == sealed_year.size
     nothing = {check for check, verdict in verdicts(found).items() if verdict is Verdict.NOTHING}
-    assert nothing == {"V04", "V16", "V17", "V18", "V19"}
+    assert nothing == {"V04", "V11", "V16", "V17", "V18", "V19"}
 
 
 def test_an_archive_whose_older_notes_are_packed_holds_as_before(copy: Copy) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import asdict, dataclass, field
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, TypeGuard, TypeVar
 
+from thidua.audit._caveats import Caveat, Severity
 from thidua.contracts.base import Share, format_points
 
 if TYPE_CHECKING:
@@ -71,6 +72,13 @@ class Explanation:
     findings: list[Inconsistency] = field(default_factory=list)
     outdated: list[Inconsistency] = field(default_factory=list)
     """The results in the chain whose basis has changed since. They do not make the chain incomplete."""
+    caveats: list[Caveat] = field(default_factory=list)
+    """What the result could depend on, but the log proves only by the operator's word."""
+
+    @property
+    def is_inconclusive(self) -> bool:
+        """Whether a caveat is more than a warning."""
+        return any(caveat.severity is not Severity.WARNING for caveat in self.caveats)
 
     def add_event(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> ExplanationEntry:
         """Add an event to the explanation, with the reason why it matters in Vietnamese and English."""
@@ -145,6 +153,7 @@ class Explanation:
             "findings": [
                 {"position": item.position, **item.words._asdict()} for item in self.findings
             ],
+            "caveats": [caveat.document() for caveat in self.caveats],
             "outdated": [
                 {"position": item.position, **item.words._asdict()} for item in self.outdated
             ],

@@ -236,7 +236,7 @@ def explain_result(
     Giải thích một kết quả từ các sự kiện đã ký. / Explain a result by listing the signed events it depends on.
 
     Exits with 0 only if the chain is complete and every recomputed figure equals the recorded one; otherwise
-    with 4.
+    with 4. Exits with 9 if the result depends on something that could not be checked.
     """
     with _exit_on_error():
         archive = _open_archive(folder, policy)
@@ -245,6 +245,8 @@ def explain_result(
     _print_result(document, output.format_explanation(chain, archive.checkpoint), as_json=as_json)
     if chain.findings:
         raise typer.Exit(EXIT_FAILS)
+    if chain.is_inconclusive:
+        raise typer.Exit(EXIT_NOT_CHECKED)
 
 
 def duties(

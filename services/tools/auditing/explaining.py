@@ -9,6 +9,7 @@ from services.reporting.projections.records import Record, open_disputes
 from services.reporting.projections.timeline import timeline_entries_at_positions
 from services.tools.auditing.awarding import explain_award
 from services.tools.auditing.balloting import explain_ballot
+from services.tools.auditing.caveats import find_caveats
 from services.tools.auditing.chain import BilingualText, Explanation
 from services.tools.auditing.classing import explain_performance_classes
 from services.tools.auditing.corrections import explain_corrections, flag_outdated
@@ -71,6 +72,7 @@ def explain(archive: HeldFolder, words: list[str], position: int | None = None) 
     unit_code = about[0] if about and kind != "ballot" else None
     explain_corrections(facts, chain, kind, unit_code, about[1] if kind == "award" else None)
     _annotate_entries(archive, chain, facts, until)
+    chain.caveats = find_caveats(archive, chain, until)
     return chain
 
 

@@ -147,6 +147,7 @@ def format_explanation(chain: Explanation, checkpoint: Checkpoint) -> str:
     if chain.conclusion.vi:
         lines.append(f"KẾT LUẬN / conclusion: {_format_bilingual(chain.conclusion)}")
     lines += [f"CẦN XEM LẠI / outdated: {_format_bilingual(item.words)}" for item in chain.outdated]
+    lines += [caveat.format() for caveat in chain.caveats]
     for finding in chain.findings:
         at = f"mục / entry {finding.position}: " if finding.position is not None else ""
         lines.append(f"✗ {at}{_format_bilingual(finding.words)}")
@@ -154,9 +155,15 @@ def format_explanation(chain: Explanation, checkpoint: Checkpoint) -> str:
         lines.append(
             "CHUỖI KHÔNG ĐẦY ĐỦ HOẶC KHÔNG KHỚP. / The chain is incomplete or inconsistent."
         )
+    elif chain.is_inconclusive:
+        lines.append("CHƯA THỂ KẾT LUẬN, xem ở trên. / No conclusion: see the lines above.")
     else:
         verdict = "Chuỗi đầy đủ, mọi số tính lại đều khớp. / The chain is complete; every recomputed figure matches."
         lines.append(f"ĐÚNG: {verdict}")
+        if chain.caveats:
+            lines.append(
+                "Các dòng có dấu ! dựa vào lời bên vận hành. / The lines marked ! rest on the operator's word."
+            )
     return "\n".join(lines)
 
 

@@ -87,8 +87,8 @@ CHECKS: Final[dict[str, Check]] = {
     "V10": Check(
         "Thời điểm nhận không lùi",
         "Arrival times never decrease",
-        "Thứ tự ghi theo thứ tự nhận; không chứng minh đồng hồ máy chủ đúng.",
-        "Entries are in order of arrival. This does not prove that the server's clock was right.",
+        "Thứ tự ghi theo thứ tự nhận, và không hạn nào được quyết bởi một thời điểm nhận mâu thuẫn; không chứng minh đồng hồ máy chủ đúng.",
+        "Entries are in order of arrival, and no conflicting arrival time decides a deadline. This does not prove that the server's clock was right.",
     ),
     "V11": Check(
         "Mã xác nhận của sổ mà bên gửi đã thấy",
@@ -111,8 +111,8 @@ CHECKS: Final[dict[str, Check]] = {
     "V14": Check(
         "Không bỏ sót việc đến hạn",
         "Nothing due was left out",
-        "Mọi việc đến hạn đã được ghi trước sự kiện kế tiếp.",
-        "Every derived event that was due was recorded before the next event.",
+        "Mọi việc đến hạn đã được ghi trước sự kiện kế tiếp; ở cuối sổ không việc nào quá hạn hơn một ngày.",
+        "Every derived event that was due was recorded before the next event, and none is more than a day overdue at the end.",
     ),
     "V15": Check(
         "Dựng lại số liệu công bố",
@@ -129,14 +129,14 @@ CHECKS: Final[dict[str, Check]] = {
     "V17": Check(
         "Tài liệu khớp mã băm",
         "Documents match their hashes",
-        "Tệp kèm theo đúng là tệp mà sổ ghi.",
-        "The attached files are the ones that the log refers to.",
+        "Mỗi tệp được đưa vào kiểm là tệp mà một bên gửi đã dẫn trong sổ.",
+        "Each given file is one that a publisher's event cites.",
     ),
     "V18": Check(
         "Biên nhận còn giữ",
         "Kept receipts",
-        "Sự kiện trong biên nhận đứng đúng vị trí đã hứa.",
-        "Each event is at the position that its receipt states.",
+        "Không sự kiện nào trong các biên nhận được đưa vào kiểm bị bỏ, bị đổi thời điểm nhận, hay bị ghi oan là sai dạng.",
+        "No event in the given receipts was dropped, re-dated or wrongly refused as malformed.",
     ),
     "V19": Check(
         "Dữ liệu cá nhân được cung cấp mở đúng cam kết",

@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from typing import TYPE_CHECKING
 
+from thidua.audit._caveats import Caveat, Severity
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.errors import StopError
 
@@ -19,6 +20,7 @@ class Findings:
 
     def __init__(self) -> None:
         self._results: dict[str, Result] = {}
+        self.caveats: list[Caveat] = []
 
     def holds(self, check: str, count: int | None = None, vi: str = "", en: str = "") -> None:
         """Record that a verification check passed for *count* more items, with an optional note in Vietnamese and English."""
@@ -53,6 +55,19 @@ class Findings:
         if previous is None or previous.verdict is not Verdict.FAILS:
             self._results[check] = Result(check, Verdict.NOT_CHECKED, vi, en)
 
+    def add_caveat(self, caveat: Caveat) -> None:
+        """Record a caveat. Unless it is only a warning, its check does not pass."""
+        self.caveats.append(caveat)
+        previous = self._results.get(caveat.check)
+        if caveat.severity is Severity.FAILURE:
+            self.fails(caveat.check, caveat.position, f"{caveat.vi} / {caveat.en}")
+        elif caveat.severity is Severity.INCONCLUSIVE and (
+            previous is None or previous.verdict is Verdict.HOLDS
+        ):
+            self._results[caveat.check] = Result(
+                caveat.check, Verdict.NOT_CHECKED, caveat.vi, caveat.en, caveat.position
+            )
+
     def unreadable(self, check: str, what: str) -> None:
         """Record that *check* could not be run because a required file is unreadable."""
         self.not_checked(check, f"không đọc được: {what}", f"cannot be read: {what}")
@@ -63,11 +78,15 @@ class Findings:
 
     def results(self) -> tuple[Result, ...]:
         """Return a result for every check, in order."""
-        missing = Result("", Verdict.NOT_CHECKED, "chưa kiểm", "not checked")
-        return tuple(
-            self._results.get(check, Result(check, missing.verdict, missing.vi, missing.en))
-            for check in CHECKS
-        )
+        return tuple(self._result(check) for check in CHECKS)
+
+    def _result(self, check: str) -> Result:
+        result = self._results.get(check)
+        if result is None:
+            return Result(check, Verdict.NOT_CHECKED, "chưa kiểm", "not checked")
+        if result.verdict is Verdict.HOLDS and result.count == 0:
+            return Result(check, Verdict.NOTHING, "không có gì để so", "there was no input")
+        return result
 
 
 class ResumeFileError(StopError):

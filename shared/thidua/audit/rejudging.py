@@ -27,7 +27,7 @@ from thidua.refusals import Code
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
 
     from thidua.contracts import Event
 
@@ -121,6 +121,16 @@ class Rejudging:
             (fold, {name.decode() for name in fold.wanted}) for fold in self._folds.values()
         ]
         self._pending: dict[str, _PendingEvents] = {}
+        self._observer: Callable[[Entry, Opened | None], None] = lambda _entry, _opened: None
+
+    @property
+    def folds(self) -> Mapping[str, Folded[Any]]:
+        """Each service's current state."""
+        return self._folds
+
+    def observe_with(self, observer: Callable[[Entry, Opened | None], None]) -> None:
+        """Call *observer* with each entry that passed the replay, before the entry changes the services' state."""
+        self._observer = observer
 
     def run(self, entries: Iterable[Entry]) -> Rejudged:
         """Replay all *entries* and return the counts."""
@@ -139,9 +149,11 @@ class Rejudging:
         self.counts.signatures = self.authentic.signatures
         if opened is None:
             self.counts.said += 1
+            self._observer(entry, None)
             return None
         if entry.by == GENESIS:
             self.counts.recorded += 1
+            self._observer(entry, opened)
             self._apply_to_service_states(opened.event)
             return opened
         version = int(entry.by.partition("/")[2])
@@ -152,6 +164,7 @@ class Rejudging:
             self._check_derived_event(entry, fold, opened, version)
         else:
             self._check_decision(entry, fold, opened, version)
+        self._observer(entry, opened)
         if entry.is_recorded:
             self._apply_to_service_states(opened.event)
         return opened

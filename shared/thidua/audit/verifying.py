@@ -12,6 +12,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua.audit import workers as parts
+from thidua.audit._review import NO_EVIDENCE, PublisherEvidence
 from thidua.audit.checks import CHECKS, Result, Verdict
 from thidua.audit.disclosed import DisclosedTo, RowFound, hold
 from thidua.audit.findings import Done, Findings
@@ -29,6 +30,7 @@ from thidua.tlog.prints import FOLDER, PublishedPrints, compare, read_prints
 from thidua.tlog.tiles import CHECKPOINT, KEPT, WIDTH, TileFolder, read_inside
 
 if TYPE_CHECKING:
+    from thidua.audit._caveats import Caveat
     from thidua.audit.registered_keys import KeyLine
     from thidua.audit.workers import Rebuilding
     from thidua.deciding import Judge
@@ -53,6 +55,7 @@ class Verified:
     results: tuple[Result, ...]
     counts: Mapping[str, int] = field(default_factory=dict)
     disclosed: tuple[RowFound, ...] = ()
+    caveats: tuple[Caveat, ...] = ()
 
     @property
     def fails(self) -> bool:
@@ -76,6 +79,7 @@ class Verified:
             "fails": self.fails,
             "counts": dict(self.counts),
             "disclosed": [row._asdict() for row in self.disclosed],
+            "caveats": [caveat.document() for caveat in self.caveats],
             "checks": [
                 {
                     **asdict(result),
@@ -104,6 +108,7 @@ class Task:
     jobs: int = 0
     resume: Path | None = None
     disclosures: Sequence[DisclosedTo] = ()
+    evidence: PublisherEvidence = NO_EVIDENCE
 
 
 def policy_in(path: Path, folder: Path) -> Policy:
@@ -148,11 +153,19 @@ def verify(task: Task, progress: Progress = lambda *_: None) -> Verified:
     _check_stored_checkpoints(task, checkpoint, findings)
     published = _read_published_fingerprints(task, checkpoint, findings)
     counts = _run_workers(task, checkpoint, published, findings, progress)
-    findings.nothing("V17", "kho lưu không kèm tài liệu / no documents beside this log")
+    findings.nothing("V17", "không đưa tệp nào / no files were given")
     findings.nothing("V18", "không đưa biên nhận nào / no receipts were given")
     rows = hold(task.disclosures, task.folder, checkpoint.size, task.policy.log.name, findings)
     root = checkpoint.root.hex()
-    return Verified(checkpoint.origin, checkpoint.size, root, findings.results(), counts, rows)
+    return Verified(
+        checkpoint.origin,
+        checkpoint.size,
+        root,
+        findings.results(),
+        counts,
+        rows,
+        tuple(findings.caveats),
+    )
 
 
 def _check_checkpoint(task: Task, findings: Findings) -> tuple[Checkpoint | None, Quorum | None]:
@@ -299,7 +312,9 @@ def _jobs_reading_log_in_order(
     """Yield the jobs that must read the entries in order: replaying decisions and rebuilding the read models."""
     folder, origin, root = task.folder, task.policy.log.name, task.policy.root_spki
     rebuilding = task.rebuilding if published is not None else None
-    context = Held(tuple(task.judges), origin, root, published.position if published else 0)
+    context = Held(
+        tuple(task.judges), origin, root, published.position if published else 0, task.evidence
+    )
     if published is not None and rebuilding is None:
         findings.not_checked("V15", "cần cài thidua-services", "needs thidua-services")
     if not task.judges:
@@ -307,7 +322,7 @@ def _jobs_reading_log_in_order(
             findings.not_checked(
                 check, "cần cài thidua-services", "needs the application thidua-services"
             )
-        yield parts.authentic_part, folder, size, origin, root
+        yield parts.authentic_part, folder, size, origin, root, task.evidence
     elif root is None:
         reason = "chính sách không nêu khóa gốc", "the policy does not name the root key"
         findings.not_checked("V07", *reason)
@@ -372,6 +387,8 @@ def _merge_findings(
             findings.cut_short(check)
         elif published is not None:
             _compare_fingerprints(part, published, findings)
+    for caveat in part.caveats:
+        findings.add_caveat(caveat)
 
 
 def _compare_fingerprints(

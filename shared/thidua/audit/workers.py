@@ -12,6 +12,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, NamedTuple, Protocol
 
+from thidua.audit._caveats import Caveat
+from thidua.audit._review import NO_EVIDENCE, PublisherEvidence, Review
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.audit.registered_keys import KeyLine
 from thidua.audit.rejudging import NotFollowingError, Rejudging
@@ -20,7 +22,6 @@ from thidua.deciding.log_index import Opened
 from thidua.errors import RejectError, StopError
 from thidua.log.entry import Entry, EntryError, read_entry
 from thidua.signing import VerifyingKey, parse_jws
-from thidua.signing.base64url import encode_base64url
 from thidua.tlog.faults import ArchiveCutError, ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.merkle import leaf_hash
 from thidua.tlog.tiles import WIDTH, TileFolder, check_levels
@@ -85,6 +86,7 @@ class WorkerFindings:
     counts: dict[str, int] = field(default_factory=dict)
     prints: Mapping[str, str] = field(default_factory=dict)
     versions: Mapping[str, str] = field(default_factory=dict)
+    caveats: Sequence[Caveat] = ()
 
     @property
     def is_whole(self) -> bool:
@@ -97,13 +99,14 @@ class Held(NamedTuple):
     The inputs for replaying a log.
 
     They are the decision rules, the log's identifier, the trusted root key, and the log position at which the
-    read-model fingerprints were published.
+    read-model fingerprints were published. ``evidence`` is compared with the log on the way.
     """
 
     judges: Sequence[Judge[Any]]
     origin: str
     root_spki: str | None = None
     published: int = 0
+    evidence: PublisherEvidence = NO_EVIDENCE
 
 
 _CHECK_BY_RULE = {
@@ -247,9 +250,12 @@ def _replay_decisions(
         signatures=False,
         one_reading=True,
     )
-    authentic, part = rejudging.authentic, WorkerFindings((*JUDGED, "V11"))
+    authentic, part = rejudging.authentic, WorkerFindings((*JUDGED, *context.evidence.checks))
+    review = Review(authentic, rejudging.folds, TileFolder(folder, size), context.evidence)
+    rejudging.observe_with(review.observe)
     with _catch_and_record_errors(part):
         for entry in _prefetch_entries(authentic, folder, size):
+            review.before_entry(entry)
             try:
                 opened = rejudging.take(entry)
             except (LookupError, ValueError, TypeError, AttributeError, ArithmeticError) as error:
@@ -262,7 +268,7 @@ def _replay_decisions(
             rejudging.finish()
     counts = rejudging.counts
     _mark_checks_passed(part, JUDGED, authentic.position - counts.said)
-    _check_seen_checkpoints(part, authentic, TileFolder(folder, size))
+    _finish_review(part, review)
     part.counts = {
         "reached": authentic.position,
         "recorded": counts.recorded,
@@ -275,19 +281,29 @@ def _replay_decisions(
     return part
 
 
-def authentic_part(folder: Path, size: int, origin: str, root_spki: str | None) -> WorkerFindings:
+def authentic_part(
+    folder: Path,
+    size: int,
+    origin: str,
+    root_spki: str | None,
+    evidence: PublisherEvidence = NO_EVIDENCE,
+) -> WorkerFindings:
     """
     Check each entry's authenticity without replaying decisions (checks V07 to V12).
 
     This is used when the package with the decision rules is not installed.
     """
-    part, schema_refusals = WorkerFindings((*AUTHENTIC, "V11")), 0
+    part, schema_refusals = WorkerFindings((*AUTHENTIC, *evidence.checks)), 0
     authentic = Authenticity(origin, root_spki, one_reading=True)
+    review = Review(authentic, {}, TileFolder(folder, size), evidence)
     with _catch_and_record_errors(part):
         for entry in _prefetch_entries(authentic, folder, size):
-            schema_refusals += authentic.take(entry, signatures=False) is None
+            review.before_entry(entry)
+            opened = authentic.take(entry, signatures=False)
+            review.observe(entry, opened)
+            schema_refusals += opened is None
     _mark_checks_passed(part, AUTHENTIC, authentic.position - schema_refusals)
-    _check_seen_checkpoints(part, authentic, TileFolder(folder, size))
+    _finish_review(part, review)
     part.counts = {"reached": authentic.position, **authentic.record_counts()}
     return part
 
@@ -302,25 +318,11 @@ def _mark_checks_passed(part: WorkerFindings, checks: Sequence[str], events: int
         part.held = {**dict.fromkeys(checks), "V12": events}
 
 
-def _check_seen_checkpoints(
-    part: WorkerFindings, authentic: Authenticity, files: TileFolder
-) -> None:
-    """
-    Check that the log still contains every earlier state (checkpoint) that a publisher reported having seen.
-
-    This is verification check V11.
-    """
-    was_clean = part.is_whole
-    with _catch_and_record_errors(part):
-        for (size, root), position in authentic.seen.items():
-            if size >= position or encode_base64url(files.root(size)) != root:
-                what = (
-                    f"mã xác nhận {size} mà bên gửi đã thấy thuộc sổ khác / seen of another history"
-                )
-                part.faults.append(Fault("V11", position, what))
-                return
-        if was_clean:
-            part.held["V11"] = None
+def _finish_review(part: WorkerFindings, review: Review) -> None:
+    """Add the results of the reviews, which need the whole log, unless the replay stopped early."""
+    if part.is_whole:
+        part.held.update(review.finish())
+        part.caveats = review.caveats.finish()
 
 
 @contextmanager

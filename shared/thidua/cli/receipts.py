@@ -1,34 +1,53 @@
-"""``thidua receipt show|check``: commands that fetch and verify event receipts."""
+"""``thidua receipt show|check|countersign``: commands that fetch, verify and confirm event receipts."""
 
 from __future__ import annotations
 
+import json
 import re
 from contextlib import closing
+from importlib.metadata import entry_points
 from pathlib import Path
-from typing import Annotated
+from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
-from thidua.cli.answers import AsJson, Exit, Origin, Url, identity, note, show
-from thidua.client.receipts import check_receipt
-from thidua.errors import RejectError
+from thidua.cli.answers import (
+    AsJson,
+    Exit,
+    KeyFile,
+    Kid,
+    Origin,
+    OutboxFolder,
+    Source,
+    Url,
+    identity,
+    note,
+    show,
+)
+from thidua.client._receipt_files import (
+    KeptReceipts,
+    ReceiptFileError,
+    countersign,
+    read_receipt_files,
+)
+from thidua.client.receipts import parse_receipt
+from thidua.errors import SignatureError
+from thidua.refusals.fact_phrases import Shape
 from thidua.signing import MAX_TOKEN_BYTES, VerifyingKey
 from thidua.text_files import as_utf8
+
+if TYPE_CHECKING:
+    from thidua.client.identity import Identity
 
 _HASH = re.compile(r"[A-Za-z0-9_-]{43}")
 _ALLOW_LEADING_HYPHEN = {"ignore_unknown_options": True}
 """Parser settings that accept a hash starting with a hyphen (one in 64 do) as an argument."""
+_ONLY_SIGNATURE = (
+    "Chỉ kiểm chữ ký, chưa đối chiếu với sổ; muốn đối chiếu, thêm --archive và --policy. / "
+    "Only the signature was checked, not inclusion in the log; add --archive and --policy for that."
+)
 
 app = typer.Typer(help="Biên nhận. / Receipts.", no_args_is_help=True)
-
-
-class ReceiptFileError(RejectError):
-    """The file cannot be read as a receipt."""
-
-    remedy = "Lấy lại: thidua receipt show HASH --signed > receipt.jws / fetch it again with this command."
-
-    def __init__(self, path: Path, fault: str) -> None:
-        super().__init__(f"{path}: không đọc được / cannot be read: {fault}")
 
 
 def token_in(path: Path) -> bytes:
@@ -72,7 +91,8 @@ def show_receipt(
 @app.command("check", context_settings=_ALLOW_LEADING_HYPHEN)
 def check(
     receipt: Annotated[
-        str, typer.Argument(metavar="FILE|HASH", help="A signed receipt, or an event's hash.")
+        str,
+        typer.Argument(metavar="FILE|HASH", help="A file of signed receipts, or an event's hash."),
     ],
     door_key: Annotated[
         str | None,
@@ -84,34 +104,135 @@ def check(
     origin: Origin = None,
     url: Url = None,
     as_json: AsJson = False,
+    *,
+    archive: Annotated[
+        Path | None, typer.Option(help="Archive folder in which to check inclusion too.")
+    ] = None,
+    policy: Annotated[Path | None, typer.Option(help="Policy file, for --archive.")] = None,
 ) -> None:
     """
-    Kiểm tra chữ ký trên biên nhận. / Verify the server's signature on a receipt.
+    Kiểm tra biên nhận. / Verify the door's signature on receipts and, with --archive, their inclusion in the log.
 
-    Exit 0 only if the signature is valid, and 4 if it is invalid. A receipt that could not be checked never
-    exits 0.
+    Exit 0 only if everything that was checked is valid, and 4 if it is not. A receipt that could not be
+    checked never exits 0.
     """
+    if (archive is None) != (policy is None):
+        note("--archive và --policy phải đi cùng nhau / --archive and --policy go together")
+        raise typer.Exit(Exit.USAGE)
     settings = identity(origin=origin, url=url, door_key=door_key)
-    key = VerifyingKey.from_spki(settings.need("door_key"), "EdDSA")
-    path = Path(receipt)
-    if path.exists():
-        token = token_in(path)
-    elif not _HASH.fullmatch(receipt):
-        note(f"không có tệp {path} / no such file, and not an event hash")
-        raise typer.Exit(Exit.NOT_FOUND)
-    else:
-        with closing(settings.door()) as door:
-            token = door.signed_receipt(receipt).encode()
-    claims = check_receipt(token, key, origin=settings.values.get("origin"))
-    if not path.exists() and claims.hash != receipt:
-        note(f"biên nhận của sự kiện khác / the receipt of another event: {claims.hash}")
-        raise typer.Exit(Exit.UNPROVEN)
-    document = claims.document()
+    spki = settings.need("door_key") if archive is None else ""
+    kept = _load_receipts(receipt, settings)
+    if archive is not None and policy is not None:
+        _check_inclusion(kept, archive, policy, as_json=as_json)
+        return
+    key, expected_origin = VerifyingKey.from_spki(spki, "EdDSA"), settings.values.get("origin")
+    signed = [(claims.origin, jws) for claims, jws in kept.receipts]
+    signed += [(claims.origin, jws) for claims, jws in kept.arrivals]
+    if not signed:
+        raise ReceiptFileError(Path(receipt), "không có biên nhận nào / it contains no receipt")
+    for log_name, jws in signed:
+        jws.verify(key)
+        if expected_origin not in (None, log_name):
+            raise SignatureError(
+                given=Shape.RECEIPT_OF(log_name), expected=Shape.ONE_OF(expected_origin)
+            )
+    document: dict[str, Any] = {"receipts": len(signed)}
+    if len(signed) == 1:
+        document = json.loads(signed[0][1].payload)
     show(
-        {"valid": True, **document},
+        {"valid": True, "checked": "signature", **document},
         [
             "Chữ ký hợp lệ / the signature is valid",
-            *(f"{key}\t{value}" for key, value in document.items()),
+            *(f"{name}\t{value}" for name, value in document.items()),
+            _ONLY_SIGNATURE,
         ],
         as_json=as_json,
     )
+
+
+@app.command("countersign", context_settings=_ALLOW_LEADING_HYPHEN)
+def countersign_receipt(
+    event_hash: Annotated[str, typer.Argument(help="The hash of an event that this key signed.")],
+    *,
+    key_file: KeyFile = None,
+    kid: Kid = None,
+    source: Source = None,
+    origin: Origin = None,
+    outbox: OutboxFolder = None,
+) -> None:
+    """
+    Xác nhận thời điểm nhận trên biên nhận. / Confirm the arrival time on a receipt that this outbox kept.
+
+    Use it if this machine's clock was wrong when it signed the event. Give the output to the auditor.
+    """
+    settings = identity(key_file=key_file, kid=kid, source=source, origin=origin, outbox=outbox)
+    kept = KeptReceipts()
+    for line in settings.outbox().evidence():
+        kept.add(line.encode())
+    # The time comes from the publisher's own records, never from the server that is being audited.
+    times = [claims.rx for claims, _ in kept.arrivals if event_hash in claims.hashes]
+    times = times or [claims.rx for claims, _ in kept.receipts if claims.hash == event_hash]
+    event, publisher = kept.events.get(event_hash), settings.publisher()
+    if not times or event is None or event.kid != publisher.kid:
+        note(
+            f"hộp gửi không giữ biên nhận cho sự kiện này của khóa {publisher.kid} / "
+            "the outbox has no receipt for such an event of this key"
+        )
+        raise typer.Exit(Exit.NOT_FOUND)
+    rx = min(times)
+    note(f"Xác nhận sự kiện đến lúc / confirming that the event arrived at {rx}")
+    typer.echo(countersign(publisher.origin, event_hash, rx, publisher.key, publisher.kid))
+
+
+def _load_receipts(receipt: str, settings: Identity) -> KeptReceipts:
+    """Read a receipts file, or fetch the receipt of the event with this hash."""
+    path = Path(receipt)
+    if path.exists():
+        return read_receipt_files([path])
+    if not _HASH.fullmatch(receipt):
+        note(f"không có tệp {path} / no such file, and not an event hash")
+        raise typer.Exit(Exit.NOT_FOUND)
+    with closing(settings.door()) as door:
+        fetched = parse_receipt(door.signed_receipt(receipt))
+    if fetched.receipt.hash != receipt:
+        note(f"biên nhận của sự kiện khác / the receipt of another event: {fetched.receipt.hash}")
+        raise typer.Exit(Exit.UNPROVEN)
+    return KeptReceipts([fetched])
+
+
+def _check_inclusion(kept: KeptReceipts, archive: Path, policy: Path, *, as_json: bool) -> None:
+    """Verify the archive, which also establishes the door's key, and report what it says about the receipts."""
+    # Imported here, so that the other commands do not load the verifier.
+    from thidua.audit._review import PublisherEvidence  # noqa: PLC0415 - slow to import
+    from thidua.audit.checks import Verdict  # noqa: PLC0415 - slow to import
+    from thidua.audit.verifying import Task, policy_in, verify  # noqa: PLC0415 - slow to import
+    from thidua.cli.verify import EXIT_NOT_CHECKED  # noqa: PLC0415 - slow to import
+
+    judges = tuple(point.load() for point in entry_points(group="thidua.judges"))
+    task = Task(archive, policy_in(policy, archive), judges, evidence=PublisherEvidence(kept))
+    verified = verify(task)
+    result = next(result for result in verified.results if result.check == "V18")
+    caveats = [caveat for caveat in verified.caveats if caveat.check == "V18"]
+    is_included = result.verdict is Verdict.HOLDS and not verified.fails
+    if is_included:
+        conclusion = f"Đã kiểm chữ ký và đối chiếu với sổ, khớp / signature and inclusion checked, matching: {result.count}"
+    elif result.verdict is Verdict.FAILS:
+        conclusion = "SAI: sổ trái với biên nhận. / The log contradicts the receipts."
+    elif verified.fails:
+        conclusion = (
+            "SAI: kho lưu không đúng; chạy thidua verify. / The archive fails; run thidua verify."
+        )
+    else:
+        conclusion = f"CHƯA đối chiếu được với sổ / inclusion could not be checked: {result.en}"
+    show(
+        {
+            "valid": is_included,
+            "checked": "inclusion",
+            "verdict": str(result.verdict),
+            "caveats": [caveat.document() for caveat in caveats],
+        },
+        [*(caveat.format() for caveat in caveats), conclusion],
+        as_json=as_json,
+    )
+    if not is_included:
+        raise typer.Exit(Exit.UNPROVEN if verified.fails else EXIT_NOT_CHECKED)

@@ -12,6 +12,8 @@ import typer
 from rich.console import Console
 from rich.progress import BarColumn, Progress, TextColumn, TimeRemainingColumn
 
+from thidua.audit._file_review import hash_files
+from thidua.audit._review import PublisherEvidence
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.audit.disclosed import RowFound, bring
 from thidua.audit.verifying import Task, Verified, verify
@@ -24,6 +26,7 @@ from thidua.cli._archive_source import (
     exit_on_archive_error,
     open_archive,
 )
+from thidua.client._receipt_files import read_receipt_files
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager
@@ -68,6 +71,17 @@ def verify_folder(
     *,
     fingerprint: FingerprintOption = None,
     read_token_file: ReadTokenOption = None,
+    receipts: Annotated[
+        list[Path] | None,
+        typer.Option(help="File of receipts that a publisher kept, to compare with the log (V18)."),
+    ] = None,
+    file: Annotated[
+        list[Path] | None,
+        typer.Option(help="Document, or folder of documents, that the log should cite (V17)."),
+    ] = None,
+    strict: Annotated[
+        bool, typer.Option("--strict", help="Exit 4 if there is any warning.")
+    ] = False,
 ) -> None:
     """
     Kiểm tra kho lưu. / Verify an archive.
@@ -86,6 +100,7 @@ def verify_folder(
             jobs=jobs,
             resume=resume,
             disclosures=tuple(map(bring, disclosure or ())),
+            evidence=PublisherEvidence(read_receipt_files(receipts or ()), hash_files(file or ())),
         )
         verified = _verify_with_progress(task, quiet=as_json)
     if as_json:
@@ -94,6 +109,9 @@ def verify_folder(
         typer.echo(report(verified))
     if not verified.holds:
         raise typer.Exit(EXIT_FAILS if verified.fails else EXIT_NOT_CHECKED)
+    if strict and verified.caveats:
+        typer.echo("KHÔNG ĐẠT --strict: có cảnh báo. / --strict fails on the warnings.", err=True)
+        raise typer.Exit(EXIT_FAILS)
 
 
 def report(found: Verified) -> str:
@@ -126,7 +144,11 @@ def report(found: Verified) -> str:
         lines.append(
             f"Sai dạng, không xét lại được / refused by schema validation, not replayed: {schema_refusals}"
         )
-    return "\n".join([*lines, *_format_records(found), "", _format_conclusion(found)])
+    lines += _format_records(found)
+    if found.caveats:
+        lines += ["", "Cần xem xét / for your attention:"]
+        lines += [caveat.format() for caveat in found.caveats]
+    return "\n".join([*lines, "", _format_conclusion(found)])
 
 
 def _format_records(found: Verified) -> list[str]:
@@ -152,13 +174,28 @@ def _format_disclosed_row(row: RowFound) -> str:
     return line if row.erased is None else f"{line}; {erased}"
 
 
+def _format_success(verified: Verified) -> str:
+    """Return the conclusion for a log that passed, with what the checks could not establish."""
+    vi, en = (
+        f"ĐÚNG: {verified.size} mục, các phép kiểm đã chạy đều đạt",
+        "Every check that had input passed",
+    )
+    if warnings := sum(caveat.count for caveat in verified.caveats):
+        vi += f"; {warnings} cảnh báo ở trên dựa vào lời bên vận hành"
+        en += f"; warnings above that rest on the operator's word: {warnings}"
+    if schema_refusals := verified.counts.get("said"):
+        vi += f"; {schema_refusals} mục sai dạng không xét lại được từ kho lưu"
+        en += f"; schema refusals that the archive alone cannot prove: {schema_refusals}"
+    return f"{vi}. / {en}."
+
+
 def _format_conclusion(verified: Verified) -> str:
     if verified.fails:
         failure = next(result for result in verified.results if result.verdict is Verdict.FAILS)
         location = f", vị trí / position {failure.position}" if failure.position is not None else ""
         return f"KHÔNG ĐÚNG: {failure.check}{location}. / Verification failed: {failure.check}."
     if verified.holds:
-        return f"ĐÚNG: {verified.size} mục, đã kiểm tất cả. / All checks passed."
+        return _format_success(verified)
     return "CHƯA KIỂM HẾT, chưa thể kết luận. / Not everything could be checked: no conclusion."
 
 

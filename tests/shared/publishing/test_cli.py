@@ -442,6 +442,8 @@ COMMANDS = {
     "outbox list": "--all --json --origin --outbox --source",
     "package import": "--dry-run --json --publisher-key --url --wait",
     "package make": "--json --key-file --kid --origin --outbox --source",
-    "receipt check": "--door-key --json --origin --url",
+    "receipt check": "--archive --door-key --json --origin --policy --url",
+    "receipt countersign": "--key-file --kid --origin --outbox --source",
+    "outbox receipts": "--origin --outbox --receipts --source",
     "receipt show": "--json --signed --url",
 }

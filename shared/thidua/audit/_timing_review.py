@@ -1,0 +1,252 @@
+"""
+Review of the times that the operator wrote into the log, and of the schema refusals that nobody can replay.
+
+The operator chooses each arrival time. Two things can contradict it: the time that the publisher signed, and
+the entries before it. Either has an innocent cause, a wrong clock or an outage; both together rarely do.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from thidua.audit._caveats import (
+    CLOCK_TOLERANCE_MS,
+    MAX_RESULTS,
+    Caveat,
+    Severity,
+    affected_results,
+    format_time,
+    printable,
+    short_type,
+)
+from thidua.clock import from_ms, local_day, to_ms
+from thidua.contracts import CONTRACTS, Scope, service_of
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
+from thidua.contracts.envelope import subject_fits
+from thidua.deciding import Recorded
+from thidua.deciding.arrivals import AHEAD_MS
+from thidua.deciding.log_index import judged_by
+from thidua.deciding.registry import regulation_in_force
+from thidua.deciding.state import CycleAtRestError, registry_of
+from thidua.refusals import Code
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator, Mapping
+
+    from thidua.audit.authentic import Authenticity
+    from thidua.contracts import Event, EventData
+    from thidua.contracts.base import Deadline
+    from thidua.deciding import Own
+    from thidua.deciding.state import Folded
+    from thidua.log.entry import Entry
+
+DAY_MS: Final = 86_400_000
+_MAX_DIFFERENCE_MS: Final = 3650 * DAY_MS
+"""A signed time is limited to this distance from the arrival, so that date arithmetic cannot overflow."""
+_DEADLINES: Final[dict[str, type[EventData]]] = {
+    "registration": u.ParticipationRegistered,
+    "half_year_report": u.ReportSubmitted,
+    "yearly_report": u.ReportSubmitted,
+    "pledge_sent": p.PledgeSent,
+    "cluster_report": b.ClusterReportSubmitted,
+    "dossier": b.DossierSubmitted,
+}
+"""The event that must meet each deadline of a regulation."""
+_BALLOT_ENDS: Final = frozenset(
+    contract.data
+    for contract in CONTRACTS.values()
+    if issubclass(contract.data, (b.TallyPublished, b.OutcomeDecided, b.BallotVoided))
+)
+
+
+class TimingReview:
+    """
+    A reviewer that sees each entry of a replay before the entry changes the judges' state.
+
+    *end_ms* is the approximate time at which the log ends. *is_confirmed* returns whether the publisher has
+    countersigned an event's arrival time.
+    """
+
+    def __init__(
+        self,
+        authentic: Authenticity,
+        folds: Mapping[str, Folded[Any]],
+        report: Callable[[Caveat], None],
+        end_ms: int,
+        is_confirmed: Callable[[Event], bool],
+    ) -> None:
+        self._authentic = authentic
+        self._folds = folds
+        self._report = report
+        self._is_confirmed = is_confirmed
+        self._sandbox = authentic.origin.startswith("sandbox/")
+        self._latest_ms = 0
+        self._wrong_clock_ms: int | None = None
+        self._last_day_starts_ms = end_ms - DAY_MS
+        self._due_before_last_day: set[tuple[str, str]] | None = None
+        self._last_arrivals: dict[str, int] = {}
+        self._open_ballots: dict[tuple[str, str], tuple[str, ...]] = {}
+
+    def observe(self, entry: Entry, event: Event | None) -> None:
+        """Review the next entry; *event* is ``None`` for a schema refusal."""
+        rx_ms = entry.rx_ms
+        if self._due_before_last_day is None and rx_ms > self._last_day_starts_ms:
+            due = self._find_due_events(self._last_day_starts_ms)
+            self._due_before_last_day = {(service, subject) for service, subject, _ in due}
+        if event is None:
+            self._review_schema_refusal(entry)
+        elif event.source.startswith("/services/"):
+            if self._due_before_last_day and event.source.endswith(judged_by(entry)):
+                self._due_before_last_day.discard((judged_by(entry), event.subject))
+        elif (
+            abs(event.time.timestamp() * 1000 - rx_ms) > CLOCK_TOLERANCE_MS
+            # A sandbox lets the publisher choose the arrival time.
+            and not self._sandbox
+        ):
+            self._review_arrival(entry, event)
+        # After a correction, a service that could not go back keeps the wrong time.
+        if rx_ms > self._latest_ms and (
+            self._wrong_clock_ms is None or abs(rx_ms - self._wrong_clock_ms) > AHEAD_MS
+        ):
+            self._latest_ms = rx_ms
+        if event is not None and entry.refused is None:
+            self._apply(entry, event)
+
+    def finish(self) -> None:
+        """Report the derived events that are due when the log ends."""
+        for service, subject, derived in self._find_due_events(self._latest_ms):
+            name = short_type(derived.data.TYPE)
+            vi = f"sổ dừng ở {format_time(self._latest_ms)} mà dịch vụ {service} chưa ghi {name} đã đến hạn"
+            en = f"{service} has not recorded {name}, which is due when the log ends"
+            severity = Severity.WARNING
+            # A sandbox's clock jumps by days between two entries.
+            if not self._sandbox and self._is_overdue_by_a_day(service, subject):
+                vi, en = f"{vi} từ hơn một ngày", f"{en}; it is overdue by more than a day"
+                severity = Severity.INCONCLUSIVE
+            affects = affected_results(service, subject, getattr(derived.data, "ballot", None))
+            self._report(Caveat("overdue", "V14", None, vi, en, affects, severity))
+
+    def _apply(self, entry: Entry, event: Event) -> None:
+        data, kind = event.data, type(event.data)
+        self._last_arrivals[event.subject] = entry.rx_ms
+        if kind in _BALLOT_ENDS:
+            self._open_ballots.pop((event.subject, getattr(data, "ballot", "")), None)
+        elif type(data) is b.RollFrozen:
+            self._open_ballots[event.subject, data.ballot] = data.roll
+        elif kind is u.ClockCorrected and not self._sandbox:
+            self._latest_ms, self._wrong_clock_ms = to_ms(event.time), entry.rx_ms
+
+    def _find_due_events(self, at_ms: int) -> Iterator[tuple[str, str, Own]]:
+        for service, fold in self._folds.items():
+            for subject in fold.active():
+                if due := fold.judge.due(fold.view(), subject, from_ms(at_ms)):
+                    yield service, subject, due[0]
+
+    def _is_overdue_by_a_day(self, service: str, subject: str) -> bool:
+        fold = self._folds[service]
+        alarm = fold.judge.alarm(fold.view(), subject)
+        if alarm is not None and to_ms(alarm) < self._latest_ms - DAY_MS:
+            return True
+        # Without a timer, a service looks for due events only when something is recorded.
+        looked_ms = max(
+            self._last_arrivals.get(name, 0) for name in (subject, registry_of(subject))
+        )
+        return (service, subject) in (self._due_before_last_day or ()) and bool(
+            fold.judge.due(fold.view(), subject, from_ms(looked_ms))
+        )
+
+    def _review_arrival(self, entry: Entry, event: Event) -> None:
+        rx_ms = entry.rx_ms
+        difference = max(-_MAX_DIFFERENCE_MS, min(to_ms(event.time) - rx_ms, _MAX_DIFFERENCE_MS))
+        is_conflict = difference > 0 and rx_ms < self._latest_ms - CLOCK_TOLERANCE_MS
+        decides = self._decides_deadline(
+            entry, event, event._replace(rx=from_ms(rx_ms + difference))
+        )
+        if not (is_conflict or decides) or self._is_confirmed(event):
+            return
+        name, signed = short_type(event.type), format_time(rx_ms + difference)
+        vi = f"{name} của {event.kid} ký lúc {signed}, sổ ghi nhận được lúc {format_time(rx_ms)}"
+        en = f"{name} by {event.kid} was signed at {signed} but is dated {format_time(rx_ms)}"
+        if is_conflict:
+            vi += f", sau một mục của {format_time(self._latest_ms)}"
+            en += f", and follows an entry of {format_time(self._latest_ms)}"
+        if decides:
+            vi += "; chênh lệch này quyết định việc đúng hạn"
+            en += "; the difference decides a deadline"
+        self._report(
+            Caveat(
+                "arrival-conflict" if is_conflict else "arrival-differs",
+                "V10",
+                entry.position,
+                vi,
+                en,
+                affected_results(
+                    judged_by(entry), event.subject, getattr(event.data, "ballot", None)
+                ),
+                Severity.INCONCLUSIVE if is_conflict and decides else Severity.WARNING,
+            )
+        )
+
+    def _decides_deadline(self, entry: Entry, event: Event, as_signed: Event) -> bool:
+        """Return whether the event would be decided differently, or be late by other days, at its signed time."""
+        code = None if entry.refused is None else entry.refused["code"]
+        if code == Code.DUPLICATE_ID:
+            return False
+        fold = self._folds[judged_by(entry)]
+        if name := _deadline_name(event.data):
+            deadline = self._deadlines(fold, event.subject).get(name)
+            if deadline and deadline.days_late(event.day) != deadline.days_late(as_signed.day):
+                return True
+        if as_signed.rx < event.rx and code != Code.DEADLINE_PASSED:
+            # A judge cannot tell whether a ballot that has closed was open at an earlier time.
+            return code == Code.BALLOT_CLOSED
+        judgement = fold.judge.judge(as_signed, fold.view(), as_signed.rx)
+        return isinstance(judgement, Recorded) != entry.is_recorded
+
+    def _deadlines(self, fold: Folded[Any], subject: str) -> dict[str, Deadline]:
+        if not subject_fits(subject, Scope.CYCLE):
+            return {}
+        try:
+            frame = fold.cycle(subject).frame
+        except CycleAtRestError:
+            return {}
+        regulation = regulation_in_force(fold.registry(registry_of(subject)), frame)
+        deadlines = () if regulation is None else regulation.deadlines
+        return {name: deadline for name, deadline in deadlines if deadline is not None}
+
+    def _review_schema_refusal(self, entry: Entry) -> None:
+        """Report a schema refusal if it could have kept out a vote or made an event late."""
+        summary, service = entry.said or {}, judged_by(entry)
+        subject, kid = printable(summary["subject"]), summary["kid"]
+        key = self._authentic.key(kid)
+        unit = "" if key is None else key.owner.rpartition("/")[2]
+        # The type and the subject are the operator's word too, so the key's owner and the service count.
+        affects = tuple(
+            f"ballot {cycle} {ballot}"
+            for (cycle, ballot), roll in self._open_ballots.items()
+            if service == "ballots" and (cycle == subject or unit in roll)
+        )[:MAX_RESULTS]
+        when_vi, when_en = "trong lúc bỏ phiếu", "during a ballot"
+        if not affects:
+            day = local_day(from_ms(entry.rx_ms))
+            coming = [
+                deadline.last_day
+                for name, deadline in self._deadlines(self._folds[service], subject).items()
+                if service_of(_DEADLINES[name].TYPE) == service and not deadline.days_late(day)
+            ]
+            if not coming:
+                return
+            affects, last_day = affected_results(service, subject), f"{min(coming):%d/%m/%Y}"
+            when_vi, when_en = f"trước hạn {last_day}", f"before the deadline of {last_day}"
+        name = short_type(summary["type"])
+        vi = f"{name} của {kid} bị ghi là sai dạng {when_vi}; sổ không giữ nội dung nên không xét lại được"
+        en = f"{name} by {kid} was refused as malformed {when_en}; only its publisher has the content"
+        self._report(Caveat("schema-refusal", "V13", entry.position, vi, en, affects))
+
+
+def _deadline_name(data: EventData) -> str | None:
+    if isinstance(data, u.ReportSubmitted):
+        return "yearly_report" if data.kind == "yearly" else "half_year_report"
+    return next((name for name, kind in _DEADLINES.items() if kind in type(data).__mro__), None)

@@ -1,0 +1,189 @@
+"""An operator that holds every server key but no unit's key, and runs the real judges and sealer in memory."""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+from datetime import datetime
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+from services.archive.store import Archive
+from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.player import ScenarioPlayer
+from services.tools.scenarios.sandbox import JUDGES, plan_sandbox_log
+from tests.audit.played import PureDoor
+from tests.conftest import SEED
+from thidua.audit._review import PublisherEvidence
+from thidua.audit.authentic import Authenticity
+from thidua.audit.verifying import Task, verify
+from thidua.client._receipt_files import KeptReceipts, sign_arrivals
+from thidua.client.door_client import Publisher
+from thidua.client.receipts import DOOR_KID, ReceiptClaims, hash_in, sign_receipt
+from thidua.clock import format_ms, to_ms
+from thidua.contracts import SERVICES
+from thidua.contracts.envelope import Seen
+from thidua.log.entry import read_entry, write_said
+from thidua.signing import Algorithm, SigningKey, parse_jws
+from thidua.signing.base64url import encode_base64url
+from thidua.tlog.merkle import leaf_hash, root_of
+from thidua.tlog.notes import NoteSigner
+from thidua.tlog.policy import Policy
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from thidua.audit.verifying import Verified
+    from thidua.log.entry import Entry
+
+ORIGIN = "so.example.vn/p0"
+CYCLE = "BVHTTDL/BGPB/2020"
+
+
+def at(text: str) -> datetime:
+    """Parse a time of 2020 in Vietnam, such as ``03-24 23:50``."""
+    return datetime.fromisoformat(f"2020-{text}+07:00")
+
+
+def payload(jws: str) -> dict[str, Any]:
+    return json.loads(parse_jws(jws).payload)
+
+
+class Sent(NamedTuple):
+    """An event of the honest year, and the number of entries that the log had before it."""
+
+    jws: str
+    arrival: datetime
+    size: int
+
+
+class HonestYear(PureDoor):
+    """The seed year up to the chair's election, on a log that is not a sandbox. Its keys are under *folder*."""
+
+    def __init__(self, folder: Path) -> None:
+        seed = read_scenario(SEED)
+        lines = tuple(line for line in seed.lines if line.arrival_time < at("11-21 09:45"))
+        setup = seed.setup.model_copy(update={"origin": ORIGIN})
+        self.scenario = dataclasses.replace(
+            seed, setup=setup, lines=lines, numbers=seed.numbers[: len(lines)]
+        )
+        self.folder, self.sent = folder, []
+        self.founding = founding = plan_sandbox_log(self.scenario, folder)
+        super().__init__(founding)
+        ScenarioPlayer(
+            self.scenario, self, founding.root, founding.root_kid, keys=folder / "keys"
+        ).play()
+
+    def send(self, jws: str, *, arrival: datetime) -> Any:
+        self.sent.append(Sent(jws, arrival, len(self.raw)))
+        return super().send(jws, arrival=arrival)
+
+    def last(self, name: str, unit: str) -> Sent:
+        """Return the unit's last event of the type *name*."""
+        return next(
+            sent
+            for sent in reversed(self.sent)
+            if f".{name}." in payload(sent.jws)["type"] and parse_jws(sent.jws).kid == f"{unit}/1"
+        )
+
+
+class Operator(PureDoor):
+    """
+    A server that continues the honest year's first *size* entries.
+
+    ``kept`` is what the publishers hold, and ``witnessed`` the longest log that a witness has cosigned.
+    """
+
+    def __init__(self, year: HonestYear, size: int) -> None:
+        self.year, self.kept, self.witnessed, self.stopped = year, [], [], set()
+        self.signer = NoteSigner(
+            ORIGIN, load_or_create_key(year.folder / "keys" / CHECKPOINT_KEY, Algorithm.EDDSA)
+        )
+        self.policy = Policy(self.signer.public, root_spki=year.founding.root.verifying_key.spki)
+        self.roll_back(year.raw[:size])
+        self.publish_checkpoint()
+
+    def roll_back(self, entries: list[bytes]) -> None:
+        """Restart all services from *entries*."""
+        PureDoor.__init__(self, self.year.founding)
+        self._append(entries[len(self.raw) :])
+
+    def publish_checkpoint(self) -> Seen:
+        """Show the log to the witness and the publishers."""
+        self.witnessed = list(self.raw)
+        root = root_of([leaf_hash(raw) for raw in self.raw])
+        return Seen(size=len(self.raw), root=encode_base64url(root))
+
+    def acknowledge(self, jws: str, arrival: datetime) -> None:
+        """Give the publisher a signed 202."""
+        key, rx = self.year.founding.services["door"], format_ms(to_ms(arrival))
+        self.kept += [jws, *sign_arrivals(ORIGIN, rx, [parse_jws(jws).hash], key, DOOR_KID)]
+
+    def record(self, jws: str, arrival: datetime) -> None:
+        """Judge an event, and give the publisher a signed receipt."""
+        self.send(jws, arrival=arrival)
+        self._issue_receipt(jws)
+
+    def refuse_as_malformed(self, jws: str, arrival: datetime) -> None:
+        signed, event = parse_jws(jws), payload(jws)
+        fields = {name: event[name] for name in ("seq", "prev", "id", "type", "subject")}
+        summary = {"hash": signed.hash, "kid": signed.kid, **fields}
+        by = f"{event['type'].split('.')[1]}/{JUDGES[0].version}"
+        self._append([write_said(to_ms(arrival), by, "TEXT_NOT_NFC", {"path": "/data"}, summary)])
+        self._issue_receipt(jws)
+
+    def entry(self, jws: str) -> Entry:
+        entries = (read_entry(n, self.raw[n - 1]) for n in range(len(self.raw), 0, -1))
+        return next(entry for entry in entries if hash_in(entry) == parse_jws(jws).hash)
+
+    def publisher(self, code: str, seen: Seen | None = None) -> Publisher:
+        """Return a unit's own system, or the root key for the authority, ready to continue this log."""
+        founding = self.year.founding
+        if code == founding.authority:
+            source, kid, key = f"/authorities/{code}", founding.root_kid, founding.root
+        else:
+            algorithm = Algorithm(self.year.scenario.setup.publishers[code])
+            pem = (self.year.folder / "keys" / f"{code}.pem").read_bytes()
+            source, kid, key = f"/units/{code}", f"{code}/1", SigningKey.from_pem(pem, algorithm)
+        heads = {service: self.head(kid, service) for service in SERVICES}
+        return Publisher(ORIGIN, source, kid, key, heads, seen)
+
+    def sign_again(self, sent: Sent, time: datetime, seen: Seen | None = None) -> str:
+        """Have the unit sign the same content at another time."""
+        event = payload(sent.jws)
+        unit = self.publisher(event["source"].rpartition("/")[2], seen)
+        return unit.sign(event["type"], event["subject"], event["data"], time=time)
+
+    def administer(self, name: str, data: dict[str, Any], time: datetime) -> None:
+        """Publish a registry event with the root key."""
+        root = self.publisher("BVHTTDL")
+        reply = self.send(
+            root.sign(f"thidua.units.{name}", "BVHTTDL", data, time=time), arrival=time
+        )
+        assert reply.outcome == "recorded", reply
+
+    def carry_on(self, time: datetime) -> None:
+        """Let the log go on with an unrelated event of the units service."""
+        salary = {"amount": len(self.raw), "valid_from": "2030-01-01", "basis": "NĐ 1"}
+        self.administer("base-salary-set.v1", salary, time)
+
+    def seal(self, folder: Path, entries: list[bytes] | None = None) -> Path:
+        archive = Archive(folder, self.signer, lambda: Authenticity(ORIGIN))
+        archive.start()
+        archive.seal(list(enumerate(entries or self.raw, 1)))
+        archive.stop()
+        return archive.public
+
+    def audit(self, archive: Path, kept: list[str] | None = None) -> Verified:
+        """Verify the archive with the judges, but without the read models."""
+        receipts = KeptReceipts()
+        for line in kept or ():
+            receipts.add(line.encode())
+        return verify(Task(archive, self.policy, JUDGES, evidence=PublisherEvidence(receipts)))
+
+    def _issue_receipt(self, jws: str) -> None:
+        claims = ReceiptClaims.of(ORIGIN, parse_jws(jws).hash, self.entry(jws))
+        self.kept += [jws, sign_receipt(claims, self.year.founding.services["door"])]
+
+    def _wake(self, service: str, subject: str, rx_ms: int) -> bool:
+        return service not in self.stopped and super()._wake(service, subject, rx_ms)

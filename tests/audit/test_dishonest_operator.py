@@ -1,0 +1,554 @@
+"""What a dishonest operator can hide, as the manual's table states it, and honest logs that must not look dishonest."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from datetime import timedelta
+from http import HTTPStatus
+from pathlib import Path
+
+import pytest
+import typer
+from typer.testing import CliRunner
+
+from services.tools.auditing.commands import explain_result
+from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
+from tests.audit.played import sealed
+from thidua.audit._caveats import MAX_LISTED, Caveat, CaveatList, Severity
+from thidua.audit.checks import Verdict
+from thidua.cli import receipts
+from thidua.cli.verify import verify_folder
+from thidua.client._receipt_files import countersign
+from thidua.client.door_client import Publisher
+from thidua.clock import format_ms, to_ms
+from thidua.deciding.batch import InboxItem, read_item
+from thidua.log.entry import write_refused
+from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof
+from thidua.tlog.notes import COSIGNATURE, NoteSigner, read_checkpoint
+from thidua.tlog.policy import write_policy
+from thidua.tlog.tiles import CHECKPOINT, TileFolder
+from thidua.tlog.witness import Witness, write_request
+
+DOCS = Path(__file__).parents[2] / "docs"
+IN_TIME, LATE = at("03-24 23:50"), at("03-25 09:00")
+"""Times on each side of the deadline for registration."""
+ATTACKS = []
+app = typer.Typer()
+app.command("verify")(verify_folder)
+app.command("explain")(explain_result)
+app.add_typer(receipts.app, name="receipt")
+
+
+@pytest.fixture(scope="module")
+def year(tmp_path_factory):
+    return HonestYear(tmp_path_factory.mktemp("year"))
+
+
+def attack(play):
+    """Register an attack. Its docstring is its row in the manual."""
+    ATTACKS.append(play)
+    return play
+
+
+def before_registration(year):
+    registration = year.last("participation-registered", "DBN")
+    return Operator(year, registration.size), registration
+
+
+def before_vote(year, unit="SLA"):
+    vote = year.last("vote-cast", unit)
+    return Operator(year, vote.size), vote
+
+
+def record_other_service(operator, time):
+    """Append an entry of the pledges service, as happens while the units service is down."""
+    operator.send(
+        operator.sign_again(operator.year.last("pledge-signed", "LCA"), time), arrival=time
+    )
+
+
+@attack
+def drop(year):
+    """Drops an event after the signed 202."""
+    operator, registration = before_registration(year)
+    operator.acknowledge(registration.jws, IN_TIME)
+    operator.carry_on(LATE)
+    return operator
+
+
+@attack
+def ignore(year):
+    """Drops an event and signs nothing for it."""
+    operator, _ = before_registration(year)
+    operator.carry_on(LATE)
+    return operator
+
+
+@attack
+def delay_past_deadline(year):
+    """Delays an event past a deadline after the signed 202."""
+    operator, registration = before_registration(year)
+    operator.acknowledge(registration.jws, IN_TIME)
+    operator.record(registration.jws, LATE)
+    return operator
+
+
+@attack
+def delay_without_acknowledging(year):
+    """Delays an event past a deadline and signs only the later time."""
+    operator, registration = before_registration(year)
+    operator.record(registration.jws, LATE)
+    return operator
+
+
+@attack
+def date_back(year):
+    """Dates a late event back, behind later entries."""
+    operator, registration = before_registration(year)
+    record_other_service(operator, at("06-09 09:00"))
+    late = operator.sign_again(registration, at("06-10 09:00"))
+    operator.acknowledge(late, at("06-10 09:00"))
+    operator.send(late, arrival=IN_TIME)
+    return operator
+
+
+@attack
+def date_back_in_quiet_log(year):
+    """Dates a late event back when no entry lies in between."""
+    operator, registration = before_registration(year)
+    late = operator.sign_again(registration, LATE)
+    operator.acknowledge(late, LATE)
+    operator.send(late, arrival=IN_TIME)
+    return operator
+
+
+@attack
+def date_back_for_friend(year):
+    """Dates a late event back for a unit that signs the same false time."""
+    operator, registration = before_registration(year)
+    record_other_service(operator, at("06-09 09:00"))
+    operator.record(operator.sign_again(registration, IN_TIME), IN_TIME)
+    return operator
+
+
+def two_registrations(year):
+    first = year.last("participation-registered", "CBG")
+    return Operator(year, first.size), first, year.last("participation-registered", "DBN")
+
+
+@attack
+def reorder(year):
+    """Swaps two units' events after the signed 202s."""
+    operator, first, second = two_registrations(year)
+    operator.acknowledge(first.jws, first.arrival)
+    operator.acknowledge(second.jws, second.arrival)
+    operator.send(second.jws, arrival=second.arrival)
+    operator.send(first.jws, arrival=second.arrival + timedelta(seconds=1))
+    return operator
+
+
+def swap_published_entries(year, *, is_named):
+    operator, first, second = two_registrations(year)
+    operator.record(first.jws, first.arrival)
+    operator.record(second.jws, second.arrival)
+    seen = operator.publish_checkpoint()
+    operator.roll_back(operator.raw[: first.size])
+    operator.send(second.jws, arrival=second.arrival)
+    operator.send(first.jws, arrival=second.arrival)
+    if is_named:
+        operator.send(
+            operator.sign_again(year.last("pledge-signed", "LCA"), LATE, seen), arrival=LATE
+        )
+    return operator
+
+
+@attack
+def reorder_published(year):
+    """Swaps two published entries."""
+    return swap_published_entries(year, is_named=False)
+
+
+@attack
+def reorder_named(year):
+    """Swaps two published entries, and a later event names their checkpoint."""
+    return swap_published_entries(year, is_named=True)
+
+
+@attack
+def refuse_as_malformed(year):
+    """Refuses a valid vote as malformed."""
+    operator, vote = before_vote(year)
+    operator.refuse_as_malformed(vote.jws, vote.arrival)
+    return operator
+
+
+@attack
+def refuse_by_rule(year):
+    """Refuses a valid event under a rule."""
+    operator, registration = before_registration(year)
+    by, jws = json.loads(operator.raw[-1])["by"], registration.jws.encode()
+    operator.raw.append(write_refused(to_ms(IN_TIME), by, "DEADLINE_PASSED", {}, jws))
+    return operator
+
+
+@attack
+def never_declare(year):
+    """Stops a service, so that an election is never declared."""
+    operator, _ = before_vote(year)
+    operator.stopped.add("ballots")
+    operator.carry_on(at("11-21 09:48") + timedelta(days=100))
+    return operator
+
+
+def lose_registration(year):
+    operator, registration = before_registration(year)
+    operator.record(registration.jws, IN_TIME)
+    seen = operator.publish_checkpoint()
+    operator.roll_back(operator.raw[: registration.size])
+    return operator, seen
+
+
+@attack
+def roll_back(year):
+    """Rolls the log back and continues it."""
+    operator, _ = lose_registration(year)
+    operator.carry_on(LATE)
+    return operator
+
+
+@attack
+def roll_back_named(year):
+    """Rolls the log back, and a later event names a lost checkpoint."""
+    operator, seen = lose_registration(year)
+    operator.record(operator.sign_again(year.last("pledge-signed", "LCA"), LATE, seen), LATE)
+    return operator
+
+
+def declare_restore(operator, time):
+    data = {"position": len(operator.raw), "reason": "Đĩa hỏng, khôi phục từ bản sao lưu"}
+    operator.administer("log-restored.v1", data, time)
+
+
+@attack
+def roll_back_declared(year):
+    """Rolls the log back and declares a restore."""
+    operator, _ = lose_registration(year)
+    declare_restore(operator, LATE)
+    return operator
+
+
+@attack
+def impersonate(year):
+    """Adds a key for a unit with the root key, and signs in its name."""
+    operator, registration = before_registration(year)
+    key, kid = SigningKey.generate(Algorithm.EDDSA), "DBN/van-thu"
+    data = {"kid": kid, "owner": "/units/DBN", "alg": "EdDSA", "spki": key.verifying_key.spki}
+    proof = possession_proof(key, ORIGIN, kid)
+    operator.administer("key-registered.v1", {**data, "proof": proof}, IN_TIME)
+    event, impostor = payload(registration.jws), Publisher(ORIGIN, "/units/DBN", kid, key)
+    operator.send(impostor.sign(event["type"], CYCLE, event["data"], time=IN_TIME), arrival=IN_TIME)
+    return operator
+
+
+def caveats(report):
+    """Return the caveats, except the one that every test log has: its authority signs with the root key."""
+    return [caveat for caveat in report.caveats if caveat.kind != "root-key"]
+
+
+def outcome(report):
+    """Summarise a report in the manual's words. These archives publish no read models (V15)."""
+    if report.fails:
+        return "fails"
+    if any(r.verdict is Verdict.NOT_CHECKED and r.check != "V15" for r in report.results):
+        return "not checked"
+    return "warning" if caveats(report) else "no"
+
+
+def witness_refuses(operator, archive, folder):
+    folder.mkdir()
+    signer = NoteSigner(
+        "dbn.example.vn/cosigner", SigningKey.generate(Algorithm.EDDSA), COSIGNATURE
+    )
+    witness, old = Witness(signer, {ORIGIN: operator.signer.public}, folder), 0
+    statuses = []
+    for shown in (operator.seal(folder / "earlier", operator.witnessed), archive):
+        checkpoint = read_checkpoint((shown / CHECKPOINT).read_bytes())
+        request = write_request(TileFolder(shown, checkpoint.size), checkpoint, old)
+        statuses.append(witness.add_checkpoint(request, now=1_600_000_000).status)
+        old = checkpoint.size
+    assert statuses[0] == HTTPStatus.OK
+    return statuses[1] != HTTPStatus.OK
+
+
+def table(page, heading):
+    lines = (DOCS / page).read_text(encoding="utf-8").splitlines()
+    start = next(n for n, line in enumerate(lines) if line.startswith(f"| {heading} |")) + 2
+    rows = lines[start : lines.index("", start)]
+    return [[cell.strip() for cell in row.strip("|").split("|")] for row in rows]
+
+
+@pytest.mark.parametrize("play", ATTACKS, ids=lambda play: play.__name__)
+def test_the_manual_says_what_reveals_each_attack(play, year, tmp_path):
+    operator = play(year)
+    archive = operator.seal(tmp_path / "archive")
+    alone = outcome(operator.audit(archive))
+    with_receipts = outcome(operator.audit(archive, operator.kept)) if operator.kept else alone
+    witness = "refuses" if witness_refuses(operator, archive, tmp_path / "witness") else "no"
+
+    rows = {row[0]: row[1:] for row in table("auditing.md", "The operator…")}
+    assert [alone, with_receipts, witness] == rows[play.__doc__]
+
+
+def test_both_manuals_list_exactly_these_attacks():
+    english = table("auditing.md", "The operator…")
+    words = {
+        "không": "no",
+        "cảnh báo": "warning",
+        "chưa kiểm": "not checked",
+        "sai": "fails",
+        "từ chối": "refuses",
+    }
+    vietnamese = [
+        [words[cell] for cell in row[1:]] for row in table("vi/kiem-tra-so.md", "Bên vận hành…")
+    ]
+
+    assert [row[0] for row in english] == [play.__doc__ for play in ATTACKS]
+    assert vietnamese == [row[1:] for row in english]
+
+
+def test_an_honest_year_agrees_with_every_receipt(year, tmp_path):
+    operator, vote = before_vote(year)
+    operator.acknowledge(vote.jws, vote.arrival)
+    operator.record(operator.kept[0], vote.arrival)
+    seen = operator.publish_checkpoint()
+    operator.record(operator.sign_again(vote, at("11-21 10:00"), seen), at("11-21 10:00"))
+
+    report = operator.audit(operator.seal(tmp_path), operator.kept)
+
+    results = {result.check: (result.verdict, result.count) for result in report.results}
+    assert outcome(report) == "no"
+    assert (results["V11"], results["V18"]) == ((Verdict.HOLDS, 1), (Verdict.HOLDS, 3))
+
+
+def test_an_outage_that_was_caught_up_leaves_no_caveat(year, tmp_path):
+    operator, vote = before_vote(year)
+    operator.stopped.add("ballots")
+    operator.acknowledge(vote.jws, vote.arrival)
+    operator.carry_on(at("11-21 20:00"))
+    during = operator.audit(operator.seal(tmp_path / "during"), operator.kept)
+    operator.carry_on(at("11-30 09:00"))
+    operator.stopped.clear()
+    operator.record(vote.jws, vote.arrival)
+    operator.carry_on(at("11-30 09:01"))
+
+    assert [(caveat.kind, caveat.severity) for caveat in caveats(during)] == [
+        ("receipt-unproven", Severity.INCONCLUSIVE),
+        ("overdue", Severity.WARNING),
+    ]
+    assert outcome(operator.audit(operator.seal(tmp_path / "after"), operator.kept)) == "no"
+
+
+@pytest.mark.parametrize(("days", "expected"), [(0.5, "warning"), (2, "not checked")])
+def test_a_derived_event_without_a_timer_becomes_overdue_too(year, tmp_path, days, expected):
+    position = next(
+        position
+        for position, raw in enumerate(year.raw)
+        if "eligibility-determined" in payload(json.loads(raw)["jws"])["type"]
+    )
+    cause = next(sent for sent in reversed(year.sent) if sent.size < position)
+    operator = Operator(year, position)
+    operator.stopped.add("ballots")
+    operator.carry_on(cause.arrival + timedelta(days=days))
+
+    assert outcome(operator.audit(operator.seal(tmp_path))) == expected
+
+
+def test_a_conflicting_arrival_that_decides_nothing_is_a_warning(year, tmp_path):
+    operator, first, _ = two_registrations(year)
+    record_other_service(operator, first.arrival + timedelta(hours=1))
+    operator.send(
+        operator.sign_again(first, first.arrival + timedelta(hours=2)), arrival=first.arrival
+    )
+
+    [caveat] = caveats(operator.audit(operator.seal(tmp_path)))
+
+    assert (caveat.kind, caveat.severity) == ("arrival-conflict", Severity.WARNING)
+
+
+def test_only_the_publishers_countersignature_clears_a_wrong_clock_in_an_outage(year, tmp_path):
+    operator, registration = before_registration(year)
+    jws = operator.sign_again(registration, at("06-10 09:00"))
+    operator.acknowledge(jws, IN_TIME)
+    record_other_service(operator, LATE)
+    operator.record(jws, IN_TIME)
+    archive = operator.seal(tmp_path)
+
+    def with_countersignature(key, kid, time):
+        line = countersign(ORIGIN, parse_jws(jws).hash, format_ms(to_ms(time)), key, kid)
+        return outcome(operator.audit(archive, [*operator.kept, line]))
+
+    own, door = operator.publisher("DBN").key, year.founding.services["door"]
+    assert outcome(operator.audit(archive, operator.kept)) == "not checked"
+    assert with_countersignature(door, "DBN/1", IN_TIME) == "not checked"
+    assert with_countersignature(own, "DBN/1", LATE) == "not checked"
+    assert with_countersignature(own, "DBN/1", IN_TIME) == "no"
+
+
+def test_an_event_resent_after_a_declared_restore_is_only_a_warning(year, tmp_path):
+    operator, registration = before_registration(year)
+    earlier = at("03-24 10:00")
+    jws = operator.sign_again(registration, earlier)
+    operator.acknowledge(jws, earlier)
+    operator.record(jws, earlier)
+    seen = operator.publish_checkpoint()
+    operator.roll_back(operator.raw[: registration.size])
+    declare_restore(operator, IN_TIME)
+    operator.record(jws, IN_TIME)
+    operator.record(operator.sign_again(year.last("pledge-signed", "LCA"), LATE, seen), LATE)
+
+    report = operator.audit(operator.seal(tmp_path), operator.kept)
+
+    assert outcome(report) == "warning"
+    assert {caveat.kind for caveat in caveats(report)} == {
+        "restore",
+        "event-resent",
+        "other-history",
+    }
+
+
+def test_a_publisher_cannot_frame_an_honest_operator(year, tmp_path):
+    operator, registration = before_registration(year)
+    unit, kind = operator.publisher("DBN"), payload(registration.jws)["type"]
+    malformed = unit.sign(kind, CYCLE, {"unit": 1}, time=IN_TIME)
+    unit.entered(kind, malformed)
+    sent_too_early = unit.sign(kind, CYCLE, payload(registration.jws)["data"], time=IN_TIME)
+    operator.acknowledge(sent_too_early, IN_TIME)
+    operator.acknowledge(malformed, IN_TIME)
+    item = read_item(InboxItem("1-0", to_ms(IN_TIME), malformed.encode()))
+    operator._append([entry.new.raw for entry in operator._drafting["units"].draft([item]).entries])
+    operator.carry_on(LATE)
+    archive = operator.seal(tmp_path)
+    forged = operator.kept[1].rpartition(".")[0] + "." + operator.kept[3].rpartition(".")[2]
+
+    report = operator.audit(archive, operator.kept)
+
+    assert outcome(report) == "warning"
+    assert {caveat.kind for caveat in caveats(report)} == {"event-not-logged", "schema-refusal"}
+    assert outcome(operator.audit(archive, [sent_too_early, forged])) == "not checked"
+
+
+def test_a_report_lists_a_bounded_number_of_caveats_and_counts_the_rest():
+    listed = CaveatList()
+    for position in range(3 * MAX_LISTED):
+        listed.add(Caveat("arrival-conflict", "V10", position, "", ""))
+    listed.add(Caveat("arrival-conflict", "V10", 999, "", "", (), Severity.INCONCLUSIVE))
+
+    found = listed.finish()
+
+    assert (len(found), sum(caveat.count for caveat in found)) == (
+        MAX_LISTED + 2,
+        3 * MAX_LISTED + 1,
+    )
+    assert found[0].position == 999
+
+
+class Commands:
+    """The command line, on the operator's archive with its read models published."""
+
+    def __init__(self, operator, folder):
+        entries = list(enumerate(operator.raw, 1))
+        self.archive, policy, _ = sealed(
+            operator.year.founding, entries, operator.year.folder, folder / "archive"
+        )
+        self.policy, self.receipts = folder / "policy.txt", folder / "receipts.jws"
+        self.policy.write_text(write_policy(policy))
+        self.receipts.write_text("\r\n".join(operator.kept))
+
+    def run(self, command, *words):
+        return CliRunner().invoke(
+            app, [command, *map(str, (self.archive, *words, "--policy", self.policy))]
+        )
+
+
+def test_votes_written_as_malformed_are_named_and_their_publishers_can_prove_it(year, tmp_path):
+    operator, _ = before_vote(year, "LCH")
+    for unit in ("LCH", "LSN", "SLA"):
+        vote = year.last("vote-cast", unit)
+        operator.refuse_as_malformed(vote.jws, vote.arrival)
+    operator.carry_on(at("11-21 10:00"))
+    commands = Commands(operator, tmp_path)
+
+    alone, strict = commands.run("verify"), commands.run("verify", "--strict")
+    check = [
+        "receipt",
+        "check",
+        commands.receipts,
+        "--archive",
+        commands.archive,
+        "--policy",
+        commands.policy,
+    ]
+    proven = CliRunner().invoke(app, [*map(str, check), "--json"])
+    explained = {
+        ballot: json.loads(commands.run("explain", "ballot", CYCLE, ballot, "--json").stdout)[
+            "caveats"
+        ]
+        for ballot in ("phieu-1", "phieu-3")
+    }
+
+    assert (alone.exit_code, strict.exit_code, proven.exit_code) == (0, 4, 4)
+    assert alone.stdout.count(f"could affect: ballot {CYCLE} phieu-3") == 3
+    assert "cannot prove: 3" in alone.stdout.splitlines()[-1]
+    assert [caveat["kind"] for caveat in json.loads(proven.stdout)["caveats"]] == [
+        "event-wrongly-refused"
+    ] * 3
+    assert [caveat["kind"] for caveat in explained["phieu-3"]].count("schema-refusal") == 3
+    assert "schema-refusal" not in [caveat["kind"] for caveat in explained["phieu-1"]]
+
+
+def test_a_deadline_met_by_a_conflicting_arrival_exits_with_9(year, tmp_path):
+    commands = Commands(date_back(year), tmp_path)
+
+    alone = commands.run("verify")
+
+    assert alone.exit_code == 9
+    assert "V10 ?" in alone.stdout
+    assert commands.run("verify", "--receipts", commands.receipts).exit_code == 4
+    assert commands.run("verify", "--receipts", tmp_path / "missing.jws").exit_code == 9
+
+
+def test_an_election_that_is_never_declared_is_named(year, tmp_path):
+    operator = never_declare(year)
+
+    [caveat] = caveats(operator.audit(operator.seal(tmp_path)))
+
+    assert (caveat.check, caveat.affects) == ("V14", (f"ballot {CYCLE} phieu-3",))
+
+
+def test_a_file_passes_only_if_an_event_cites_its_hash(year, tmp_path):
+    operator, registration = before_registration(year)
+    operator.record(registration.jws, IN_TIME)
+    report, content = tmp_path / "files" / "bao-cao.pdf", b"%PDF report"
+    report.parent.mkdir()
+    report.write_bytes(content)
+    evidence = {
+        "sha256": hashlib.sha256(content).hexdigest(),
+        "bytes": len(content),
+        "name": report.name,
+    }
+    event = payload(year.last("report-submitted", "DBN").jws)
+    data = {"unit": "DBN", "kind": "half-year", "evidence": [evidence]}
+    time = at("06-20 09:00")
+    operator.record(operator.publisher("DBN").sign(event["type"], CYCLE, data, time=time), time)
+    commands = Commands(operator, tmp_path)
+
+    good = commands.run("verify", "--file", report.parent, "--receipts", commands.receipts)
+    report.write_bytes(content + b" ")
+    changed = commands.run("verify", "--file", report)
+
+    assert (good.exit_code, changed.exit_code) == (0, 4)
+    assert "V17 ✓" in good.stdout
+    assert "V18 ✓" in good.stdout
+    assert "V11 ✓" not in good.stdout
+    assert "V17 ✗" in changed.stdout
