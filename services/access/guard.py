@@ -135,7 +135,11 @@ class AccessControlMiddleware:
         return reader
 
     async def _identify_calendar(self, token: str) -> Reader | AccessDenial:
-        """Accept only a calendar token, because calendar services store the URL and show it to others."""
+        """
+        Identify the reader from a token in a calendar URL, accepting only a token that is limited to calendars.
+
+        Other tokens are denied, because calendar services store the URL and show it to others.
+        """
         reader = await self._identify_reader(Credentials(token), AccessLevel.CALENDAR)
         is_other = isinstance(reader, Reader) and not reader.is_calendar
         return AccessDenial(Code.READ_TOKEN_INVALID, {}) if is_other else reader

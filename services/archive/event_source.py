@@ -120,7 +120,7 @@ class EventSource:
             )
 
     def mask(self, read: ReadSnapshot) -> TextMask:
-        """Return the mask for the withholdings that a snapshot of the read models lists."""
+        """Return the filter that hides the texts that authorities have withheld, according to a snapshot of the read models."""
         files = self.archive.tile_folder()
         return self._mask_for(_head(read, files.size), files)
 

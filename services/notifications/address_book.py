@@ -22,15 +22,16 @@ _DAY_MS: Final = 24 * 3600 * 1000
 
 
 class TooManyAddressesError(RejectError):
-    """A unit has, or has added within a day, as many addresses as it may."""
+    """An error raised when a unit exceeds the limit on its mail addresses, either in total or added in one day."""
 
 
 @dataclass(frozen=True, slots=True)
 class Address:
     """
-    An address at which ``owner``, the code of a unit or authority, receives mail.
+    An e-mail address at which ``owner``, the code of a unit or authority, receives mail.
 
-    ``token`` is the secret in its unsubscribe link. ``error`` is set while the mail server refuses it.
+    ``token`` is the secret in its unsubscribe link. ``error`` is set while the mail server rejects the
+    address.
     """
 
     id: str

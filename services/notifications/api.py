@@ -1,4 +1,4 @@
-"""The signed requests with which units manage their addresses and officers send reminders."""
+"""The HTTP API with which units manage their mail addresses and cluster officers send reminders. Requests are signed."""
 
 from __future__ import annotations
 
@@ -168,7 +168,11 @@ def api_routes(
 def register_address(
     mailer: Mailer, read: ReadSnapshot, owner: str, text: str, added_by: str, now: datetime
 ) -> None:
-    """Add an address and queue its first mail. Raise :class:`RequestRefusedError` if it is invalid or one too many."""
+    """
+    Add a mail address and queue its welcome mail.
+
+    Raise :class:`RequestRefusedError` if the address is invalid or would exceed the unit's limit.
+    """
     if not is_address(text := text.strip()):
         raise RequestRefusedError(Code.ADDRESS_INVALID)
     address = Address(

@@ -77,7 +77,11 @@ class _Jobs:
         *,
         on_news: bool = False,
     ) -> None:
-        """Run *step* periodically, and again at once if it returns true or, with *on_news*, an event arrives."""
+        """
+        Start a background job that calls *step* periodically.
+
+        The next call is made at once if *step* returns true or, with *on_news*, if a new event arrives.
+        """
         wake_up = asyncio.Event()
         if on_news:
             self._on_news.append(wake_up)

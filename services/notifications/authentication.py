@@ -26,7 +26,7 @@ if TYPE_CHECKING:
 
 
 class RequestRefusedError(RejectError):
-    """A request is answered with the problem document for a refusal code."""
+    """An error that rejects an HTTP request; the client receives the problem document for its error code."""
 
     def __init__(self, code: Code, facts: dict[str, object] | None = None) -> None:
         super().__init__(code)
@@ -42,7 +42,11 @@ def authenticate(
     now: datetime,
     log_time: datetime,
 ) -> Key:
-    """Return the key that signed exactly this request, in either access mode; raise :class:`RequestRefusedError`."""
+    """
+    Verify the signature of an HTTP request and return the key that made it; raise :class:`RequestRefusedError` if it is invalid.
+
+    A signature is required in public and members-only installations alike.
+    """
     credentials = read_credentials(request.headers)
     header = credentials.statement or request.headers.get("authorization")
     try:

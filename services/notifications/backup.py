@@ -1,8 +1,8 @@
 """
-The part of the store that a backup contains: the addresses, and how far each webhook endpoint has come.
+Backup and restore of the notification service's data: the mail addresses, and each webhook endpoint's position in the log.
 
-Unsent mails and the mail cursor are left out. They may have been sent after the backup, so a restored service
-starts at the end of the log.
+Unsent mails and the log position for mail are left out. Those mails may have been sent after the backup, so a
+restored service starts mailing at the end of the log.
 """
 
 from __future__ import annotations

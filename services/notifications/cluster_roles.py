@@ -1,4 +1,4 @@
-"""The queries on the read models that decide who belongs to a group and who may act for a unit."""
+"""Queries that find a cluster's members and officers, and who may manage a unit's mail addresses."""
 
 from __future__ import annotations
 
@@ -28,14 +28,14 @@ def running_cycles(read: ReadSnapshot) -> list[Cycle]:
 
 
 def opening_day(read: ReadSnapshot, cycle: str) -> date | None:
-    """Return the day on which the log received the opening of a cycle, whatever date its paper states."""
+    """Return the day on which the event that opened a cycle arrived in the log, ignoring the date of any paper document."""
     row = read.first(cycles, cycle=cycle)
     entry = row and row["opened_at"] and read.first(timeline, position=row["opened_at"])
     return local_day(parse_instant(entry["rx"])) if entry else None
 
 
 def subject_name(read: ReadSnapshot, subject: str) -> str:
-    """Return the display name of a cycle, or of the authority whose registry *subject* is."""
+    """Return the display name of an event's subject: the cluster and year of a cycle, or the name of an authority."""
     cluster, _, year = subject.rpartition("/")
     if not cluster:
         return get_name_lookup(read).authority_or_cluster_name(subject)
@@ -43,7 +43,7 @@ def subject_name(read: ReadSnapshot, subject: str) -> str:
 
 
 def members_of(read: ReadSnapshot, cycle: str, now: datetime) -> list[str]:
-    """Return the units on a cycle's progress board."""
+    """Return the member units of a cluster in one year (a cycle)."""
     return [row.unit for row in read_progress_board(read, cycle, now).rows]
 
 
@@ -54,7 +54,7 @@ def officers_of(read: ReadSnapshot, cycle: str, now: datetime) -> list[str]:
 
 
 def represented_by(read: ReadSnapshot, cycle: str, recorder: str) -> set[str]:
-    """Return the units for which *recorder* may record in a cycle."""
+    """Return the units on whose behalf *recorder* may enter events in a cycle."""
     grants, ends = wire_names(RecordingGranted), wire_names(RecordingEnded)
     changes = read.values(
         timeline,
@@ -73,14 +73,24 @@ def represented_by(read: ReadSnapshot, cycle: str, recorder: str) -> set[str]:
 
 
 def units_in_care_of(read: ReadSnapshot, cycle: str, code: str, now: datetime) -> set[str]:
-    """Return the members that *code* leads as an officer of a cycle, or for which it may record."""
+    """
+    Return the units that the unit or authority *code* looks after in a cycle.
+
+    For the cluster's chair or deputy, these are all members. For anyone else, they are the units on whose
+    behalf it may enter events.
+    """
     if code in officers_of(read, cycle, now):
         return set(members_of(read, cycle, now))
     return represented_by(read, cycle, code)
 
 
 def managed_owners(read: ReadSnapshot, code: str, now: datetime) -> list[str]:
-    """Return whose addresses *code* may read and change: its own, then those of the units in its care without a key."""
+    """
+    Return the codes of the units whose mail addresses *code* may read and change, starting with *code* itself.
+
+    The others are units that have no signing key and that *code* looks after, as a cluster officer or by
+    entering events on their behalf.
+    """
     clusters = {(row["authority"], row["cluster"]) for row in read.rows(memberships, unit=code)}
     units = {
         unit

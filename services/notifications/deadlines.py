@@ -1,4 +1,4 @@
-"""The writing of mails about deadlines: the daily digest, and the reminder that a person sends."""
+"""Composition of mails about deadlines: the automatic daily digest, and the reminder that a user sends by hand."""
 
 from __future__ import annotations
 
@@ -41,13 +41,17 @@ _DIGEST_DAY: Final = "digest_day"
 
 
 def is_digest_due(store: Store, log_time: datetime) -> bool:
-    """Return whether the digests for the day of *log_time* should be written now."""
+    """Return whether the daily deadline mails should be composed now: it is late enough in the day, and they have not been yet."""
     is_daytime = log_time.astimezone(LOCAL).hour >= DIGEST_HOUR
     return is_daytime and store.variable(_DIGEST_DAY) != local_day(log_time).isoformat()
 
 
 def belongs_in_digest(step: PendingStep, today: date, opened: date) -> bool:
-    """Return whether a step's deadline is near or recently missed. One that passed before the year was *opened* is history."""
+    """
+    Return whether a step belongs in the daily deadline mail, because its deadline is near or was recently missed.
+
+    A deadline that passed before the day on which the year was *opened* in the log is ignored.
+    """
     if step.until is None or not step.due:
         return False
     # A step such as registration is due from the start of the year, months before its deadline.
@@ -87,7 +91,7 @@ def write_reminder(
     log_time: datetime,
     now: datetime,
 ) -> Literal["queued", "already-sent", "no-address", "nothing-due"]:
-    """Queue a reminder of a unit's due steps in a cycle, once a day at most, and return the outcome."""
+    """Queue a mail that reminds a unit of its due steps in a cycle, at most once a day, and return the outcome."""
     today = local_day(log_time)
     steps = read_progress_board(read, cycle, log_time).due_steps_of(unit)
     if not steps:

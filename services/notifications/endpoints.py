@@ -1,8 +1,8 @@
 """
 The delivery of events to one webhook endpoint: in log order, at least once, and independently of the others.
 
-An endpoint has a cursor instead of a queue. Its backlog therefore takes no space, text that was withheld
-meanwhile is not sent, and a replay only moves the cursor.
+Each endpoint has a position in the log (a cursor) instead of a queue. Its backlog therefore takes no space,
+text that an authority has hidden in the meantime is not sent, and a replay only moves the cursor.
 """
 
 from __future__ import annotations
@@ -41,7 +41,11 @@ _BATCH: Final = 20
 
 
 def reset_endpoint(store: Store, name: str, after: int | None = None) -> bool:
-    """Make an endpoint due now, optionally from the event after a position; return whether it is known."""
+    """
+    Clear a webhook endpoint's failures so that delivery is retried at once, and return whether the endpoint exists.
+
+    If *after* is given, delivery restarts with the first event after that log position.
+    """
     changes = HEALTHY if after is None else {**HEALTHY, "cursor": str(after)}
     with store.writing() as connection:
         statement = update(endpoints).where(endpoints.c.name == name).values(changes)
@@ -50,7 +54,7 @@ def reset_endpoint(store: Store, name: str, after: int | None = None) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class EndpointWorker:
-    """The sender for the endpoint *name*."""
+    """The worker that delivers events to the webhook endpoint called *name*."""
 
     name: str
     endpoint: Endpoint
@@ -60,7 +64,7 @@ class EndpointWorker:
     now: Callable[[], datetime]
 
     def begin(self) -> None:
-        """Start a new endpoint at the end of the log."""
+        """If the webhook endpoint is new, set its position to the end of the log, so that it receives only later events."""
         statement = insert(endpoints).values(
             name=self.name, cursor=str(self.source.archive.position)
         )
@@ -113,7 +117,11 @@ class EndpointWorker:
         return self.source.page(cursor, wanted=wanted, limit=_BATCH)
 
     async def _save(self, expected: str, /, **changes: Any) -> bool:
-        """Update the endpoint and return true, unless the operator has moved its cursor meanwhile."""
+        """
+        Store changes to a webhook endpoint's state, and return whether they were stored.
+
+        Nothing is stored if the operator has changed the endpoint's position in the log in the meantime.
+        """
         unchanged = (endpoints.c.name == self.name, endpoints.c.cursor == expected)
 
         def save() -> bool:

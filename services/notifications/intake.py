@@ -1,8 +1,8 @@
 """
-The effect of each event on the store.
+Handling of incoming events: each one is turned into notices, the stored items from which mails are later composed.
 
-The cursor is saved in the same transaction as the notices, so an event takes effect once however often it is
-delivered.
+The log position is saved in the same transaction as the notices, so an event takes effect once however often
+it is delivered.
 """
 
 from __future__ import annotations
@@ -49,7 +49,12 @@ _OLD_UNTIL: Final = "old_until"
 
 
 def position_after_loss(source: EventSource) -> str:
-    """Return where a reader continues whose cursor the log has lost: just before its last restore, or at its end."""
+    """
+    Return the log position from which to resume after the log has lost the entry that a reader had reached.
+
+    This is the position just before the log's latest restore from a backup, or the end of the log if there
+    was no restore.
+    """
     with read_snapshot(source.engine) as read:
         types = set(wire_names(LogRestored))
         restores = read.values(timeline, "position", type=types, outcome="recorded")
@@ -59,7 +64,7 @@ def position_after_loss(source: EventSource) -> str:
 
 @dataclass(frozen=True, slots=True)
 class Intake:
-    """The consumer's state. If *writes_mail* is false, events only move the cursor."""
+    """The handler that stores what incoming events require mail about. If *writes_mail* is false, it only tracks its position."""
 
     store: Store
     source: EventSource
@@ -72,14 +77,19 @@ class Intake:
         return str(self.store.variable(CURSOR) or START)
 
     def begin(self, after: int, old_until: datetime | None = None) -> None:
-        """On the first start, skip the events up to a position, and any that arrived up to *old_until*."""
+        """
+        Set the starting point if the service has never run before.
+
+        Events up to the log position *after*, and events that arrived up to the time *old_until*, cause no
+        mail.
+        """
         with self.store.writing() as connection:
             if get_variable(connection, CURSOR) is None:
                 set_variable(connection, CURSOR, str(after))
                 set_variable(connection, _OLD_UNTIL, to_ms(old_until) if old_until else 0)
 
     def queue_notices(self, event: FeedEvent[Any]) -> None:
-        """Queue the notices that an event causes, and drop those that it settles."""
+        """Queue the notices (items for later mails) that an event causes, and drop the unsent ones that it makes obsolete."""
         with self.store.writing() as connection:
             if not _advance(connection, event) or not self.writes_mail:
                 return
@@ -101,13 +111,13 @@ class Intake:
                 )
 
     def withhold_text(self, event: FeedEvent[TextWithheld]) -> None:
-        """Remove withheld text from the mails that are written but not yet sent."""
+        """Handle an authority's order to hide a log entry's text, by removing that text from the mails that are not sent yet."""
         with self.store.writing() as connection:
             if _advance(connection, event):
                 withhold_text(connection, event.data.position)
 
     def catch_up(self) -> None:
-        """Handle every event that the feed has after the cursor, including those trimmed from the stream."""
+        """Handle all events after the last handled one by reading the feed, which also has those that the Redis stream has dropped."""
         try:
             for event in GapFiller(self.source, self.cursor).catch_up():
                 if isinstance(event.data, TextWithheld):
@@ -130,7 +140,7 @@ class Intake:
 
 
 def _advance(connection: Connection, event: FeedEvent[Any]) -> bool:
-    """Move the cursor to an event and return true, unless the event was handled before."""
+    """Store *event* as the last handled one and return true. If it was already handled, change nothing and return false."""
     if event.position <= position_of(get_variable(connection, CURSOR)):
         return False
     set_variable(connection, CURSOR, event.cursor)

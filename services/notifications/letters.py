@@ -56,7 +56,7 @@ class Letter(BaseModel, frozen=True):
 
 
 class Site(NamedTuple):
-    """What every mail states about the installation."""
+    """The details about the installation that appear in every mail."""
 
     url: str
     is_sandbox: bool = False
@@ -80,7 +80,7 @@ def news_letter(recipient: str, name: str, about: str, items: Sequence[Item]) ->
 def digest_letter(
     recipient: str, name: str, today: date, items: Sequence[Item], overdue: int
 ) -> Letter:
-    """Return the daily mail about deadlines; *overdue* of the items have passed theirs."""
+    """Return the daily mail about deadlines; *overdue* is the number of its items whose deadline has passed."""
     counts = ((overdue, "quá hạn"), (len(items) - overdue, "sắp đến hạn"))
     summary = ", ".join(f"{count} việc {state}" for count, state in counts if count)
     return Letter(
@@ -95,7 +95,7 @@ def digest_letter(
 def reminder_letter(
     recipient: str, name: str, sender_name: str, about: str, items: Sequence[Item]
 ) -> Letter:
-    """Return the reminder that an officer, a recorder or the authority sends."""
+    """Return the mail with which a cluster officer, a unit's representative or the authority reminds a unit of due steps."""
     return Letter(
         recipient=recipient,
         recipient_name=name,
@@ -106,7 +106,7 @@ def reminder_letter(
 
 
 def welcome_letter(recipient: str, name: str, added_by_name: str) -> Letter:
-    """Return the first mail to an address, which shows that it works and lets a stranger unsubscribe."""
+    """Return the first mail to a new address. It shows that the address works, and lets a wrong recipient unsubscribe."""
     return Letter(
         recipient=recipient,
         recipient_name=name,
@@ -119,7 +119,7 @@ def welcome_letter(recipient: str, name: str, added_by_name: str) -> Letter:
 
 
 def describe_deadline(label: str, step: PendingStep, today: date) -> str:
-    """Return the line about an outstanding step whose display name is *label*."""
+    """Return the line of a mail that states the deadline of an unfinished step, whose display name is *label*."""
     if step.until is None:
         return label
     last_day = date.fromisoformat(step.until)
@@ -130,7 +130,7 @@ def describe_deadline(label: str, step: PendingStep, today: date) -> str:
 
 
 def render_subject(letter: Letter, site: Site) -> str:
-    """Return the subject line, which marks the mails of a sandbox."""
+    """Return a mail's subject line. Mails from a sandbox (test) log are marked as such."""
     return f"[SỔ THỬ] {letter.subject}" if site.is_sandbox else letter.subject
 
 

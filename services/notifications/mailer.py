@@ -1,4 +1,4 @@
-"""The step that turns waiting notices and the date into mails, and its view of the read models."""
+"""The periodic job that composes mails from the queued notices of events and from approaching deadlines."""
 
 from __future__ import annotations
 
@@ -22,7 +22,11 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class Mailer:
-    """The writer of news and digests. *quiet* is how long a cycle must be without notices before they are mailed."""
+    """
+    The composer of mails about events and of the daily mails about deadlines.
+
+    Mail about a cycle's events is held back until the cycle has had no new notice for the duration *quiet*.
+    """
 
     store: Store
     source: EventSource
@@ -31,17 +35,17 @@ class Mailer:
 
     @contextmanager
     def reading(self) -> Iterator[ReadSnapshot]:
-        """Open the read models, with withheld text masked."""
+        """Open a snapshot of the read models in which text that an authority has withheld is hidden."""
         with read_snapshot(self.source.engine) as read:
             read.mask = self.source.mask(read)
             yield read
 
     def log_time(self, read: ReadSnapshot, now: datetime) -> datetime:
-        """Return the time by which deadlines are judged: a sandbox is on the day of its last entry."""
+        """Return the time against which to compare deadlines: *now*, or in a sandbox (test) log the arrival of its last entry."""
         return (last_arrival_time(read) if self.is_sandbox else None) or now
 
     def write_due_mails(self, now: datetime) -> None:
-        """Queue the news that has waited long enough, and today's digests if they are due."""
+        """Queue the mails about events that have been held back long enough, and today's deadline mails if they are due."""
         subjects = ready_subjects(self.store, now, self.quiet)
         if not (subjects or self.is_sandbox or is_digest_due(self.store, now)):
             return

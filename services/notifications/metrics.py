@@ -11,7 +11,7 @@ if TYPE_CHECKING:
 
 
 class NotificationMetrics(Figures):
-    """The failures of the mail server and of each webhook endpoint."""
+    """The Prometheus metrics on delivery failures, for the mail server and for each webhook endpoint."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -22,7 +22,7 @@ class NotificationMetrics(Figures):
         )
 
     def update(self, report: DeliveryReport) -> None:
-        """Set the gauges from a report."""
+        """Set the gauges from a report on the state of mail and webhook deliveries."""
         self._smtp.set(report.smtp_failures)
         for endpoint in report.endpoints:
             self._failures.labels(endpoint.name).set(endpoint.failures)

@@ -1,8 +1,8 @@
 """
-The writing of mails about events.
+Composition of mails about events.
 
-Notices wait until their cycle has been quiet for a while, and each recipient then gets one mail about all of
-them. An import or a conference therefore causes one mail, not dozens.
+Notices of events are held back until their cycle has had no new ones for a while, and each recipient then
+gets one mail about all of them. An import or a conference therefore causes one mail, not dozens.
 """
 
 from __future__ import annotations
@@ -48,7 +48,11 @@ _ALWAYS_SENT: Final = frozenset({"key", "recorded"})
 
 
 def ready_subjects(store: Store, now: datetime, quiet: timedelta) -> list[str]:
-    """Return the cycles and registries whose notices have waited long enough. A new key is reported at once."""
+    """
+    Return the cycles and registries whose queued notices of events have been held back long enough to be mailed.
+
+    A notice about a new signing key is never held back.
+    """
     query = (
         select(notices.c.subject)
         .group_by(notices.c.subject)
@@ -64,7 +68,11 @@ def ready_subjects(store: Store, now: datetime, quiet: timedelta) -> list[str]:
 
 
 def write_news(store: Store, read: ReadSnapshot, subject: str, now: datetime) -> None:
-    """Replace the notices of one cycle or registry by mails, as far as the read models have come."""
+    """
+    Turn the queued notices of one cycle or registry into one mail per recipient.
+
+    Notices of events that the read models do not contain yet stay in the queue.
+    """
     projected = (notices.c.subject == subject, notices.c.position <= read.position)
     with store.writing() as connection:
         queued = connection.execute(select(notices).where(*projected).order_by(notices.c.id)).all()
@@ -82,7 +90,7 @@ def write_news(store: Store, read: ReadSnapshot, subject: str, now: datetime) ->
 def _items_by_recipient(
     connection: Connection, read: ReadSnapshot, queued: Sequence[Any]
 ) -> dict[str, dict[str, Item]]:
-    """Return each recipient's items by event hash."""
+    """Return the lines to put in each recipient's mail, keyed by the hash of the event that they describe."""
     entries = timeline_entries_at_positions(read, {notice.position for notice in queued})
     items: dict[str, dict[str, Item]] = defaultdict(dict)
     for notice in queued:

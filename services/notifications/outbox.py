@@ -58,9 +58,10 @@ def enqueue(
     **only: object,
 ) -> int:
     """
-    Queue a letter for each subscribed address of its recipient, and return the number of new mails.
+    Queue a mail (*letter*) to each subscribed address of the recipient, and return the number of new mails.
 
-    An address gets one mail for each *kind* and *key*. *only* restricts the addresses by column values.
+    A repeated call with the same *kind* and *key* queues no second mail to an address. The keyword arguments
+    *only* filter the addresses by column values.
     """
     queued = 0
     for address in find_addresses(connection, owner=letter.recipient, is_subscribed=True, **only):
@@ -78,7 +79,7 @@ def enqueue(
 
 
 def withhold_text(connection: Connection, position: int) -> None:
-    """Remove what the unsent mails quote from the log entry at *position*."""
+    """Remove from the unsent mails any text that they quote from the log entry at *position*."""
     unsent = select(mails.c.id, mails.c.letter).where(mails.c.letter.is_not(None))
     for mail_id, stored in connection.execute(unsent).all():
         letter = Letter.model_validate_json(stored)
@@ -92,7 +93,7 @@ def withhold_text(connection: Connection, position: int) -> None:
 
 
 def retry_now(store: Store) -> int:
-    """Make the failed and the delayed mails due, and return their number."""
+    """Schedule all failed and delayed mails to be sent at once, and return their number."""
     with store.writing() as connection:
         set_variable(connection, SERVER_FAILURE, None)
         unsent = update(mails).where(mails.c.state.in_(("pending", "failed")))

@@ -1,4 +1,4 @@
-"""The page behind a mail's unsubscribe link, and a sandbox's preview of its mails."""
+"""The page that a mail's unsubscribe link opens, and the page that previews the mails of a sandbox (test) log."""
 
 from __future__ import annotations
 

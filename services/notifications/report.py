@@ -1,4 +1,4 @@
-"""The state of the deliveries, for metrics and the operator. It contains no addresses."""
+"""The state of mail and webhook deliveries, for metrics and the operator. It contains no mail addresses."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 @dataclass(frozen=True, slots=True)
 class EndpointReport:
-    """A webhook endpoint that has received everything up to ``position``; ``failures`` are consecutive."""
+    """The state of a webhook endpoint: the last log ``position`` delivered to it and its number of consecutive ``failures``."""
 
     name: str
     position: int
@@ -30,7 +30,11 @@ class EndpointReport:
 
 @dataclass(frozen=True, slots=True)
 class DeliveryReport:
-    """The counts of addresses and of mails by state, and the failures. ``refused`` names the owners of bad addresses."""
+    """
+    A summary of deliveries: the number of mail addresses, the number of mails in each state, and the failures.
+
+    ``refused`` lists the owners of the addresses that the mail server rejects.
+    """
 
     addresses: int
     mails: dict[str, int]

@@ -1,4 +1,4 @@
-"""The rules for who is told about which event, as pure functions of the event."""
+"""The rules for who gets a mail about which event, as pure functions of the event."""
 
 from __future__ import annotations
 
@@ -42,8 +42,8 @@ class Notice:
     A reason to mention an event in a mail.
 
     ``audience`` lists the codes of units and authorities, and groups such as ``MEMBERS``, which are resolved
-    when the mail is written. ``link`` is a path on the site. An unsent notice is dropped when a later event
-    settles its ``topic``.
+    when the mail is written. ``link`` is a path on the site. ``topic`` names the matter that needs action,
+    such as a ballot; an unsent notice is dropped when a later event concludes that matter.
     """
 
     kind: Kind
@@ -53,7 +53,7 @@ class Notice:
 
 
 def task_link(cycle: str, name: str) -> str:
-    """Return the path that leads a recipient to the form for an event type or a step of the progress board."""
+    """Return the URL path that takes a mail's recipient to the form for an event type or for a step of the year."""
     return f"{DESK}/den-viec/{cycle}/{name}"
 
 
@@ -63,16 +63,16 @@ def code_of(source: str) -> str:
 
 
 def is_backdated(event: FeedEvent[Any]) -> bool:
-    """Return whether an event was entered from a paper that is too old to be news."""
+    """Return whether an event was entered from a paper document that is too old to be worth a mail."""
     return event.stated is not None and local_day(event.recordedtime) - event.stated > NEWS_PERIOD
 
 
 def notices_for(event: FeedEvent[Any], *, is_history: bool = False) -> list[Notice]:
     """
-    Return the notices that an event causes; a recipient gets only the first that applies to it.
+    Return the notices (items for mails) that an event causes. Each recipient gets only the first one that applies to it.
 
-    History is not announced, except to the unit in whose name it was recorded: otherwise a recorder could
-    hide a record by stating an old date.
+    A backdated event causes no mail, except to the unit on whose behalf it was entered. Without that
+    exception, whoever entered it could keep it from the unit by giving an old date.
     """
     notices = []
     if event.onbehalfof:
@@ -87,7 +87,7 @@ def notices_for(event: FeedEvent[Any], *, is_history: bool = False) -> list[Noti
 
 
 def settled_topic(data: EventData) -> str | None:
-    """Return the topic for which nobody needs to act any more after this event, if any."""
+    """Return the matter that an event concludes, such as a ballot or a protest, so that unsent notices about it can be dropped."""
     match data:
         case p.PledgeConcluded():
             return "pledge"

@@ -46,7 +46,7 @@ class Endpoint(Target):
 
     @property
     def wanted(self) -> FeedFilter:
-        """The selection of events."""
+        """The filter that selects the events to send to this webhook endpoint."""
         return FeedFilter(self.types, self.clusters, self.units)
 
 
@@ -75,11 +75,11 @@ class NotificationSettings(ArchiveReaderSettings):
 
     @property
     def site(self) -> Site:
-        """What mails state about the installation."""
+        """The details about the installation that appear in every mail."""
         return Site(self.public_url.rstrip("/"), self.is_sandbox, self.site_contact)
 
     def checked(self) -> Self:
-        """Return the settings if they fit together."""
+        """Return these settings after checking that they are consistent with each other."""
         if self.mail_preview and not self.is_sandbox:
             raise SettingsError(
                 "THIDUA_MAIL_PREVIEW", "chỉ dùng cho sổ thử / is for sandboxes only"
@@ -98,7 +98,7 @@ class NotificationSettings(ArchiveReaderSettings):
         return self
 
     def tls(self) -> ssl.SSLContext:
-        """Return the context that verifies the mail server and the endpoints."""
+        """Return the TLS context that verifies the certificates of the mail server and the webhook endpoints."""
         context = ssl.create_default_context()
         if (start := self.notification_roots.find("-----BEGIN")) >= 0:
             try:

@@ -1,5 +1,5 @@
 """
-The service's own SQLite database: addresses, unsent notices and mails, and how far each reader has come.
+The service's own SQLite database: addresses, unsent notices and mails, and the log position that each consumer has reached.
 
 It is the only place where addresses are stored. Times are milliseconds since the Unix epoch.
 """

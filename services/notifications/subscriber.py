@@ -33,7 +33,7 @@ _MAX_PENDING: Final = 1000
 
 
 class InOrder(BaseMiddleware):
-    """Middleware that passes on only the event that follows the cursor, and calls *on_handled* afterwards."""
+    """Middleware that passes events to the handlers once each and in log order, and then calls *on_handled*."""
 
     def __init__(
         self, *args: Any, intake: Intake, on_handled: Callable[[], None], **kwargs: Any
@@ -44,7 +44,7 @@ class InOrder(BaseMiddleware):
     async def consume_scope(
         self, call_next: Callable[[Any], Awaitable[Any]], msg: StreamMessage[Any]
     ) -> None:
-        """Handle the next event, skip a repeat, or fill a gap."""
+        """Handle an event if it is the next in the log, skip it if it is a duplicate, or fetch the missed events if there is a gap."""
         event: FeedEvent[Any] = FeedEvent.model_validate_json(msg.body)
         with correlated(position=event.position):
             try:
@@ -81,14 +81,19 @@ def create_router(stream: str, intake: Intake, on_handled: Callable[[], None]) -
 
 
 class Subscription:
-    """A connection to the stream that outlives Redis, its data and the consumer group."""
+    """A subscription to the event stream that recovers if Redis restarts, loses its data or loses the consumer group."""
 
     def __init__(self, stream: str, create_broker: Callable[[], RedisBroker]) -> None:
         self._stream, self._create_broker = stream, create_broker
         self.is_running = False
 
     async def run(self) -> NoReturn:
-        """Consume until cancelled. FastStream stops a subscriber whose group is gone, so start a new one."""
+        """
+        Consume the event stream until cancelled.
+
+        FastStream stops a subscriber whose consumer group has disappeared, so a new subscriber is started in
+        that case.
+        """
         while True:
             broker = self._create_broker()
             try:
@@ -105,7 +110,7 @@ class Subscription:
             await asyncio.sleep(_RECONNECT_SECONDS)
 
     async def _acknowledge_abandoned(self, broker: RedisBroker) -> None:
-        """Acknowledge what a killed process left pending; the feed supplies those events."""
+        """Acknowledge the stream entries that a killed process left pending. Their events are read from the feed instead."""
         client = await broker.connect()
         pending = await client.xpending_range(self._stream, GROUP, "-", "+", _MAX_PENDING)
         if pending:

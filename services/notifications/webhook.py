@@ -74,7 +74,7 @@ def signed_headers(target: Target, message_id: str, now: datetime, body: bytes) 
 
 
 def new_client(tls: ssl.SSLContext) -> httpx.AsyncClient:
-    """Return a client that contacts only the URL that it is given: no redirects, and no proxy from the environment."""
+    """Return an HTTP client that contacts only the given URL: it follows no redirects and ignores proxy settings."""
     # httpx logs the URL of every request, and a receiver's URL may contain a secret.
     logging.getLogger("httpx").setLevel(logging.WARNING)
     return httpx.AsyncClient(

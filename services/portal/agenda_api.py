@@ -1,4 +1,4 @@
-"""A unit's tasks as JSON, and its deadlines and meetings as a calendar. Both show what its home screen shows."""
+"""A unit's tasks as JSON, and its deadlines and meetings as a calendar. Both match the unit's home screen."""
 
 from __future__ import annotations
 

@@ -45,7 +45,12 @@ class _MailPages(DeskPages):
     """The handlers for one language."""
 
     def show_addresses(self, code: given.Code) -> Response:
-        """Render the page without addresses: the browser fetches them from the notification service with its key."""
+        """
+        Render the page for managing mail addresses.
+
+        The HTML contains no addresses: the browser fetches them from the notification service with a signed
+        request.
+        """
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             path = f"{ROOT}/{code}/thu-bao"
@@ -60,7 +65,11 @@ class _MailPages(DeskPages):
             )
 
     def redirect_to_task(self, code: given.Code, cycle: given.Cycle, name: str) -> Response:
-        """Redirect to the form for a step or event type, or to the cycle's page if there is none or several."""
+        """
+        Redirect to the form of the user's task for a given step or event type.
+
+        If there is not exactly one such task, redirect to the cycle's page.
+        """
         with self.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             tasks = _tasks_named(CycleView(self.build_request_context(code, read), cycle), name)

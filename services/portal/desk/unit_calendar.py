@@ -27,7 +27,7 @@ _EVENTS_WITH_OWN_ENTRY: Final = frozenset(
 
 
 def calendar_entries(request: DeskRequest) -> Iterator[CalendarEntry]:
-    """Yield the entries of the requesting unit's recent and coming years, in all of its clusters."""
+    """Yield the calendar entries of the user's unit for recent and coming years, in all of its clusters."""
     earliest = local_day(request.now).year - YEARS
     for subject in registries_and_cycles_of_unit(request):
         if "/" in subject and int(subject[-4:]) >= earliest:
@@ -41,7 +41,7 @@ def calendar_entries(request: DeskRequest) -> Iterator[CalendarEntry]:
 
 
 class _CycleCalendar:
-    """The entries of one cycle."""
+    """A builder of a unit's calendar entries for one year of a cluster."""
 
     def __init__(self, view: CycleView) -> None:
         self._view, self._code = view, view.request.code
@@ -49,7 +49,11 @@ class _CycleCalendar:
         self._path = f"{self._words.root}{ROOT}/{self._code}/dieu-hanh/{view.cycle}"
 
     def steps(self) -> Iterator[CalendarEntry]:
-        """Yield the deadlines of the unit's own steps. A step that is done stays, marked and without an alarm."""
+        """
+        Yield a calendar entry for the deadline of each of the unit's steps.
+
+        A completed step is marked as done and has no alarm.
+        """
         row, words = self._view.own_progress_row, self._words
         for cell in (*row.cells, *row.periods) if row else ():
             is_done = cell.state not in OUTSTANDING
@@ -66,7 +70,7 @@ class _CycleCalendar:
             yield self._deadline(key, name, date.fromisoformat(cell.until), is_done=is_done)
 
     def other_deadlines(self) -> Iterator[CalendarEntry]:
-        """Yield the outstanding deadlines of the officers, of inspection findings and of all other tasks."""
+        """Yield calendar entries for the remaining deadlines: the cluster officers' steps, fixes after inspections, and other tasks."""
         view, row = self._view, self._view.own_progress_row
         if not view.is_running or row is None:
             return
@@ -83,7 +87,7 @@ class _CycleCalendar:
                 yield self._deadline(f"task/{task.name}", title, task.last_day or task.until)
 
     def conferences(self) -> Iterator[CalendarEntry]:
-        """Yield each conference, and its continuation if it was adjourned to a later time."""
+        """Yield a calendar entry for each conference, and another for its continuation if it was adjourned."""
         t = self._words.t
         for row in self._view.request.read.rows(conferences, cycle=self._view.cycle):
             titles = {
@@ -102,7 +106,7 @@ class _CycleCalendar:
                     )
 
     def visits(self) -> Iterator[CalendarEntry]:
-        """Yield the cross-checks and inspections that the unit carries out or receives."""
+        """Yield calendar entries for the score checks and inspections that the unit carries out or undergoes."""
         view, words = self._view, self._words
         for team in view.cross_check_teams:
             if self._code in (*team["members"], *team["checks"]):

@@ -22,7 +22,9 @@ _CONTROL: Final = re.compile(r"[\x00-\x08\x0e-\x1f\x7f]")
 @dataclass(frozen=True, slots=True)
 class CalendarEntry:
     """
-    A deadline or a meeting. ``key`` must stay the same when it moves, so that calendars update it.
+    A deadline or a meeting in a calendar file.
+
+    ``key`` must stay the same when the date changes, so that calendar apps update the entry.
 
     An entry that starts on a date lasts whole days, up to and including ``last_day``.
     """
@@ -40,7 +42,7 @@ class CalendarEntry:
 def write_calendar(
     name: str, entries: Iterable[CalendarEntry], *, owner: str, site: str, changed: datetime
 ) -> bytes:
-    """Return a calendar. *owner* makes its ids unique among all calendars, and *site* is the base of its links."""
+    """Return an iCalendar file. *owner* is used to make the entries' ids globally unique, and *site* is the base URL of links."""
     # Imported here because it is slow to load and only calendar requests need it.
     from icalendar import Alarm, Calendar, Event, vDuration, vText  # noqa: PLC0415 - see above
 
@@ -81,7 +83,7 @@ def write_calendar(
 
 
 def _plain(text: str) -> str:
-    """Return *text* without the characters that the format cannot escape."""
+    """Return *text* without the characters that the iCalendar format cannot escape."""
     plain = _CONTROL.sub("", _LINE_BREAK.sub("\n", text))
     # The library would turn the backslash and N in a path such as D:\Nop into a line break.
     return plain.replace("\\N", "\\\N{WORD JOINER}N")

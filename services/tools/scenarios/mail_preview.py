@@ -1,8 +1,9 @@
 """
 The mails that a scenario's year would have sent.
 
-The demo plays a year in seconds, so the service itself would see no quiet hour and hardly any morning. This
-module runs its rules over the log again on the scenario's own clock.
+The demo plays a year in seconds, so the notification service, which waits for pauses between events and for
+each morning, would send almost nothing. This module runs the service's rules over the log again on the
+scenario's own clock.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ ENVIRONMENT: Final = {"THIDUA_MAIL_FROM": f"thidua@{DOMAIN}", "THIDUA_MAIL_PREVI
 
 
 def start_preview(box: Sandbox) -> None:
-    """Write the mails of the year so far, and start the service, which shows them and any later ones."""
+    """Compose the mails for the year so far, and start the notification service, which previews them and any later ones."""
     system = box.system
     engine = open_engine(system.environment["THIDUA_DATABASE_URL"])
     try:

@@ -68,7 +68,7 @@ class System:
         return f"http://{LOOPBACK}:{self.ports[name]}"
 
     def upstream_url(self, process: Process) -> str:
-        """Return the URL to which the site forwards the requests for *process*; the portal answers for an absent one."""
+        """Return the URL to which the proxy forwards requests for *process*, or the portal's URL if that process is not running."""
         return self.url(process if process in self.ports and process != "web" else "reporting")
 
     @property
