@@ -382,7 +382,9 @@ class SecretsFolder:
         # An empty file means that an earlier run was killed between creating and writing it.
         if not path.exists() or not path.stat().st_size:
             self._write_secret(path, make())
-            path.chmod(mode)
+            # In its container this process may not change the mode of a file that it has given away.
+            if path.stat().st_mode & 0o777 != mode:
+                path.chmod(mode)
         self._chown(path, owner)
         return path.read_text(encoding="utf-8")
 

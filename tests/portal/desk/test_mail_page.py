@@ -45,7 +45,7 @@ def test_an_address_is_corrected_gets_a_reminder_and_unsubscribes(tmp_path, new_
         chair.goto(desk.url("/ban-lam-viec/LCH"))
         remind = chair.get_by_role("button", name="Nhắc Sở VHTTDL Cao Bằng")
         remind.click()
-        expect(chair.locator("p.wrong[role=status]")).to_contain_text("chưa có địa chỉ")
+        expect(chair.locator("[data-queued]")).to_contain_text("chưa có địa chỉ")
         expect(chair.get_by_text("Kính gửi: Sở VHTTDL Cao Bằng.")).to_be_visible()
 
         for address, message in (
@@ -61,7 +61,7 @@ def test_an_address_is_corrected_gets_a_reminder_and_unsubscribes(tmp_path, new_
         expect(unit.get_by_role("table")).not_to_contain_text("nham@")
 
         remind.click()
-        expect(chair.locator("p.result[role=status]")).to_contain_text("đã được chuyển đi")
+        expect(chair.locator("[data-queued]")).to_contain_text("đã được chuyển đi")
         unit.goto(desk.url("/thu-bao/xem-thu"))
         unit.get_by_role("link", name="den-viec").click()
         expect(unit.get_by_role("heading", level=1)).to_contain_text("Đăng ký")
