@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 from fastapi import Response
 from fastapi.responses import FileResponse
 from fastapi.staticfiles import StaticFiles
+from starlette.datastructures import MutableHeaders
 
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.archive.event_source import EventSource
@@ -26,10 +27,9 @@ from services.portal.rendering.errors import add_error_handlers
 from services.portal.rendering.renderer import Renderer
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
-
     from fastapi import FastAPI, Request
     from sqlalchemy import Engine
+    from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
     from services.archive.store import SealedLog
 
@@ -71,8 +71,9 @@ def add_site(
     boxes = BallotArchiveCache(
         lambda: archive.position, lambda after, until: archive.tile_folder().entries(after, until)
     )
-    add_api(app, read_models, archive, boxes, sandbox=sandbox)
+    # Routes are tried in order, and one event can cause hundreds of feed requests.
     add_feed(app, EventSource(archive, engine))
+    add_api(app, read_models, archive, boxes, sandbox=sandbox)
     add_pages(app, read_models, archive, boxes, renderer)
     app.state.ledger = LiveLedger(archive, engine=engine)
     add_workspace_routes(app, read_models, renderer, app.state.ledger)
@@ -92,12 +93,21 @@ def add_site(
     add_error_handlers(app, render_error_page)
     gate = PortalGate(read_models, renderer, app.state.ledger)
     app.add_middleware(AccessControlMiddleware, access, gate.load_key_directory, gate.render_denial)
+    app.add_middleware(_SecurityHeaders)
 
-    @app.middleware("http")
-    async def add_security_headers(
-        request: Request, call_next: Callable[[Request], Awaitable[Response]]
-    ) -> Response:
-        response = await call_next(request)
-        for name, value in HEADERS.items():
-            response.headers.setdefault(name, value)
-        return response
+
+class _SecurityHeaders:
+    """Middleware that adds the headers which a response has not set. Unlike FastAPI's kind, it starts no task."""
+
+    def __init__(self, app: ASGIApp) -> None:
+        self._app = app
+
+    async def __call__(self, scope: Scope, receive: Receive, send: Send) -> None:
+        async def send_with_headers(message: Message) -> None:
+            if message["type"] == "http.response.start":
+                headers = MutableHeaders(scope=message)
+                for name, value in HEADERS.items():
+                    headers.setdefault(name, value)
+            await send(message)
+
+        await self._app(scope, receive, send_with_headers)
