@@ -23,7 +23,7 @@ from thidua.errors import ThiduaError
 from thidua.log.names import order
 
 if TYPE_CHECKING:
-    from services.archive.event_source import EventSource, Head
+    from services.archive.event_source import Batch, EventSource, Head
     from thidua.log import Names
 
 log = structlog.get_logger(__name__)
@@ -34,6 +34,8 @@ _BATCH_SIZE: Final = 500
 _POLL_SECONDS: Final = 0.05
 _IDLE_SECONDS: Final = 1.0
 """The interval at which new or emptied streams are looked for while nothing is sealed."""
+_BUSY_SECONDS: Final = 10.0
+"""The same interval while entries keep being sealed."""
 
 
 class StreamPublisher:
@@ -46,21 +48,39 @@ class StreamPublisher:
     def __init__(self, source: EventSource, client: Any, names: Names, length: int) -> None:
         self._source, self._client, self._names, self._length = source, client, names, length
         self._masked: dict[str, frozenset[tuple[str, int]]] = {}
+        self._ends: dict[str, tuple[int, str]] = {}
 
     async def run(self) -> None:
         """Copy events to the subscribers' streams until cancelled. Failures are retried and never delay the archiving of the log."""
-        clock, published, due = asyncio.get_running_loop().time, 0, 0.0
+        clock, published, checked = asyncio.get_running_loop().time, 0, -_BUSY_SECONDS
         while True:
             try:
-                if self._source.archive.position != published or clock() >= due:
-                    published, due = await self.publish(), clock() + _IDLE_SECONDS
+                is_behind = self._source.archive.position != published
+                if clock() >= checked + (_BUSY_SECONDS if is_behind else _IDLE_SECONDS):
+                    published, checked = await self.publish(), clock()
+                elif is_behind:
+                    published = await self.continue_streams()
             except (RedisError, OSError, SQLAlchemyError, ThiduaError) as error:
+                checked = -_BUSY_SECONDS
                 log.warning("event_streams_failed", error=type(error).__name__)
                 await asyncio.sleep(_IDLE_SECONDS)
             await asyncio.sleep(_POLL_SECONDS)
 
+    async def continue_streams(self) -> int:
+        """
+        Append one batch to each stream that :meth:`publish` found, and return the position that all have reached.
+
+        This skips the inspection of the streams, whose many round trips are slow in a busy process.
+        """
+        if not self._ends:
+            return self._source.archive.position
+        for stream, (epoch, after) in list(self._ends.items()):
+            await self._append_batch(stream, epoch, after)
+        return min(position_of(cursor) for _, cursor in self._ends.values())
+
     async def publish(self) -> int:
-        """Bring every stream up to date, and return the position reached."""
+        """Inspect every stream, bring it up to date, and return the position reached."""
+        self._ends.clear()
         streams = await self._existing_streams()
         if not streams or not self._source.archive.position:
             return self._source.archive.position
@@ -73,6 +93,7 @@ class StreamPublisher:
                     self._masked[stream] = head.withheld
             except ResponseError as error:
                 # The stream was deleted meanwhile, or another replica was faster. The others must go on.
+                self._ends.pop(stream, None)
                 log.warning("event_stream_skipped", stream=stream, reason=str(error))
         return head.position
 
@@ -86,18 +107,24 @@ class StreamPublisher:
 
     async def _append_new_events(self, stream: str, head: Head) -> None:
         epoch, position = await self._resume_point(stream)
-        after, more = str(max(position, head.position - self._length)), position < head.position
+        after = str(max(position, head.position - self._length))
+        self._ends[stream] = epoch, after
+        more = position < head.position
         while more:
-            batch = await asyncio.to_thread(self._source.read, after, limit=_BATCH_SIZE)
+            batch = await self._append_batch(stream, epoch, after)
+            after, more = batch.cursor, batch.more and position_of(batch.cursor) < head.position
+
+    async def _append_batch(self, stream: str, epoch: int, after: str) -> Batch:
+        batch = await asyncio.to_thread(self._source.read, after, limit=_BATCH_SIZE)
+        if batch.events:
             async with self._client.pipeline(transaction=False) as pipe:
                 for event in batch.events:
                     entry_id = f"{epoch}-{event.position}"
-                    fields = {BODY_FIELD: event.json}
-                    pipe.xadd(stream, fields, entry_id, nomkstream=True)
+                    pipe.xadd(stream, {BODY_FIELD: event.json}, entry_id, nomkstream=True)
                 pipe.xtrim(stream, self._length, approximate=False)
                 await pipe.execute()
-            after = batch.cursor
-            more = batch.more and position_of(after) < head.position
+        self._ends[stream] = epoch, batch.cursor
+        return batch
 
     async def _resume_point(self, stream: str) -> tuple[int, int]:
         """

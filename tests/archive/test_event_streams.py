@@ -44,6 +44,15 @@ async def test_a_restarted_publisher_neither_skips_nor_repeats(log, redis):
     assert await unread(redis) == list(GapFiller(log.source).catch_up())
 
 
+async def test_a_stream_is_continued_without_being_inspected_again(log, redis):
+    streams = publisher(log, redis)
+    await streams.publish()
+    await streams.publish()
+    position = log.adjust()
+    assert [await streams.continue_streams() for _ in range(2)] == [position] * 2
+    assert [event.position for event in await unread(redis)] == log.accepted
+
+
 async def test_nothing_is_written_for_a_subscriber_without_a_stream(log, redis):
     await redis.delete(STREAM)
     await publisher(log, redis).publish()

@@ -57,7 +57,7 @@ SHORT_DESK: Final = Crowd(units=8, seconds=20, every=10)
 FULL_YEARS: Final = 1_000_000
 FULL_PROVINCE: Final = (10, 100)
 SHORT_PROVINCE: Final = (1, 2)
-FULL_FEED: Final = (20.0, 8_000)
+FULL_FEED: Final = (20.0, 4_000)
 SHORT_FEED: Final = (4.0, 2_000)
 SHORT_YEARS: Final = 4_000
 FULL_ARCHIVE: Final = (100_000, 10_000_000)

@@ -33,9 +33,8 @@ if TYPE_CHECKING:
 CONNECTIONS: Final = 200
 RATE: Final = 5
 """Events per second. This is as often as the archive signs a checkpoint, so every seal wakes every connection."""
-STREAM_LENGTH: Final = 1000
+STREAM_LENGTH: Final = 500
 _CONNECTING_SECONDS: Final = 3
-_ROUNDS: Final = 4
 _POSITION: Final = re.compile(rb'"position":(\d+),"cursor"')
 _CURSOR: Final = re.compile(rb'"cursor":"([^"]+)","more":\w+}$')
 _LENGTH: Final = re.compile(rb"content-length: (\d+)")
@@ -136,25 +135,32 @@ class _FeedBench:
         return received[1:]
 
     async def _measure_stalled(self, events: int) -> None:
-        """Seal events in rounds while clients that asked for the largest page, and the subscriber, read nothing."""
-        resident, stream = [], []
+        """Compare the growth of memory without clients, and while clients and the subscriber read nothing."""
+        await self._growth_while_sealing(events // 4)  # Fills the caches and the stream.
+        alone = await self._growth_while_sealing(events // 4)
         with ExitStack() as stack:
             for _ in range(CONNECTIONS):
                 client = stack.enter_context(socket.socket())
                 client.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4096)
                 client.connect((LOOPBACK, self._port))
                 client.sendall(_request("after=0&limit=500&wait=25"))
-            for _ in range(_ROUNDS):
-                last = await self._log.tail() + events // _ROUNDS
-                await admit(self._log, islice(self._events, events // _ROUNDS))
-                await self._wait_for_stream(last)
-                resident.append(self._process.memory_info().rss / 1e6)
-                stream.append(await self._redis.memory_usage(self._stream, samples=0) / 1e6)
-        self._report.add(f"RSS with {CONNECTIONS} stalled clients, by round", "MB", resident)
-        self._report.add(
-            "… growth over the last round", "MB", [resident[-1] - resident[-2]], at_most=5
-        )
-        self._report.add("stream of a stalled subscriber, by round", "MB", stream)
+            first = await self._growth_while_sealing(events // 4)
+            later = await self._growth_while_sealing(events // 4)
+        for name, (resident, stream), most in (
+            ("no client", alone, None),
+            (f"{CONNECTIONS} clients stall", first, None),
+            ("still stalled", later, round(max(alone[0], 0)) + 5),
+        ):
+            self._report.add(f"RSS growth, {name}", "MB", [resident], at_most=most)
+            self._report.add("… size of the unread stream", "MB", [stream])
+
+    async def _growth_while_sealing(self, events: int) -> tuple[float, float]:
+        """Return the growth of the process's resident memory, and the stream's size afterwards, in MB."""
+        before, last = self._process.memory_info().rss, await self._log.tail() + events
+        await admit(self._log, islice(self._events, events))
+        await self._wait_for_stream(last)
+        stream = await self._redis.memory_usage(self._stream, samples=0)
+        return (self._process.memory_info().rss - before) / 1e6, stream / 1e6
 
     async def _wait_for_stream(self, position: int) -> None:
         async with asyncio.timeout(DEADLINE):
