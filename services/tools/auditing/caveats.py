@@ -1,4 +1,4 @@
-"""Selection of the caveats of a verification that concern one explained result."""
+"""Selection, from the warnings (caveats) that verifying a log produces, of those that concern the result being explained."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
 
 def find_caveats(archive: HeldFolder, chain: Explanation, until: int) -> list[Caveat]:
-    """Replay the log up to position *until*, and return the caveats that concern the explained result."""
+    """Replay the log up to position *until*, and return the audit warnings (caveats) that concern the result being explained."""
     rejudging = Rejudging(
         (UNITS, BALLOTS, PLEDGES),
         origin=archive.checkpoint.origin,

@@ -77,7 +77,7 @@ class Explanation:
 
     @property
     def is_inconclusive(self) -> bool:
-        """Whether a caveat is more than a warning."""
+        """Whether the explanation has a caveat that is more severe than a warning, so that the result cannot be confirmed."""
         return any(caveat.severity is not Severity.WARNING for caveat in self.caveats)
 
     def add_event(self, recorded_event: RecordedEvent[Any], vi: str, en: str) -> ExplanationEntry:

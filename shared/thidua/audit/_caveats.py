@@ -17,7 +17,7 @@ CLOCK_TOLERANCE_MS: Final = 120_000
 
 
 class Severity(StrEnum):
-    """The effect of a caveat on its check: none, "not checked" or "failed"."""
+    """The effect of an audit finding (caveat) on its verification check: only a warning, "not checked" or "failed"."""
 
     WARNING = "warning"
     INCONCLUSIVE = "inconclusive"
@@ -27,10 +27,11 @@ class Severity(StrEnum):
 @dataclass(frozen=True, slots=True)
 class Caveat:
     """
-    Something that rests on the operator's word, or on which a publisher's evidence and the log disagree.
+    An audit finding: a fact that only the log's operator vouches for, or on which a publisher's evidence contradicts the log.
 
-    ``affects`` names the results that could depend on it, in the words of ``thidua explain``. ``kid`` is the
-    key whose events it concerns. ``count`` is the number of cases that the caveat stands for.
+    ``affects`` names the results that could depend on it, written as arguments of ``thidua explain``. ``kid``
+    is the signing key whose events it concerns. ``count`` is the number of cases that this finding
+    summarises.
     """
 
     kind: str
@@ -58,14 +59,14 @@ class Caveat:
 
 
 class CaveatList:
-    """A list of caveats whose size does not grow with the log."""
+    """A list of audit findings (caveats) that keeps only a limited number of each kind, so that it does not grow with the log."""
 
     def __init__(self) -> None:
         self._listed: list[Caveat] = []
         self._counts: Counter[tuple[str, str, Severity]] = Counter()
 
     def add(self, caveat: Caveat) -> None:
-        """Add a caveat, or only count it if enough of its kind are listed."""
+        """Add an audit finding to the list. If the list already has the maximum number of its kind, it is only counted."""
         group = caveat.kind, caveat.check, caveat.severity
         self._counts[group] += 1
         if self._counts[group] <= MAX_LISTED:
@@ -84,7 +85,7 @@ class CaveatList:
 
 
 def affected_results(service: str, subject: str, ballot: str | None = None) -> tuple[str, ...]:
-    """Return the results that an event of *service* under *subject* could change."""
+    """Return the results, such as a ballot or a ranking, that an event of *service* in the given cycle or registry could change."""
     if "/" not in subject:
         return (f"registry {subject}",)
     if ballot is not None:
@@ -100,7 +101,7 @@ def short_type(wire_type: str) -> str:
 
 
 def printable(text: str) -> str:
-    """Make unsigned text from an entry safe for a terminal."""
+    """Return text from a log entry that no signature covers, made safe to print on a terminal."""
     return "".join(letter if letter.isprintable() else "?" for letter in text[:80])
 
 

@@ -1,4 +1,4 @@
-"""Check V17: the comparison of given files with the hashes that the log's events cite."""
+"""Verification check V17: each file that an auditor supplies must match a hash that an event in the log refers to."""
 
 from __future__ import annotations
 
@@ -49,13 +49,13 @@ class FileReview:
         self._stored: set[bytes] = set()
 
     def observe(self, entry: Entry, event: Event) -> None:
-        """Note which of the files a recorded event cites."""
+        """Note which of the auditor's files an accepted event refers to."""
         cited = self._wanted.intersection(_HASH_VALUE.findall(payload_of(entry.jws or b"")))
         # The operator holds the services' keys and could announce any file with them.
         (self._stored if event.source.startswith("/services/") else self._cited).update(cited)
 
     def finish(self) -> None:
-        """Report every file that no publisher cites."""
+        """Report each of the auditor's files that no publisher's event refers to, or whose content differs from the hash in its name."""
         for path, digest in self._hashes.items():
             severity = Severity.FAILURE
             if _HASH_NAME.fullmatch(path.name) and path.name != digest:

@@ -1,4 +1,9 @@
-"""Review of the powers with which an operator could speak for others: the root key, added keys, restores and the clock."""
+"""
+An audit of the ways in which a log's operator could act in others' names or change history.
+
+It reports uses of the root key, keys added for someone else, restores from a backup and corrections of the
+clock.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +25,7 @@ if TYPE_CHECKING:
 
 
 class Restore(NamedTuple):
-    """A ``log-restored`` entry: its position and arrival time, and the last position that survived."""
+    """A ``log-restored`` entry: its position and arrival time, and the last log position that the restore kept."""
 
     position: int
     rx_ms: int
@@ -29,7 +34,7 @@ class Restore(NamedTuple):
 
 @dataclass(slots=True)
 class _KeyUse:
-    """The entry that first calls a key into question, the number of events it signed, and their results."""
+    """The use of a questionable signing key: where it became questionable, how many events it signed, and the results they affect."""
 
     position: int
     owner: str
@@ -38,7 +43,11 @@ class _KeyUse:
 
 
 class PowerReview:
-    """A reviewer of recorded events. With *focus*, results outside that subject are left out."""
+    """
+    An auditor that reads accepted events and reports where the operator may have acted for others or changed history.
+
+    If *focus* names a cycle or registry, only the affected results in it are listed.
+    """
 
     def __init__(self, report: Callable[[Caveat], None], focus: str | None = None) -> None:
         self._report = report
@@ -71,7 +80,7 @@ class PowerReview:
             self._open_cycles[event.subject] = None
 
     def finish(self) -> None:
-        """Report the keys, with everything that they signed."""
+        """Report each use of the root key and each key added for someone else, with the number of events that it signed."""
         for kid, use in self._root_uses.items():
             vi = f"khóa gốc {kid}, được tạo trên máy chủ, đã ký {use.events} sự kiện kể từ đây"
             en = f"the root key {kid}, which was made on the server, signed {use.events} events from here on"
@@ -94,7 +103,7 @@ class PowerReview:
             use.affects[result if len(use.affects) < MAX_RESULTS else "…"] = None
 
     def _is_handover(self, event: Event) -> bool:
-        """Return whether the root key only gives the authority its first keys, or gives itself up."""
+        """Return whether an event signed with the root key only sets up the authority's first own keys or revokes the root key."""
         data = event.data
         if isinstance(data, u.KeyRegistered | u.InvitationIssued):
             return data.owner == self._root_owner and not self._is_handed_over
@@ -133,7 +142,7 @@ class PowerReview:
                 pass
 
     def _is_owner(self, event: Event, owner: str) -> bool:
-        """Return whether *owner* signed the event with a key that is not itself in question."""
+        """Return whether *owner* itself signed the event, with a key that nobody else registered for it."""
         if event.kid in self._root_kids:
             return self._is_handover(event)
         return event.source == owner and event.kid not in self._added_keys

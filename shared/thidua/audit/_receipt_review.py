@@ -1,9 +1,10 @@
 """
-Check V18: the comparison of the log with the receipts and signed events that publishers kept.
+Verification check V18: the log must agree with the receipts and signed events that publishers kept.
 
-An arrival receipt does not promise a log entry, because a service rejects without an entry an event that does
-not continue its key's chain. The event is *owed* an entry if it was the next in that chain, with an active
-key, when its service went on to a later arrival: each service takes its events in order.
+An arrival receipt confirms that an event was queued, but does not promise a log entry: a service rejects,
+without logging it, an event that does not follow its signing key's previous event. Each service processes its
+events in order of arrival. An event is therefore *owed* an entry if, when its service moved on to a later
+arrival, it was the next event of its key and the key was active.
 """
 
 from __future__ import annotations
@@ -59,7 +60,12 @@ class _Logged(NamedTuple):
 
 @dataclass(slots=True)
 class _Arrival:
-    """One event of an arrival receipt. ``is_owed`` is ``None`` until the event's service has passed its time."""
+    """
+    An event that the gateway confirmed as queued, in an arrival receipt.
+
+    ``is_owed`` tells whether the log must contain the event. It is ``None`` until the event's service has
+    logged a later arrival.
+    """
 
     hash: str
     rx_ms: int
@@ -70,7 +76,7 @@ class _Arrival:
 
 
 class ReceiptReview:
-    """A reviewer that follows a replay of the log. Its memory grows only with the receipts."""
+    """A checker that compares publishers' receipts with the log while it is replayed. Its memory grows only with the receipts."""
 
     def __init__(
         self,
@@ -112,7 +118,7 @@ class ReceiptReview:
         self._matching: set[ReceiptClaims] = set()
 
     def is_confirmed(self, event: Event) -> bool:
-        """Return whether the key that signed *event* has countersigned its arrival time."""
+        """Return whether the publisher has confirmed the arrival time of *event*, with the same key that signed the event."""
         return any(
             (claims.origin, claims.rx, jws.kid)
             == (self._authentic.origin, format_ms(to_ms(event.rx)), event.kid)
@@ -122,7 +128,11 @@ class ReceiptReview:
         )
 
     def before_entry(self, entry: Entry) -> None:
-        """Decide which events were owed an entry before this one. The replay must not have taken it yet."""
+        """
+        Determine which of the queued events that arrived before this log entry should have been logged by now.
+
+        Call this before the replay applies the entry.
+        """
         subject = _subject_of(entry) if self._sandbox else ""
         waiting = self._waiting.get(self._queue_name(judged_by(entry), subject))
         while waiting and waiting[-1].rx_ms < entry.rx_ms:
@@ -130,7 +140,7 @@ class ReceiptReview:
             arrival.is_owed = self._is_next_in_chain(arrival)
 
     def observe(self, entry: Entry, event: Event | None) -> None:
-        """Note the entry if a receipt concerns it."""
+        """Remember a log entry if one of the publishers' receipts refers to it."""
         claimed = self._receipts_by_position.get(entry.position, ())
         self._matching.update(claims for claims in claimed if claims.names(entry))
         name = hash_in(entry) if event is None else event.hash
@@ -291,7 +301,11 @@ class ReceiptReview:
             self._add("receipt-unproven", Severity.INCONCLUSIVE, name, vi, en)
 
     def _replay_schema_refusal(self, entry: Entry, jws: ParsedJws) -> None:
-        """Decide again, from the publisher's copy, an event that the log stores only as a hash."""
+        """
+        Recheck an event that the log lists as having failed schema validation.
+
+        The log stores only the hash of such an event, so the publisher's own copy is used.
+        """
         try:
             event = open_jws(jws, from_ms(entry.rx_ms)).event
         except (EnvelopeError, FormError):
@@ -320,7 +334,12 @@ class ReceiptReview:
             self._add("event-wrongly-refused", Severity.FAILURE, jws.hash, vi, en)
 
     def _contradict(self, kind: str, name: str, receipt: ParsedJws, vi: str, en: str) -> None:
-        """Report that the log contradicts a receipt. A revoked key may have been stolen, so its receipt proves less."""
+        """
+        Report that the log contradicts a receipt.
+
+        If the key that signed the receipt was revoked, it may have been stolen, so the finding is
+        inconclusive instead of a failure.
+        """
         key = self._authentic.key(receipt.kid)
         if key is not None and key.status == "revoked":
             vi, en = f"{vi}; khóa của cổng đã bị thu hồi", f"{en}; the door's key has been revoked"
@@ -340,7 +359,7 @@ class ReceiptReview:
 
 
 def _read_envelope(jws: ParsedJws) -> Envelope | None:
-    """Return an event's envelope even if its data is invalid, because such an event gets an entry too."""
+    """Return an event's envelope even if its data is invalid, because the log records such an event as refused."""
     try:
         return read_envelope(jws.payload)
     except FormError as error:

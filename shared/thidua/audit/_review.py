@@ -1,4 +1,4 @@
-"""The reviews that accompany a replay of the log: of the operator's claims, and of the publishers' evidence."""
+"""The extra audits that run during a replay of the log: of what only the operator vouches for, and of publishers' evidence."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class PublisherEvidence:
 
     @property
     def checks(self) -> tuple[str, ...]:
-        """The checks that the review performs with this evidence."""
+        """The ids of the verification checks that can be performed with this evidence."""
         return ("V11", *(["V17"] if self.files else []), *(["V18"] if self.receipts else []))
 
 
@@ -45,10 +45,11 @@ NO_EVIDENCE: Final = PublisherEvidence()
 
 class Review:
     """
-    All reviews of one replay. Call :meth:`before_entry` and :meth:`observe` for each entry, then :meth:`finish`.
+    The set of extra audits (reviews) that run during one replay of the log.
 
-    *folds* are the judges' states; without them, times are not reviewed. *tiles* must end where the replay
-    ends. With *focus*, a subject, caveats that affect only other subjects are left out.
+    Call :meth:`before_entry` and :meth:`observe` for each entry, then :meth:`finish`. *folds* holds the
+    services' states; without them, arrival times are not audited. The archive *tiles* must end where the
+    replay ends. If *focus* names a cycle or registry, findings that affect only others are left out.
     """
 
     def __init__(
@@ -78,12 +79,12 @@ class Review:
         self._shortest_inconsistent: tuple[int, int] | None = None
 
     def before_entry(self, entry: Entry) -> None:
-        """Look at the next entry before the replay takes it."""
+        """Let the receipt audit inspect the next log entry before the replay applies it."""
         if self._receipts is not None:
             self._receipts.before_entry(entry)
 
     def observe(self, entry: Entry, opened: Opened | None) -> None:
-        """Review an authentic entry before it changes the judges' state."""
+        """Run each audit on a log entry that has been authenticated, before the entry changes the services' state."""
         event = None if opened is None else opened.event
         if self._authentic.seen:
             self._check_seen_checkpoints()
@@ -97,7 +98,7 @@ class Review:
                 self._files.observe(entry, event)
 
     def finish(self) -> dict[str, int]:
-        """Complete the reviews after the last entry, and return the number of items that passed each check."""
+        """Complete the audits after the last log entry, and return the number of items that passed each verification check."""
         passed = {"V11": self._seen_count}
         self._powers.finish()
         self._report_inconsistent_checkpoints()
@@ -112,7 +113,11 @@ class Review:
         return passed
 
     def _check_seen_checkpoints(self) -> None:
-        """Check and discard the checkpoints that publishers named, so that they do not accumulate (V11)."""
+        """
+        Check that the log contains each earlier state (checkpoint) that publishers reported having seen (check V11).
+
+        The checked checkpoints are discarded, so that they do not accumulate in memory.
+        """
         for seen, position in self._authentic.seen.items():
             size, root = seen
             if seen == self._last_consistent or (
@@ -127,7 +132,12 @@ class Review:
         self._authentic.seen.clear()
 
     def _report_inconsistent_checkpoints(self) -> None:
-        """A declared restore explains a checkpoint of the lost entries; if it explains the shortest, it explains all."""
+        """
+        Report the checkpoints that publishers saw and that this log does not contain.
+
+        This is only a warning if the log records a restore that lost those entries. Checking the shortest
+        checkpoint is enough: a restore that explains it explains all.
+        """
         if self._shortest_inconsistent is None:
             return
         size, position = self._shortest_inconsistent
@@ -158,7 +168,11 @@ def _only_about(subject: str, report: Callable[[Caveat], None]) -> Callable[[Cav
 
 
 def _estimate_end(tiles: TileFolder) -> int:
-    """Return the latest arrival time among the last entries, or 0 if they are damaged, which the replay reports."""
+    """
+    Return the latest arrival time among the log's last entries.
+
+    Return 0 if those entries are damaged; the replay reports that separately.
+    """
     try:
         return max(arrival_of(raw) for _, raw in tiles.entries(max(0, tiles.size - WIDTH)))
     except (ArchiveFaultError, ArchiveUnreadableError, ValueError):

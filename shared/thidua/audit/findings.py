@@ -56,7 +56,11 @@ class Findings:
             self._results[check] = Result(check, Verdict.NOT_CHECKED, vi, en)
 
     def add_caveat(self, caveat: Caveat) -> None:
-        """Record a caveat. Unless it is only a warning, its check does not pass."""
+        """
+        Record an audit finding (caveat).
+
+        Unless it is only a warning, the verification check that it belongs to does not pass.
+        """
         self.caveats.append(caveat)
         previous = self._results.get(caveat.check)
         if caveat.severity is Severity.FAILURE:

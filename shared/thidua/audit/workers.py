@@ -319,7 +319,11 @@ def _mark_checks_passed(part: WorkerFindings, checks: Sequence[str], events: int
 
 
 def _finish_review(part: WorkerFindings, review: Review) -> None:
-    """Add the results of the reviews, which need the whole log, unless the replay stopped early."""
+    """
+    Add the findings of the extra audits to a worker's results.
+
+    They need the whole log, so this is skipped if the replay stopped early.
+    """
     if part.is_whole:
         part.held.update(review.finish())
         part.caveats = review.caveats.finish()

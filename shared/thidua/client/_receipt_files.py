@@ -46,7 +46,7 @@ class _TimedClaims(BaseModel):
 
 
 class ArrivalClaims(_TimedClaims):
-    """The door's statement that it queued these events, in this order, with the arrival time ``rx``."""
+    """The ingestion gateway's statement that it queued these events, in this order, with the arrival time ``rx``."""
 
     hashes: Annotated[tuple[EventHash, ...], Field(min_length=1, max_length=MAX_HASHES)]
 
@@ -61,14 +61,14 @@ C = TypeVar("C", bound=_TimedClaims)
 
 
 class ArrivalReceipt(NamedTuple):
-    """A parsed arrival receipt. Its signature has not been verified."""
+    """A parsed receipt in which the gateway confirms when events arrived. Its signature has not been verified."""
 
     claims: ArrivalClaims
     jws: ParsedJws
 
 
 class Countersignature(NamedTuple):
-    """A parsed countersignature. Its signature has not been verified."""
+    """A parsed statement in which a publisher confirms its event's arrival time. Its signature has not been verified."""
 
     claims: CountersignatureClaims
     jws: ParsedJws
@@ -97,7 +97,7 @@ class KeptReceipts:
         return bool(self.receipts or self.arrivals or self.events or self.countersignatures)
 
     def add(self, token: bytes) -> None:
-        """Add one line of a receipts file; raise ``MalformedError`` if it is none of the four kinds."""
+        """Parse and add one line of a receipts file; raise ``MalformedError`` unless it is an event, a receipt or a countersignature."""
         typ = _read_typ(token)
         if typ == RECEIPT_TYP:
             self.receipts.append(parse_receipt(token))

@@ -330,7 +330,7 @@ class Outbox:
             return [row[0] for row in connection.execute(_SELECT_EVIDENCE)]
 
     def swap_checkpoint(self, checkpoint: Checkpoint) -> Checkpoint | None:
-        """Store the checkpoint that a log has just shown, and return the one that it showed before."""
+        """Store a log's latest checkpoint (its signed size and hash), and return the one stored before, if any."""
         with self._store.changing() as connection:
             query = "SELECT note FROM checkpoints WHERE origin = ?"
             row = connection.execute(query, (checkpoint.origin,)).fetchone()

@@ -100,7 +100,7 @@ def pauses(chance: Callable[[], float], longest: float = LONGEST_PAUSE) -> Itera
 
 
 def _is_rollback(before: Checkpoint, now: Checkpoint) -> bool:
-    """Return whether a log evidently lost entries between two checkpoints, without having been initialised again."""
+    """Return whether two checkpoints (signed size and hash) show that a log lost entries, as opposed to being created anew."""
     log_keys = [[line.key_id for line in note.signatures[:1]] for note in (before, now)]
     is_same_log = log_keys[0] == log_keys[1] and not now.origin.startswith("sandbox/")
     return is_same_log and now.size <= before.size and now.root != before.root
@@ -328,7 +328,12 @@ class PublisherClient:
         return progress
 
     def _update_seen_checkpoint(self) -> None:
-        """Choose the checkpoint that the next events name: the latest, or after a rollback the one that was lost."""
+        """
+        Choose the log checkpoint that this publisher's next events report having seen.
+
+        This is normally the latest one. If the log has lost entries, it is the earlier checkpoint that
+        covered them, so that auditors notice the loss.
+        """
         now, fetched_at = self.clock(), self._checkpoint_fetched_at
         is_recent = fetched_at is not None and now - fetched_at < _CHECKPOINT_SECONDS
         if is_recent or not isinstance(self.door, DoorClient):
