@@ -168,17 +168,17 @@ def _run_all_processes() -> int:
     ]
 
     def stop_children(*_: object) -> None:
-        _terminate_children(children)
+        _terminate_child_processes(children)
 
     signal.signal(signal.SIGTERM, stop_children)
     signal.signal(signal.SIGINT, stop_children)
     while all(child.poll() is None for child in children):
         time.sleep(0.2)
-    _terminate_children(children)
+    _terminate_child_processes(children)
     return max(abs(child.wait()) for child in children) and 1
 
 
-def _terminate_children(children: Sequence[subprocess.Popen[bytes]]) -> None:
+def _terminate_child_processes(children: Sequence[subprocess.Popen[bytes]]) -> None:
     for child in children:
         if child.poll() is None:
             child.terminate()

@@ -95,7 +95,7 @@ class AccessControlMiddleware:
             return await self._app(scope, receive, send)
         parameters = dict(parse_qsl(query))
         if level is AccessLevel.CALENDAR and "token" in parameters:
-            reader = await self._identify_calendar(parameters["token"])
+            reader = await self._identify_calendar_subscriber(parameters["token"])
         else:
             reader = await self._identify_reader(credentials, level)
         if isinstance(reader, Reader):
@@ -105,7 +105,7 @@ class AccessControlMiddleware:
         if isinstance(reader, AccessDenial):
             return await (await self._build_denial_response(scope, reader))(scope, receive, send)
         if "wait" in parameters:
-            send = self._recheck_access_after_waiting(scope, receive, send, credentials, level)
+            send = self._recheck_access_after_long_poll(scope, receive, send, credentials, level)
         try:
             await self._app(
                 scope, receive, self._recheck_access_while_streaming(send, credentials, level)
@@ -134,7 +134,7 @@ class AccessControlMiddleware:
             return reader if level is only_level else AccessDenial(Code.SIGN_IN_REQUIRED, {})
         return reader
 
-    async def _identify_calendar(self, token: str) -> Reader | AccessDenial:
+    async def _identify_calendar_subscriber(self, token: str) -> Reader | AccessDenial:
         """
         Identify the reader from a token in a calendar URL, accepting only a token that is limited to calendars.
 
@@ -144,7 +144,7 @@ class AccessControlMiddleware:
         is_other = isinstance(reader, Reader) and not reader.is_calendar
         return AccessDenial(Code.READ_TOKEN_INVALID, {}) if is_other else reader
 
-    def _recheck_access_after_waiting(
+    def _recheck_access_after_long_poll(
         self,
         scope: Scope,
         receive: Receive,

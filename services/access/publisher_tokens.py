@@ -34,7 +34,7 @@ def read_tokens(text: str) -> dict[str, tuple[bytes, ...]]:
     return tokens
 
 
-def lacks_token(tokens: TokenDigests, publisher: str, presented: str | None) -> bool:
+def is_publisher_token_missing(tokens: TokenDigests, publisher: str, presented: str | None) -> bool:
     """Return whether *publisher* needs a token and *presented* is none of its tokens."""
     digests, digest = tokens.get(publisher), _hash_token(presented or "")
     return digests is not None and not any([compare_digest(digest, known) for known in digests])  # noqa: C419 - compare all, so that timing leaks nothing

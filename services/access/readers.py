@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pydantic import ValidationError
 
-from services.access.publisher_tokens import lacks_token
+from services.access.publisher_tokens import is_publisher_token_missing
 from thidua.client._access import (
     MAX_SESSION_SECONDS,
     READ_TOKEN_PREFIX,
@@ -106,7 +106,7 @@ def check_client_token(
 ) -> AccessDenial | None:
     """Deny access if the operator issued a bearer token to this publisher and the request does not carry it."""
     code = owner.rpartition("/")[2]
-    if not lacks_token(tokens, code, presented):
+    if not is_publisher_token_missing(tokens, code, presented):
         return None
     facts: dict[str, object] = {
         "publisher": code,

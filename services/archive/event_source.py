@@ -109,7 +109,7 @@ class EventSource:
         Raise :class:`NoReadModelsError` if the read models have not been built yet.
         """
         with read_snapshot(self.engine) as read:
-            return _head(read, self.archive.position)
+            return _read_feed_head(read, self.archive.position)
 
     def registered(self) -> FeedFilter:
         """Return all registered clusters and units, which are the values that an event filter may use."""
@@ -122,11 +122,11 @@ class EventSource:
     def mask(self, read: ReadSnapshot) -> TextMask:
         """Return the filter that hides the texts that authorities have withheld, according to a snapshot of the read models."""
         files = self.archive.tile_folder()
-        return self._mask_for(_head(read, files.size), files)
+        return self._text_mask_for_head(_read_feed_head(read, files.size), files)
 
     def contains(self, cursor: str) -> bool:
         """Return whether a feed cursor refers to a point in this archive's log, and not to entries that have been lost."""
-        return _is_in_history(self.archive.tile_folder(), cursor)
+        return _is_cursor_in_archive(self.archive.tile_folder(), cursor)
 
     def page(
         self, after: str = START, *, wanted: FeedFilter = EVERYTHING, limit: int = 100
@@ -141,33 +141,33 @@ class EventSource:
         Raise :class:`InvalidCursorError`, or :class:`HistoryLostError` if the archive lacks the cursor.
         """
         files = self.archive.tile_folder()
-        if after != LATEST and not _is_in_history(files, after):
+        if after != LATEST and not _is_cursor_in_archive(files, after):
             raise HistoryLostError(after)
         with read_snapshot(self.engine) as read:
-            head = _head(read, files.size)
+            head = _read_feed_head(read, files.size)
             start = head.position if after == LATEST else position_of(after)
             end = max(start, min(head.position, start + MAX_SCANNED_ENTRIES))
-            events = self._convert(files, start, end, read, head)
+            events = self._convert_entries_to_events(files, start, end, read, head)
             taken, is_full = take_batch(filter(wanted.matches, events), limit)
         if is_full:
             end = taken[-1].position
-        return Batch(taken, _cursor_at(files, end), end < head.position)
+        return Batch(taken, _cursor_at_position(files, end), end < head.position)
 
-    def _convert(
+    def _convert_entries_to_events(
         self, files: TileFolder, start: int, end: int, read: ReadSnapshot, head: Head
     ) -> Iterator[OutgoingEvent]:
         if start == end:
             return
-        memberships, mask = _ReadModelMemberships(read), self._mask_for(head, files)
-        previous = _cursor_at(files, _last_accepted(files, start))
+        memberships, mask = _ReadModelMemberships(read), self._text_mask_for_head(head, files)
+        previous = _cursor_at_position(files, _last_accepted_position(files, start))
         for position, raw in files.entries(start, end):
             entry = read_entry(position, raw)
             if entry.is_recorded:
-                cursor = _cursor_at(files, position)
+                cursor = _cursor_at_position(files, position)
                 yield outgoing_event(entry, cursor, previous, memberships, mask)
                 previous = cursor
 
-    def _mask_for(self, head: Head, files: TileFolder) -> TextMask:
+    def _text_mask_for_head(self, head: Head, files: TileFolder) -> TextMask:
         withheld, mask = self._mask
         if withheld != head.withheld:
             mask = load_mask(head.withheld, lambda at: next(files.entries(at - 1, at))[1])
@@ -175,24 +175,26 @@ class EventSource:
         return mask
 
 
-def _head(read: ReadSnapshot, sealed: int) -> Head:
+def _read_feed_head(read: ReadSnapshot, sealed: int) -> Head:
     position = min(sealed, read.position)
     withheld = (pair for pair in withheld_positions(read) if pair[1] <= position)
     return Head(position, frozenset(withheld))
 
 
-def _cursor_at(files: TileFolder, position: int) -> str:
+def _cursor_at_position(files: TileFolder, position: int) -> str:
     return f"{position}-{files.root(position).hex()[:16]}" if position else START
 
 
-def _is_in_history(files: TileFolder, cursor: str) -> bool:
+def _is_cursor_in_archive(files: TileFolder, cursor: str) -> bool:
     if not CURSOR.fullmatch(cursor):
         raise InvalidCursorError(cursor)
     position = position_of(cursor)
-    return position <= files.size and ("-" not in cursor or cursor == _cursor_at(files, position))
+    return position <= files.size and (
+        "-" not in cursor or cursor == _cursor_at_position(files, position)
+    )
 
 
-def _last_accepted(files: TileFolder, until: int) -> int:
+def _last_accepted_position(files: TileFolder, until: int) -> int:
     """Return the position of the last accepted entry up to a position, or 0."""
     while until:
         start = (until - 1) // WIDTH * WIDTH

@@ -106,7 +106,7 @@ class StreamPublisher:
         return [stream for stream in streams if await self._client.exists(stream)]
 
     async def _append_new_events(self, stream: str, head: Head) -> None:
-        epoch, position = await self._resume_point(stream)
+        epoch, position = await self._read_stream_resume_position(stream)
         after = str(max(position, head.position - self._length))
         self._ends[stream] = epoch, after
         more = position < head.position
@@ -126,7 +126,7 @@ class StreamPublisher:
         self._ends[stream] = epoch, batch.cursor
         return batch
 
-    async def _resume_point(self, stream: str) -> tuple[int, int]:
+    async def _read_stream_resume_position(self, stream: str) -> tuple[int, int]:
         """
         Return a subscriber stream's epoch (the first part of its entry ids) and the last log position written to it.
 
@@ -159,7 +159,9 @@ class StreamPublisher:
                 written[event.position][0]
                 for event in batch.events
                 if event.position in written
-                and _reveals_more(written[event.position][1][BODY_FIELD], event.json)
+                and _contains_newly_withheld_text(
+                    written[event.position][1][BODY_FIELD], event.json
+                )
             ]
             if outdated:
                 await self._client.xdel(stream, *outdated)
@@ -168,7 +170,7 @@ class StreamPublisher:
             first = f"{order(entries[0][0].decode())[0]}-{batch.events[-1].position + 1}"
 
 
-def _reveals_more(written: bytes, current: bytes) -> bool:
+def _contains_newly_withheld_text(written: bytes, current: bytes) -> bool:
     old, new = json.loads(written), json.loads(current)
     texts = ("data", "correction", "document")
     return bool(new.get("withheld")) and any(old.get(name) != new.get(name) for name in texts)

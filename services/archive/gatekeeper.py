@@ -104,7 +104,7 @@ class WriteGateController:
         stored_gate = self.archive.read_gate_state()
         is_verified = gate.is_open and stored_gate.is_open and stored_gate.run_id == gate.run_id
         # A log can be emptied and reinitialised without a restart of the server.
-        if is_verified and await self._truncation_reason() is None:
+        if is_verified and await self._describe_log_truncation() is None:
             return True
         return await self.compare_log_and_open_gate(gate.run_id)
 
@@ -116,7 +116,7 @@ class WriteGateController:
         """
         reason = (
             self.archive.read_alarm()
-            or await self._truncation_reason()
+            or await self._describe_log_truncation()
             # Check this before the slow comparison, because it is retried for as long as the database is
             # down.
             or (None if self._history is None else await self._history())
@@ -139,7 +139,7 @@ class WriteGateController:
             log.critical("gate_stays_closed", run_id=run_id, reason=reason)
         return False
 
-    async def _truncation_reason(self) -> str | None:
+    async def _describe_log_truncation(self) -> str | None:
         ends = {name: position() for name, position in self.followers.items()}
         sealed = self.archive.position
         tail = await self.log.tail()

@@ -94,9 +94,9 @@ def outgoing_event(
     _, event_hash, payload = believe_jws(entry.jws or b"")
     signed = json.loads(payload)
     event = mask.mask_payload(signed, entry.position) if mask else signed
-    cluster = _cluster_of(signed)
+    cluster = _cluster_id_for_event(signed)
     day = local_day(from_ms(entry.rx_ms))
-    units = tuple(sorted(set(_concerned_units(signed, cluster, day, memberships))))
+    units = tuple(sorted(set(_units_affected_by_event(signed, cluster, day, memberships))))
     attributes = {name: event.get(name) for name in _COPIED_ATTRIBUTES} | {
         "position": entry.position,
         "cursor": cursor,
@@ -115,7 +115,7 @@ def outgoing_event(
     return OutgoingEvent(entry.position, cursor, signed["type"], cluster, units, text.encode())
 
 
-def _described_item(event: dict[str, Any]) -> tuple[str, dict[str, Any]]:
+def _event_type_and_data(event: dict[str, Any]) -> tuple[str, dict[str, Any]]:
     """Return an event's short type name and data. For a withdrawal, return those of the event that it withdraws."""
     name, data = event["type"].split(".")[2], event["data"]
     if name.endswith("-event-withdrawn"):
@@ -123,18 +123,18 @@ def _described_item(event: dict[str, Any]) -> tuple[str, dict[str, Any]]:
     return name, data
 
 
-def _cluster_of(event: dict[str, Any]) -> str | None:
+def _cluster_id_for_event(event: dict[str, Any]) -> str | None:
     subject: str = event["subject"]
     if "/" in subject:
         return subject.rpartition("/")[0]
-    code = _described_item(event)[1].get("cluster")
+    code = _event_type_and_data(event)[1].get("cluster")
     return None if code is None else f"{subject}/{code}"
 
 
-def _concerned_units(
+def _units_affected_by_event(
     event: dict[str, Any], cluster: str | None, day: date, memberships: Memberships
 ) -> Iterator[str]:
-    name, fields = _described_item(event)
+    name, fields = _event_type_and_data(event)
     kid = fields.get("invitation") or fields.get("kid")
     owner = fields.get("owner") or (memberships.key_owner(kid) if kid else None)
     for source in (event["source"], owner):

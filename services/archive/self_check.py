@@ -97,7 +97,7 @@ async def verify_archive(
     except ValueError:
         raise SelfCheckError(stderr.decode(errors="replace")[-400:]) from None
     check = check_result_from_report(
-        document, format_instant(now()), _cosigning_witnesses(archive, policy)
+        document, format_instant(now()), _witnesses_that_signed_checkpoint(archive, policy)
     )
     store_check(archive.folder, check)
     return check
@@ -110,7 +110,7 @@ def _is_verification_due(archive: SealedLog, position: int, now: datetime) -> bo
     return now - parse_instant(checks[0].at) > RECHECK_INTERVAL
 
 
-def _cosigning_witnesses(archive: SealedLog, policy: Policy) -> tuple[str, ...]:
+def _witnesses_that_signed_checkpoint(archive: SealedLog, policy: Policy) -> tuple[str, ...]:
     """Return the names of the trusted witness servers that have added their signature to the log's latest checkpoint."""
     checkpoint = archive.checkpoint()
     try:

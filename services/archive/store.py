@@ -241,7 +241,7 @@ class Archive(SealedLog):
                 raise
             if fault is not None:
                 self._load_from_disk()
-                self._set_gate_state(
+                self._set_write_gate_state(
                     replace(self._gate, is_open=False, reason=str(fault), alarm=str(fault))
                 )
                 log.critical("archive_alarm", position=self.position + 1, reason=str(fault))
@@ -250,7 +250,7 @@ class Archive(SealedLog):
     def store_gate_state(self, run_id: str, *, is_open: bool, reason: str | None) -> None:
         """Store whether writes to the log are allowed, after a comparison of the log with the archive."""
         with self._thread_lock:
-            self._set_gate_state(GateState(run_id, is_open, reason, self._gate.alarm))
+            self._set_write_gate_state(GateState(run_id, is_open, reason, self._gate.alarm))
 
     def read_alarm(self) -> str | None:
         """Return the error that blocks writes to the log until an operator has investigated it, or ``None``."""
@@ -327,7 +327,7 @@ class Archive(SealedLog):
         self._status = ArchiveHead(size, writer.root())
         self._state.save(authentic, self._status.root)
 
-    def _set_gate_state(self, gate: GateState) -> None:
+    def _set_write_gate_state(self, gate: GateState) -> None:
         self._gate = gate
         _write_gate_state(self.folder, gate)
 

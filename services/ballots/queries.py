@@ -10,10 +10,10 @@ from services.ballots.domain.agenda import (
     Candidate,
     NextVote,
     agenda_item,
-    title_candidates,
+    candidates_for_award_title,
 )
 from services.ballots.domain.commendations import available_titles
-from services.ballots.domain.conference import find_divergences
+from services.ballots.domain.conference import find_proposals_that_skip_ranking_order
 from services.ballots.domain.event_context import build_event_context
 from services.ballots.domain.opening import voter_roll
 from services.ballots.domain.state import Ballot, Conference
@@ -128,11 +128,11 @@ class YearEndState:
         return self._cycle.decisions.dossiers.keys()
 
     @property
-    def proposals_against_ranking(self) -> tuple[Divergence, ...]:
+    def proposals_that_skip_ranking_order(self) -> tuple[Divergence, ...]:
         """The award proposals that passed over a better-ranked unit. The conference's minutes must list them."""
         return tuple(
             Divergence(title=title, proposed=unit, passed_over=other)
-            for title, unit, other in sorted(find_divergences(self._cycle))
+            for title, unit, other in sorted(find_proposals_that_skip_ranking_order(self._cycle))
         )
 
     def agenda_item(self, question: Question) -> AgendaItem:
@@ -141,7 +141,7 @@ class YearEndState:
 
     def candidates(self, title: str) -> tuple[Candidate, ...]:
         """Return the candidates for the award *title*, in the order of the ranking."""
-        return title_candidates(self._context, title)
+        return candidates_for_award_title(self._context, title)
 
     def required_documents(self, titles: Collection[str]) -> tuple[RequiredPaper, ...]:
         """Return the documents that the authority requires in an application (dossier) for the given award titles."""

@@ -251,7 +251,7 @@ class Door:
                 results[index] = self._reject_event(checked)
             else:
                 sent[index] = checked
-        logged = await self.reading.find_logged([event for event, _ in sent.values()])
+        logged = await self.reading.find_logged_events([event for event, _ in sent.values()])
         new_events = {
             event_index: item for event_index, item in sent.items() if item[0].hash not in logged
         }
@@ -311,7 +311,7 @@ class Door:
                 results[index] = error_response(checked)
             else:
                 sent[index] = checked
-        logged = await self.reading.find_logged([event for event, _ in sent.values()])
+        logged = await self.reading.find_logged_events([event for event, _ in sent.values()])
         new_events: list[tuple[int, AuthenticatedEvent, int]] = []
         for index, (event, rx_ms) in sent.items():
             entry = logged.get(event.hash)

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.access.publisher_tokens import lacks_token
+from services.access.publisher_tokens import is_publisher_token_missing
 from services.door.admission import NotAdmittedError
 from services.door.certificate_subject import common_name
 from thidua.refusals import Code
@@ -102,7 +102,7 @@ class ClientAuthentication:
 
     def check(self, publisher: str, client: ClientCredentials, event: str) -> None:
         """Raise :class:`NotAdmittedError` unless *client* has the credentials required of *publisher*."""
-        if lacks_token(self.tokens, publisher, client.token):
+        if is_publisher_token_missing(self.tokens, publisher, client.token):
             raise _unauthenticated_error(publisher, "Authorization", Shape.BEARER, event)
         if self.subjects and common_name(client.subject) != publisher:
             raise _unauthenticated_error(

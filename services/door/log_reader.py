@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.door.admission import NotAdmittedError
 from services.door.event_index import EventIndex, IndexedEvent
-from services.door.recent_events import LATEST, RecentEvents, UnloggedResponse
+from services.door.recent_events import LATEST, RecentEventCache, UnloggedResponse
 from services.door.responses import (
     Answer,
     build_receipt,
@@ -57,7 +57,7 @@ class LogReader:
         self.log = event_log
         self.origin = origin
         self.sandbox = sandbox
-        self.receipts = RecentEvents()
+        self.receipts = RecentEventCache()
         self.places = EventIndex(event_log.client, event_log.names)
         self.answered_to = "0-0"
         self._key = key
@@ -133,7 +133,7 @@ class LogReader:
             self.receipts.store_response(fields[b"hash"].decode(), unlogged)
         self.answered_to = entries[-1][0]
 
-    async def find_logged(self, events: Iterable[AuthenticatedEvent]) -> dict[str, Entry]:
+    async def find_logged_events(self, events: Iterable[AuthenticatedEvent]) -> dict[str, Entry]:
         """
         Return the log entries of those *events* that are already in the log, keyed by hash.
 
@@ -199,11 +199,11 @@ class LogReader:
 
     def sign_entry_receipt(self, event_hash: str, entry: Entry) -> str | None:
         """Sign the receipt for a log entry; return ``None`` if this gateway has no registered key."""
-        signer = self._registered_signer()
+        signer = self._registered_receipt_signer()
         claims = ReceiptClaims.of(self.origin, event_hash, entry)
         return None if signer is None else sign_receipt(claims, *signer)
 
-    def with_arrival_receipts(
+    def attach_arrival_receipts(
         self, body: dict[str, Any], results: Iterable[Answer]
     ) -> dict[str, Any]:
         """Add to a response *body* the signed arrival times of the events in *results* that are still pending."""
@@ -211,7 +211,7 @@ class LogReader:
         for status, result in results:
             if status == HTTPStatus.ACCEPTED and "rx" in result:
                 pending.setdefault(result["rx"], []).append(result["hash"])
-        if not pending or (signer := self._registered_signer()) is None:
+        if not pending or (signer := self._registered_receipt_signer()) is None:
             return body
         tokens = [
             token
@@ -220,7 +220,7 @@ class LogReader:
         ]
         return {**body, "arrival_receipts": tokens}
 
-    def _registered_signer(self) -> tuple[SigningKey, str] | None:
+    def _registered_receipt_signer(self) -> tuple[SigningKey, str] | None:
         """Return this gateway's key and its id, if the key is active in the log."""
         if self._key is None:
             return None
@@ -280,7 +280,7 @@ class LogReader:
             "quiet": quiet,
         }
 
-    async def chain_heads_for_key(self, kid: str, service: str | None) -> dict[str, Any]:
+    async def last_events_signed_by_key(self, kid: str, service: str | None) -> dict[str, Any]:
         """Return, for each service, the sequence number and hash of the last event sent to it with the given signing key."""
         services = SERVICES if service is None else (service,)
         heads = {}

@@ -41,7 +41,7 @@ class DoorMetrics(Metrics):
         """Count an event that was rejected before it reached an inbox."""
         self._rejected.labels(str(code)).inc()
 
-    def watch_evidence(
+    def register_evidence_gauges(
         self, is_blocked: Callable[[], bool], count_pending: Callable[[], int]
     ) -> None:
         """Register gauges for whether evidence storage is blocked and how many uploads are not stored yet."""

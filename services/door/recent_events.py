@@ -47,7 +47,7 @@ class UnloggedResponse:
     trial: dict[str, Any] | None = None
 
 
-class RecentEvents:
+class RecentEventCache:
     """
     The gateway's in-memory state: keys by id, positions of recent events, and requests waiting for an outcome.
 

@@ -58,7 +58,7 @@ class StreamPausedError(RetryError):
 
 
 @dataclass(slots=True)
-class _Batch:
+class _StreamEntryBatch:
     """One batch of stream entries: events to admit with their traces, errors for invalid ones, and receipts to resend."""
 
     events: list[tuple[AuthenticatedEvent, int]] = field(default_factory=list)
@@ -160,7 +160,7 @@ class PublisherStreams:
         if len(entries) == MAX_BATCH:
             await self._enforce_size_limit(publisher)
 
-    def _trace_batch(self, batch: _Batch) -> AbstractContextManager[ArrivingEvents]:
+    def _trace_batch(self, batch: _StreamEntryBatch) -> AbstractContextManager[ArrivingEvents]:
         tracing = self._door.tracing
         if tracing is None:
             return nullcontext(batch.events)
@@ -168,9 +168,9 @@ class PublisherStreams:
 
     async def _classify_entries(
         self, publisher: str, entries: Sequence[Mapping[bytes, bytes]]
-    ) -> _Batch:
+    ) -> _StreamEntryBatch:
         """Sort stream entries into events to admit, errors to report and receipts to resend."""
-        batch = _Batch()
+        batch = _StreamEntryBatch()
         may_catch_up = True
         for fields in entries:
             token = fields.get(b"e", b"")
@@ -195,7 +195,7 @@ class PublisherStreams:
                 self._door.metrics.count_rejected(error.code)
                 batch.answers.append(_rejection_response(publisher, error))
                 continue
-            entry = (await self._door.reading.find_logged([event])).get(event.hash)
+            entry = (await self._door.reading.find_logged_events([event])).get(event.hash)
             if entry is None:
                 batch.events.append((event, self._door.sandbox_arrival_time(event)))
                 batch.traces.append(fields.get(TRACEPARENT, b"").decode("ascii", "replace"))

@@ -140,10 +140,10 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
             if status == ACCEPTED:
                 headers["location"] = document["receipt"]
             return json_response(
-                status, door.reading.with_arrival_receipts(document, results), headers
+                status, door.reading.attach_arrival_receipts(document, results), headers
             )
         bodies = [{"http_status": status, **document} for status, document in results]
-        document = door.reading.with_arrival_receipts({"results": bodies}, results)
+        document = door.reading.attach_arrival_receipts({"results": bodies}, results)
         return json_response(200 if wait else ACCEPTED, document, headers)
 
     @router.get(
@@ -181,7 +181,7 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
             return json_response(404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash[:64]}))
         status, document = result
         if status not in (200, REFUSED):
-            return json_response(status, door.reading.with_arrival_receipts(document, [result]))
+            return json_response(status, door.reading.attach_arrival_receipts(document, [result]))
         if prefers_signed_receipts(prefer) and "position" in document:
             with suppress(NotAdmittedError):
                 document["signed_receipt"] = await door.reading.signed_receipt(event_hash)
@@ -227,7 +227,7 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
         service: Annotated[str | None, Query(pattern="^(units|ballots|pledges)$")] = None,
     ) -> dict[str, Any]:
         """Return the last `seq` and event hash of a key's chain with each service."""
-        return await door.reading.chain_heads_for_key(kid, service)
+        return await door.reading.last_events_signed_by_key(kid, service)
 
     @router.get(
         "/v1/status",

@@ -61,7 +61,7 @@ class _Reminder(BaseModel):
     unit: str
 
 
-class _Caller(NamedTuple):
+class _AuthenticatedCaller(NamedTuple):
     code: str
     read: ReadSnapshot
     log_time: datetime
@@ -99,13 +99,13 @@ def api_routes(
     routes, store = APIRouter(prefix=PATH), mailer.store
 
     @contextmanager
-    def signed(request: Request, body: bytes) -> Iterator[_Caller]:
+    def signed(request: Request, body: bytes) -> Iterator[_AuthenticatedCaller]:
         with mailer.reading() as read:
             log_time = mailer.log_time(read, now())
             key = authenticate(request, body, read, access, now=now(), log_time=log_time)
-            yield _Caller(code_of(key.owner), read, log_time)
+            yield _AuthenticatedCaller(code_of(key.owner), read, log_time)
 
-    def listing(caller: _Caller) -> dict[str, Any]:
+    def listing(caller: _AuthenticatedCaller) -> dict[str, Any]:
         name = get_name_lookup(caller.read)
         with store.reading() as connection:
             owners = [
@@ -113,7 +113,7 @@ def api_routes(
                     "code": code,
                     "name": name.full_name(code),
                     "addresses": [
-                        _describe(address, name.short_name(address.added_by))
+                        _address_to_json(address, name.short_name(address.added_by))
                         for address in find_addresses(connection, owner=code)
                     ],
                 }
@@ -129,7 +129,7 @@ def api_routes(
     @routes.post("/addresses")
     def add(request: Request, body: Body) -> dict[str, Any]:
         with signed(request, body) as caller:
-            new = _parse(_NewAddress, body)
+            new = _parse_request_body(_NewAddress, body)
             if new.owner not in caller.owners:
                 raise RequestRefusedError(Code.MAIL_FORBIDDEN)
             register_address(mailer, caller.read, new.owner, new.address, caller.code, now())
@@ -146,8 +146,8 @@ def api_routes(
     @routes.post("/reminders")
     def remind(request: Request, body: Body) -> dict[str, str]:
         with signed(request, body) as caller:
-            reminder = _parse(_Reminder, body)
-            if not _may_remind(caller, reminder):
+            reminder = _parse_request_body(_Reminder, body)
+            if not _may_send_reminder(caller, reminder):
                 raise RequestRefusedError(Code.MAIL_FORBIDDEN)
             if not sends_mail:
                 return {"outcome": "mail-off"}
@@ -190,7 +190,7 @@ def register_address(
         raise RequestRefusedError(Code.ADDRESSES_FULL, limits) from None
 
 
-def _may_remind(caller: _Caller, reminder: _Reminder) -> bool:
+def _may_send_reminder(caller: _AuthenticatedCaller, reminder: _Reminder) -> bool:
     if reminder.cycle not in {cycle.cycle for cycle in running_cycles(caller.read)}:
         return False
     return reminder.cycle.startswith(f"{caller.code}/") or reminder.unit in units_in_care_of(
@@ -198,7 +198,7 @@ def _may_remind(caller: _Caller, reminder: _Reminder) -> bool:
     )
 
 
-def _describe(address: Address, added_by_name: str) -> dict[str, str]:
+def _address_to_json(address: Address, added_by_name: str) -> dict[str, str]:
     state = "refused" if address.error else "active"
     return {
         "id": address.id,
@@ -208,7 +208,7 @@ def _describe(address: Address, added_by_name: str) -> dict[str, str]:
     }
 
 
-def _parse(model: type[M], body: bytes) -> M:
+def _parse_request_body(model: type[M], body: bytes) -> M:
     try:
         return model.model_validate_json(body)
     except ValidationError as error:

@@ -61,7 +61,7 @@ _HEADERS: Final = {
 }
 
 
-class _Jobs:
+class _BackgroundJobs:
     """Background jobs that run independently of each other and survive any error."""
 
     def __init__(self) -> None:
@@ -130,7 +130,7 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
     intake = Intake(store, source, now, writes_mail)
     quiet = timedelta(seconds=settings.mail_quiet_seconds)
     mailer, outbox = Mailer(store, source, quiet, settings.is_sandbox), Outbox(store, settings.site)
-    stream, jobs = Names(settings.partition).events(GROUP), _Jobs()
+    stream, jobs = Names(settings.partition).events(GROUP), _BackgroundJobs()
 
     def create_broker() -> RedisBroker:
         broker = new_broker(settings.redis_url.get_secret_value(), GROUP)

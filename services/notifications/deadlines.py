@@ -68,7 +68,7 @@ def write_digests(store: Store, read: ReadSnapshot, log_time: datetime, now: dat
         opened = opening_day(read, cycle.cycle) or today
         for step in cycle_board.next:
             if belongs_in_digest(step, today, opened):
-                item = _deadline_item(read, cycle.cycle, step, today)
+                item = _deadline_mail_line(read, cycle.cycle, step, today)
                 for unit in set(_responsible_units(read, cycle.cycle, step, log_time)):
                     due[unit].append((item, step.overdue))
     with store.writing() as connection:
@@ -96,7 +96,7 @@ def write_reminder(
     steps = read_progress_board(read, cycle, log_time).due_steps_of(unit)
     if not steps:
         return "nothing-due"
-    items = [_deadline_item(read, cycle, step, today) for step in steps]
+    items = [_deadline_mail_line(read, cycle, step, today) for step in steps]
     name = get_name_lookup(read).full_name
     letter = reminder_letter(unit, name(unit), name(sender), subject_name(read, cycle), items)
     with store.writing() as connection:
@@ -117,7 +117,7 @@ def _responsible_units(
         yield from step.units or officers_of(read, cycle, log_time)
 
 
-def _deadline_item(read: ReadSnapshot, cycle: str, step: PendingStep, today: date) -> Item:
+def _deadline_mail_line(read: ReadSnapshot, cycle: str, step: PendingStep, today: date) -> Item:
     terms = read_cluster_terminology(read, cycle)
     label = terms.period(step.period) if step.period else terms.say(WORDS["step"][step.step].vi)
     return Item(

@@ -91,14 +91,14 @@ class Intake:
     def queue_notices(self, event: FeedEvent[Any]) -> None:
         """Queue the notices (items for later mails) that an event causes, and drop the unsent ones that it makes obsolete."""
         with self.store.writing() as connection:
-            if not _advance(connection, event) or not self.writes_mail:
+            if not _advance_cursor(connection, event) or not self.writes_mail:
                 return
             if to_ms(event.recordedtime) <= get_variable(connection, _OLD_UNTIL):
                 return
             if topic := settled_topic(event.data):
                 settled = (notices.c.subject == event.subject, notices.c.topic == topic)
                 connection.execute(delete(notices).where(*settled))
-            is_history = _note_if_history(connection, event)
+            is_history = _mark_if_historical_event(connection, event)
             for notice in notices_for(event, is_history=is_history):
                 connection.execute(
                     insert(notices).values(
@@ -113,7 +113,7 @@ class Intake:
     def withhold_text(self, event: FeedEvent[TextWithheld]) -> None:
         """Handle an authority's order to hide a log entry's text, by removing that text from the mails that are not sent yet."""
         with self.store.writing() as connection:
-            if _advance(connection, event):
+            if _advance_cursor(connection, event):
                 withhold_text(connection, event.data.position)
 
     def catch_up(self) -> None:
@@ -125,9 +125,9 @@ class Intake:
                 else:
                     self.queue_notices(event)
         except HistoryLostError:
-            self._leave_lost_history()
+            self._reset_cursor_after_log_loss()
 
-    def _leave_lost_history(self) -> None:
+    def _reset_cursor_after_log_loss(self) -> None:
         cursor = position_after_loss(self.source)
         log.warning("history_lost", cursor=self.cursor, continuing_after=cursor)
         with self.store.writing() as connection:
@@ -139,7 +139,7 @@ class Intake:
                 connection.execute(delete(table).where(table.c.position > int(cursor)))
 
 
-def _advance(connection: Connection, event: FeedEvent[Any]) -> bool:
+def _advance_cursor(connection: Connection, event: FeedEvent[Any]) -> bool:
     """Store *event* as the last handled one and return true. If it was already handled, change nothing and return false."""
     if event.position <= position_of(get_variable(connection, CURSOR)):
         return False
@@ -148,7 +148,7 @@ def _advance(connection: Connection, event: FeedEvent[Any]) -> bool:
     return True
 
 
-def _note_if_history(connection: Connection, event: FeedEvent[Any]) -> bool:
+def _mark_if_historical_event(connection: Connection, event: FeedEvent[Any]) -> bool:
     cause = select(historical_events).where(historical_events.c.hash == event.cause)
     is_history = is_backdated(event) or bool(event.cause and connection.scalar(cause))
     if is_history:

@@ -140,7 +140,7 @@ def render_body(letter: Letter, site: Site, unsubscribe_url: str) -> str:
         f"Kính gửi: {letter.recipient_name}.",
         "",
         letter.opening,
-        *_item_lines(letter, site),
+        *_format_mail_items(letter, site),
         "",
         "Trân trọng.",
         "",
@@ -151,7 +151,7 @@ def render_body(letter: Letter, site: Site, unsubscribe_url: str) -> str:
     return "".join(f"{single_line(line)}\n" for line in lines)
 
 
-def _item_lines(letter: Letter, site: Site) -> Iterator[str]:
+def _format_mail_items(letter: Letter, site: Site) -> Iterator[str]:
     def url(link: str) -> str:
         return site.url + link.replace(RECIPIENT, letter.recipient)
 

@@ -76,7 +76,7 @@ def write_news(store: Store, read: ReadSnapshot, subject: str, now: datetime) ->
     projected = (notices.c.subject == subject, notices.c.position <= read.position)
     with store.writing() as connection:
         queued = connection.execute(select(notices).where(*projected).order_by(notices.c.id)).all()
-        for owner, items in _items_by_recipient(connection, read, queued).items():
+        for owner, items in _mail_lines_by_recipient(connection, read, queued).items():
             about = subject_name(read, subject)
             letter = news_letter(
                 owner, get_name_lookup(read).full_name(owner), about, list(items.values())
@@ -87,7 +87,7 @@ def write_news(store: Store, read: ReadSnapshot, subject: str, now: datetime) ->
         connection.execute(delete(notices).where(*projected))
 
 
-def _items_by_recipient(
+def _mail_lines_by_recipient(
     connection: Connection, read: ReadSnapshot, queued: Sequence[Any]
 ) -> dict[str, dict[str, Item]]:
     """Return the lines to put in each recipient's mail, keyed by the hash of the event that they describe."""
@@ -95,19 +95,19 @@ def _items_by_recipient(
     items: dict[str, dict[str, Item]] = defaultdict(dict)
     for notice in queued:
         entry = entries.get(notice.position)
-        if entry is None or not _is_news(read, notice, entry):
+        if entry is None or not _is_recent_enough_to_mail(read, notice, entry):
             continue
         item = Item(
             heading=HEADINGS[notice.kind], text=entry.vi, link=notice.link, position=entry.position
         )
         for group in notice.audience:
-            for owner in _resolve(connection, read, group, entry):
+            for owner in _resolve_audience_to_recipients(connection, read, group, entry):
                 if notice.kind == "key" or owner != code_of(entry.source):
                     items[owner].setdefault(entry.hash, item)
     return items
 
 
-def _is_news(read: ReadSnapshot, notice: Any, entry: TimelineEntry) -> bool:
+def _is_recent_enough_to_mail(read: ReadSnapshot, notice: Any, entry: TimelineEntry) -> bool:
     if entry.replaced is not None and notice.kind not in _ALWAYS_SENT:
         return False
     cycle = find_cycle(read, entry.subject)
@@ -121,7 +121,7 @@ def _is_news(read: ReadSnapshot, notice: Any, entry: TimelineEntry) -> bool:
     return not (is_being_imported or (notice.is_history and today > last_day))
 
 
-def _resolve(
+def _resolve_audience_to_recipients(
     connection: Connection, read: ReadSnapshot, group: str, entry: TimelineEntry
 ) -> Sequence[str]:
     if group == MEMBERS:

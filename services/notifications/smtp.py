@@ -164,14 +164,14 @@ def _translate_errors() -> Iterator[None]:
         yield
     except smtplib.SMTPRecipientsRefused as error:
         [(code, _)] = error.recipients.values()
-        raise _refusal(code) from None
+        raise _error_for_smtp_code(code) from None
     except smtplib.SMTPDataError as error:
-        raise _refusal(error.smtp_code) from None
+        raise _error_for_smtp_code(error.smtp_code) from None
     except smtplib.SMTPResponseException as error:
         raise SmtpUnavailableError(f"{type(error).__name__} {error.smtp_code}") from None
     except (OSError, UnicodeError) as error:
         raise SmtpUnavailableError(type(error).__name__) from None
 
 
-def _refusal(code: int) -> ThiduaError:
+def _error_for_smtp_code(code: int) -> ThiduaError:
     return SmtpUnavailableError(f"SMTP {code}") if code in _SERVER_CODES else MailRefusedError(code)

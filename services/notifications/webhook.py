@@ -55,7 +55,7 @@ class Target(BaseModel):
 
     @field_validator("secrets")
     @classmethod
-    def _require_keys(cls, secrets: tuple[SecretStr, ...]) -> tuple[SecretStr, ...]:
+    def _require_valid_secrets(cls, secrets: tuple[SecretStr, ...]) -> tuple[SecretStr, ...]:
         for secret in secrets:
             _decode_secret(secret)
         return secrets

@@ -50,7 +50,7 @@ def add_agenda_api(
     """Add the routes for a unit's tasks and calendar."""
     routes = APIRouter()
 
-    def unit_request(code: str, language: str, read: ReadSnapshot) -> DeskRequest:
+    def build_request_for_unit(code: str, language: str, read: ReadSnapshot) -> DeskRequest:
         request = DeskPages(read_models, renderer, live, language).build_request_context(code, read)
         if not request.source.startswith("/units/"):
             raise NotFoundError(code)
@@ -60,7 +60,7 @@ def add_agenda_api(
     def tasks(code: given.Code, language: Language = "vi") -> Answer[list[UnitTask]]:
         """List what a unit must or may submit now, in all of its clusters, the most urgent first."""
         with read_models.open_snapshot() as read:
-            request = unit_request(code, language, read)
+            request = build_request_for_unit(code, language, read)
             available = [task for view in current_cycle_views(request) for task in view.tasks]
             for subject in registries_and_cycles_of_unit(request):
                 if "/" not in subject:
@@ -80,7 +80,7 @@ def add_agenda_api(
         is_tls = "https" in (http.url.scheme, http.headers.get("x-forwarded-proto"))
         site = f"{'https' if is_tls else 'http'}://{http.url.netloc}"
         with read_models.open_snapshot() as read:
-            request = unit_request(code, language, read)
+            request = build_request_for_unit(code, language, read)
             words, ledger = request.formatter, request.ledger
             content = write_calendar(
                 f"{words.t('Thi đua', 'Emulation')}: {words.name(code)}",

@@ -52,7 +52,7 @@ class StillRebuildingError(RetryError):
         super().__init__("another moment is being rebuilt")
 
 
-async def capture_as_of(
+async def capture_as_of_parameter(
     as_of: Annotated[
         str | None,
         Query(

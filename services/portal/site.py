@@ -16,7 +16,7 @@ from services.portal.agenda_api import add_agenda_api
 from services.portal.api.feed import add_feed
 from services.portal.api.routes import add_api
 from services.portal.archive_files import ArchiveFiles
-from services.portal.desk.access_pages import PortalGate
+from services.portal.desk.access_pages import PortalAccessCallbacks
 from services.portal.desk.ledger import LiveLedger
 from services.portal.desk.pages import add_workspace_routes
 from services.portal.documents.ballot_archives import BallotArchiveCache
@@ -91,7 +91,7 @@ def add_site(
         return renderer.render_error_page(request.url.path, document)
 
     add_error_handlers(app, render_error_page)
-    gate = PortalGate(read_models, renderer, app.state.ledger)
+    gate = PortalAccessCallbacks(read_models, renderer, app.state.ledger)
     app.add_middleware(AccessControlMiddleware, access, gate.load_key_directory, gate.render_denial)
     app.add_middleware(_SecurityHeaders)
 

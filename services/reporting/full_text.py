@@ -70,7 +70,7 @@ def build_match_condition(
         # A literal, not a bound parameter: the database matches an expression index by its text.
         simple: ColumnElement[str] = literal_column("'simple'")
         return func.to_tsvector(simple, table.c.words).bool_op("@@")(func.to_tsquery(simple, query))
-    query = " AND ".join(f"({' OR '.join(map(_quote, term))})" for term in terms)
+    query = " AND ".join(f"({' OR '.join(map(_quote_search_phrase, term))})" for term in terms)
     index = _index_name(table.name)
     return table.c.position.in_(
         select(literal_column("rowid"))
@@ -79,7 +79,7 @@ def build_match_condition(
     )
 
 
-def _quote(phrase: Phrase) -> str:
+def _quote_search_phrase(phrase: Phrase) -> str:
     return f'"{" ".join(phrase)}"'
 
 

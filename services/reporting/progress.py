@@ -172,7 +172,7 @@ class CycleRecords:
 
 
 @dataclass(frozen=True, slots=True)
-class _Schedule:
+class _StepSchedule:
     """The deadline of a step, and whether the step is expected now even if no deadline is near."""
 
     deadline: Deadline | None
@@ -228,16 +228,18 @@ def _deadline_on_day(day: str | None) -> Deadline | None:
     return None if day is None else Deadline(date=date.fromisoformat(day), kind="at-latest")
 
 
-def _build_schedule(deadline: Deadline | None, today: date, is_expected: bool = False) -> _Schedule:
+def _build_schedule(
+    deadline: Deadline | None, today: date, is_expected: bool = False
+) -> _StepSchedule:
     if deadline is None:
-        return _Schedule(None, None, is_overdue=False, is_due=is_expected)
+        return _StepSchedule(None, None, is_overdue=False, is_due=is_expected)
     last = deadline.last_day
-    return _Schedule(
+    return _StepSchedule(
         deadline, last.isoformat(), today > last, is_expected or today >= last - REMINDER_PERIOD
     )
 
 
-def _step_schedules(records: CycleRecords, today: date) -> dict[str, _Schedule]:
+def _step_schedules(records: CycleRecords, today: date) -> dict[str, _StepSchedule]:
     """
     Return the deadline of each step of the year, for units and for the cluster.
 
@@ -270,7 +272,7 @@ def _arrival_day(rx: str) -> date:
     return local_day(parse_instant(rx))
 
 
-def _build_cell(step: str, row: Row | None, schedule: _Schedule) -> Cell:
+def _build_cell(step: str, row: Row | None, schedule: _StepSchedule) -> Cell:
     if row is None:
         state: State = "missed" if schedule.is_overdue else "open"
         return Cell(step, state, None, None, schedule.until, None, None, schedule.is_due)
@@ -285,7 +287,9 @@ def _build_cell(step: str, row: Row | None, schedule: _Schedule) -> Cell:
     return Cell(step, state, row["rx"], sent_on, schedule.until, row["position"], details)
 
 
-def _build_unit_step_cell(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> Cell:
+def _build_unit_step_cell(
+    records: CycleRecords, unit: str, step: str, schedule: _StepSchedule
+) -> Cell:
     row = records.steps.get((unit, step))
     if row is not None and row["position"] not in records.empty_reports:
         return _build_cell(step, row, schedule)
@@ -300,7 +304,7 @@ def _build_unit_step_cell(records: CycleRecords, unit: str, step: str, schedule:
     return cell
 
 
-def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _Schedule) -> bool:
+def _is_step_waived(records: CycleRecords, unit: str, step: str, schedule: _StepSchedule) -> bool:
     match step:
         case "dossier":
             return unit not in records.proposed
@@ -349,7 +353,7 @@ def _pending_shortcomings(records: CycleRecords, today: date) -> Iterator[Pendin
 
 
 def _pending_cluster_steps(
-    records: CycleRecords, schedules: Mapping[str, _Schedule]
+    records: CycleRecords, schedules: Mapping[str, _StepSchedule]
 ) -> Iterator[PendingStep]:
     for step in ("pledge-sent", "cluster-report"):
         # A multi-year pledge was already sent to the authority in its first year.
@@ -364,7 +368,7 @@ def _pending_cluster_steps(
 
 
 def _late_milestones(
-    records: CycleRecords, schedules: Mapping[str, _Schedule]
+    records: CycleRecords, schedules: Mapping[str, _StepSchedule]
 ) -> Iterator[tuple[str, int]]:
     for step in ("pledge-sent", "cluster-report"):
         deadline, reached = schedules[step].deadline, records.milestones.get(step)

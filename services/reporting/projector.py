@@ -63,7 +63,7 @@ class DatabaseUnavailableError(RetryError):
         super().__init__(f"the read models cannot be written now: {cause}")
 
 
-class TooManyParkedError(StopError):
+class TooManySkippedEntriesError(StopError):
     """An error raised when so many log entries cannot be applied to the read models that the cause must be systematic."""
 
     remedy = "Read the table of parked entries, correct the projection, and start again."
@@ -120,7 +120,7 @@ class Projector:
             lock_generations(connection)
             chosen = self._select_table_generation(connection)
             # A generation that was built before this start may already have caught up.
-            if chosen.state == "building" and self._go_live_if_caught_up(
+            if chosen.state == "building" and self._activate_tables_if_caught_up(
                 connection, chosen, chosen.position
             ):
                 chosen = self._select_table_generation(connection)
@@ -186,7 +186,7 @@ class Projector:
                     park_entries(rows, left_out)
                     self._check_skipped_entry_limit(rows, max(left_out))
                 rows.flush()
-                return generation.state == "building" and self._go_live_if_caught_up(
+                return generation.state == "building" and self._activate_tables_if_caught_up(
                     connection, generation, last
                 )
         except BaseException:
@@ -196,9 +196,9 @@ class Projector:
     def _check_skipped_entry_limit(self, rows: BufferedRows, last: int) -> None:
         count = len(rows.where(parked))
         if count > self.most_parked:
-            raise TooManyParkedError(count, last)
+            raise TooManySkippedEntriesError(count, last)
 
-    def _go_live_if_caught_up(
+    def _activate_tables_if_caught_up(
         self, connection: Connection, generation: Generation, last: int
     ) -> bool:
         live = live_generation(connection)

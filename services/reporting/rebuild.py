@@ -140,7 +140,7 @@ def switch_if_caught_up(engine: Engine, built: RebuildResult) -> bool:
     """Switch readers to newly built read-model tables if those have caught up, and return whether the switch happened."""
     with write_transaction(engine) as connection:
         generation = next(g for g in all_generations(connection) if g.number == built.generation)
-    return _go_live_if_caught_up(engine, generation, built.position)
+    return _activate_tables_if_caught_up(engine, generation, built.position)
 
 
 def _resume_or_create_generation(connection: Connection, plan: ProjectionPlan) -> Generation | None:
@@ -185,7 +185,7 @@ def _build_and_activate_generation(
     position = 0
     while True:
         reached = _project_pages(engine, pages, plan, new, position)
-        if _go_live_if_caught_up(engine, new, reached):
+        if _activate_tables_if_caught_up(engine, new, reached):
             return reached
         if reached == position:
             raise LogCorruptError(position + 1, "an entry that the live read models have")
@@ -233,7 +233,7 @@ def _write_page(
         rows.flush()
 
 
-def _go_live_if_caught_up(engine: Engine, new: Generation, position: int) -> bool:
+def _activate_tables_if_caught_up(engine: Engine, new: Generation, position: int) -> bool:
     with write_transaction(engine) as connection:
         lock_generations(connection)
         live = live_generation(connection)

@@ -45,16 +45,16 @@ BATCH_SIZE: Final = 500
 
 @contextmanager
 def temporary_rebuild() -> Iterator[Rebuild]:
-    """Yield a :class:`TemporaryRebuild` backed by a temporary SQLite file, which is deleted on exit."""
+    """Yield a :class:`TemporaryReadModels` backed by a temporary SQLite file, which is deleted on exit."""
     with TemporaryDirectory(prefix="thidua-") as folder:
         engine = open_engine(f"sqlite:///{Path(folder) / 'rebuilt.sqlite3'}")
         try:
-            yield TemporaryRebuild(engine)
+            yield TemporaryReadModels(engine)
         finally:
             engine.dispose()
 
 
-class TemporaryRebuild:
+class TemporaryReadModels:
     """
     A temporary set of read models, built from entries that are supplied in log order.
 

@@ -12,7 +12,7 @@ import pytest
 
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
-from services.tools.auditing.minutes import PaperNotWrittenError, write_document
+from services.tools.auditing.minutes import DocumentNotWrittenError, write_document
 from tests.audit.copies import Copy
 from tests.audit.test_replay import run
 from tests.ballots.secret.phieu_kin import NAME
@@ -113,7 +113,7 @@ def test_what_a_full_disk_leaves_of_a_file_is_taken_away(tmp_path: Path) -> None
     limits = resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (40, limits[1]))
     try:
-        with pytest.raises(PaperNotWrittenError, match="không ghi được"):
+        with pytest.raises(DocumentNotWrittenError, match="không ghi được"):
             write_document(path, b"0" * 80)
     finally:
         resource.setrlimit(resource.RLIMIT_FSIZE, limits)

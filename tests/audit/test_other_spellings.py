@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.door.recent_events import RecentEvents
+from services.door.recent_events import RecentEventCache
 from services.reporting.temporary_rebuilds import temporary_rebuild
 from services.tools.scenarios.sandbox import JUDGES
 from tests.audit.played import played, sealed
@@ -53,7 +53,7 @@ def test_a_year_in_another_spelling_verifies(year: Any, tmp_path: Path) -> None:
 
 
 def test_the_door_knows_keys_that_were_registered_in_another_spelling(year: Any) -> None:
-    door = RecentEvents()
+    door = RecentEventCache()
     for position, raw in year[1]:
         door.apply_entry(read_entry(position, raw))
     assert door.publishers() >= {"SOA", "SOB", "SOC"}

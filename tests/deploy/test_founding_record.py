@@ -15,8 +15,8 @@ from services.tools.operations.founding_record import (
 from services.tools.operations.init import CHECKPOINT_KEY, RECORD, load_or_create_key
 from services.tools.operations.log_commands import load_trust_policy
 from services.tools.operations.provision import (
-    ExampleNameError,
     LogNameMismatchError,
+    PlaceholderLogNameError,
     check_log_name,
 )
 from thidua.signing import Algorithm
@@ -71,7 +71,7 @@ def test_names_that_nobody_owns_are_examples(origin: str, told: bool) -> None:
 
 
 def test_a_real_log_is_not_founded_under_an_example_name_but_a_sandbox_is(tmp_path: Path) -> None:
-    with pytest.raises(ExampleNameError, match=r"so\.example\.vn/thi-dua/p0"):
+    with pytest.raises(PlaceholderLogNameError, match=r"so\.example\.vn/thi-dua/p0"):
         check_log_name(tmp_path, "so.example.vn/thi-dua/p0")
     check_log_name(tmp_path, "sandbox/so.example.vn/p0")
     check_log_name(tmp_path, ORIGIN)

@@ -38,7 +38,7 @@ LABEL: Final = re.compile(
 def registries() -> list[Metrics]:
     door, reporting = DoorMetrics(), ReportingMetrics()
     door.watch_disk({"evidence": Path()})
-    door.watch_evidence(lambda: False, lambda: 0)
+    door.register_evidence_gauges(lambda: False, lambda: 0)
     reporting.watch_disk({"archive": Path()})
     return [door, DecidingMetrics(), reporting, WebMetrics(), NotificationMetrics()]
 

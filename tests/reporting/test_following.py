@@ -31,7 +31,7 @@ from services.reporting.projector import (
     Backlog,
     DatabaseUnavailableError,
     Projector,
-    TooManyParkedError,
+    TooManySkippedEntriesError,
 )
 from services.reporting.snapshot import read_snapshot
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit
@@ -238,7 +238,7 @@ def test_too_many_parked_entries_stop_the_projector_and_nothing_of_the_batch_is_
     projector = Projector(engine, most_parked=2)
     projector.start()
     projector.apply(log.raw[:2])
-    with pytest.raises(TooManyParkedError):
+    with pytest.raises(TooManySkippedEntriesError):
         projector.apply(log.raw[2:])
     assert projector.position == 2
     with read_snapshot(engine) as read:

@@ -7,7 +7,7 @@ from datetime import date
 from decimal import Decimal
 from typing import Final
 
-from services.ballots.domain.conference import find_divergences
+from services.ballots.domain.conference import find_proposals_that_skip_ranking_order
 from tests.ballots.decisions.year_2020 import REWARDS, SHA256, completed, returned, submitted
 from tests.pledges.scenarios import draft, target
 from tests.rules.any_vote import attendance, vote
@@ -174,7 +174,7 @@ def conference(cluster: Cluster) -> None:
     cluster.led(lambda: b.RankingApproved(conference=CONFERENCE, ranking=1))
     passed_over = tuple(
         b.Divergence(title=title, proposed=unit, passed_over=other)
-        for title, unit, other in sorted(find_divergences(cluster.voting))
+        for title, unit, other in sorted(find_proposals_that_skip_ranking_order(cluster.voting))
     )
     minutes = b.MinutesIssued(conference=CONFERENCE, document=SHA256, divergences=passed_over)
     cluster.led(lambda: minutes)

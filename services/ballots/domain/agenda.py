@@ -18,7 +18,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+    from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
     from services.ballots.domain.state import Ballot
     from thidua.contracts.rulebook import Question
     from thidua.deciding.registry import Frame
@@ -79,7 +79,7 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
     candidates = (
         _office_candidates(context, seat, for_year)
         if for_year
-        else title_candidates(context, about)
+        else candidates_for_award_title(context, about)
     )
     nominees = tuple(candidate.unit for candidate in candidates if candidate.obstacle is None)
     opened = b.BallotOpened.model_construct(ballot="", mode="paper", about=about, nominees=nominees)
@@ -88,7 +88,7 @@ def agenda_item(context: EventContext, question: Question, next_year: Frame) -> 
     return AgendaItem(question, for_year, ballots, holders, first)
 
 
-def title_candidates(context: EventContext, title: str) -> tuple[Candidate, ...]:
+def candidates_for_award_title(context: EventContext, title: str) -> tuple[Candidate, ...]:
     """Return the year's member units as candidates for the award *title*, in the order of the ranking."""
     definition, ranks = context.titles.get(title), current_ranks(context.cycle)
     if definition is None:
@@ -109,7 +109,7 @@ def title_candidates(context: EventContext, title: str) -> tuple[Candidate, ...]
 
 
 def _office_candidates(
-    context: EventContext, seat: OfficeOccupancy, year: int
+    context: EventContext, seat: OfficeHoldersAndSeats, year: int
 ) -> tuple[Candidate, ...]:
     def ineligibility_refusal(unit: str) -> Refused | None:
         if unit in seat.barred:

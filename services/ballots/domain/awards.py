@@ -40,7 +40,9 @@ def reward_amount(title: Title, salary: int, step: int) -> int:
     return max(0, ceil(exact / step)) * step
 
 
-def judge_national_title_proposal(data: b.StateTitleProposed, context: EventContext) -> Judgement:
+def validate_national_title_proposal(
+    data: b.StateTitleProposed, context: EventContext
+) -> Judgement:
     """
     Validate the proposal of a unit for a national (State-level) title.
 
@@ -65,7 +67,7 @@ def judge_national_title_proposal(data: b.StateTitleProposed, context: EventCont
     )
 
 
-def judge_award_decision(data: b.AwardDecided, context: EventContext) -> Judgement:
+def validate_award_decision(data: b.AwardDecided, context: EventContext) -> Judgement:
     """
     Validate the conferral of an award, including its prerequisites, quota and reward amount.
 
@@ -92,7 +94,7 @@ def judge_award_decision(data: b.AwardDecided, context: EventContext) -> Judgeme
     )
 
 
-def judge_award_refusal(data: b.AwardRefused, context: EventContext) -> Judgement:
+def validate_award_refusal(data: b.AwardRefused, context: EventContext) -> Judgement:
     """Validate the authority's rejection of an award proposal; a conferred award must be revoked instead."""
     proposal = (data.unit, data.title)
     if proposal not in context.cycle.proposed_unit_titles:
@@ -108,12 +110,12 @@ def judge_award_refusal(data: b.AwardRefused, context: EventContext) -> Judgemen
     return Recorded()
 
 
-def judge_award_revoked(data: b.AwardRevoked, context: EventContext) -> Judgement:
+def validate_award_revoked_event(data: b.AwardRevoked, context: EventContext) -> Judgement:
     """Validate the revocation of a current award, which is allowed even years later (NĐ 91/2017 Art 78)."""
     return _check_award_correction(context, (data.unit, data.award), data.decided_on) or Recorded()
 
 
-def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Judgement:
+def validate_award_downgraded_event(data: b.AwardDowngraded, context: EventContext) -> Judgement:
     """Validate the replacement of an award by a lesser one, whose reward is calculated on the new decision's date."""
     if refusal := _check_award_correction(context, (data.unit, data.award), data.decided_on):
         return refusal
@@ -136,7 +138,7 @@ def judge_award_downgraded(data: b.AwardDowngraded, context: EventContext) -> Ju
     )
 
 
-def judge_result_notification(data: b.ResultNotified, context: EventContext) -> Judgement:
+def validate_result_notification(data: b.ResultNotified, context: EventContext) -> Judgement:
     """
     Validate the notification of award results: the authority must have made a decision about each notified unit.
 

@@ -28,7 +28,9 @@ if TYPE_CHECKING:
     from thidua.contracts.rulebook import Title
 
 
-def judge_commendation_proposed(data: c.CommendationProposed, context: EventContext) -> Judgement:
+def validate_commendation_proposed_event(
+    data: c.CommendationProposed, context: EventContext
+) -> Judgement:
     """Validate a commendation that a member proposes for itself; a decided one cannot be proposed again."""
     if context.event.unit != data.unit:
         facts = {"required": [f"{Role.MEMBER} {data.unit}"], "held": sorted(context.roles)}
@@ -49,7 +51,9 @@ def judge_commendation_proposed(data: c.CommendationProposed, context: EventCont
     )
 
 
-def judge_commendation_decided(data: c.CommendationDecided, context: EventContext) -> Judgement:
+def validate_commendation_decided_event(
+    data: c.CommendationDecided, context: EventContext
+) -> Judgement:
     """
     Validate the authority's decision to grant a commendation.
 
@@ -81,7 +85,7 @@ def judge_commendation_decided(data: c.CommendationDecided, context: EventContex
     )
 
 
-def judge_commendation_refusal(data: c.CommendationRefused, context: EventContext) -> Judgement:
+def validate_commendation_refusal(data: c.CommendationRefused, context: EventContext) -> Judgement:
     """Validate the rejection of a commendation that the authority has not yet answered."""
     commendation = _find_ungranted_commendation(data, context)
     if isinstance(commendation, Refused):
@@ -91,7 +95,9 @@ def judge_commendation_refusal(data: c.CommendationRefused, context: EventContex
     return Recorded()
 
 
-def judge_commendation_revoked(data: c.CommendationRevoked, context: EventContext) -> Judgement:
+def validate_commendation_revoked_event(
+    data: c.CommendationRevoked, context: EventContext
+) -> Judgement:
     """
     Validate the revocation of a granted commendation.
 

@@ -29,7 +29,9 @@ ConferenceEvent = (
 )
 
 
-def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: Cycle) -> Judgement:  # noqa: C901, PLR0911 - one return per rule
+def validate_conference_event(  # noqa: C901, PLR0911 - one return per rule
+    data: ConferenceEvent, context: EventContext, cycle: Cycle
+) -> Judgement:
     """Validate a conference event against the conference's state and presiding unit."""
     conference = cycle.conferences.get(data.conference)
     if isinstance(data, b.ConferenceConvened):
@@ -39,15 +41,15 @@ def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: 
     if conference is None:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference})
     if isinstance(data, b.ConferenceOpened):
-        return _judge_conference_opening(data, context, conference)
+        return _validate_conference_opening(data, context, conference)
     if isinstance(data, b.ConferenceTakenOver):
-        return _judge_presiding_unit_change(data, context, conference)
+        return _validate_presiding_unit_change(data, context, conference)
     if context.event.unit != conference.presiding:
         return Refused(
             Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
         )
     if isinstance(data, b.MinutesIssued):
-        return _judge_minutes(data, cycle, conference)
+        return _validate_minutes(data, cycle, conference)
     if isinstance(data, b.ProceedingsRecorded):
         has_met = conference.state in ("open", "closed")
         return Recorded() if has_met else _wrong_state_refusal(conference, "open")
@@ -57,16 +59,16 @@ def judge_conference_event(data: ConferenceEvent, context: EventContext, cycle: 
         case b.ConferenceAdjourned():
             return _check_no_running_ballot(cycle, conference) or Recorded()
         case b.AttendanceRecorded():
-            return _judge_attendance(data, context)
+            return _validate_attendance(data, context)
         case b.CountingBoardElected():
-            return _judge_counting_board_election(data, context, cycle, conference)
+            return _validate_counting_board_election(data, context, cycle, conference)
         case b.ScoresAccepted():
             return check_current_ranking(data.ranking, cycle) or Recorded()
         case b.ConferenceClosed():
             return _check_no_running_ballot(cycle, conference) or Recorded()
 
 
-def judge_ranking_approved(
+def validate_ranking_approved_event(
     data: b.RankingApproved, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """
@@ -105,7 +107,7 @@ def check_current_ranking(version: int, cycle: Cycle) -> Refused | None:
     return Refused(Code.RANKING_OUTDATED, {"given": version, "expected": current})
 
 
-def find_divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
+def find_proposals_that_skip_ranking_order(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     """
     Return the award proposals in which a unit was preferred to a better-ranked nominee.
 
@@ -128,7 +130,7 @@ def find_divergences(cycle: Cycle) -> frozenset[tuple[str, str, str]]:
     )
 
 
-def _judge_conference_opening(
+def _validate_conference_opening(
     data: b.ConferenceOpened, context: EventContext, conference: Conference
 ) -> Judgement:
     """Validate the opening of a conference; a deputy must give the reason for the chair's absence."""
@@ -139,7 +141,7 @@ def _judge_conference_opening(
     return Recorded()
 
 
-def _judge_presiding_unit_change(
+def _validate_presiding_unit_change(
     data: b.ConferenceTakenOver, context: EventContext, conference: Conference
 ) -> Judgement:
     """
@@ -156,7 +158,7 @@ def _judge_presiding_unit_change(
     return Recorded()
 
 
-def _judge_attendance(data: b.AttendanceRecorded, context: EventContext) -> Judgement:
+def _validate_attendance(data: b.AttendanceRecorded, context: EventContext) -> Judgement:
     """Check that every member, and no other unit, is listed exactly once as present, remote or absent."""
     listed = (*data.present, *data.remote, *data.absent)
     if len(set(listed)) != len(listed):
@@ -171,7 +173,7 @@ def _judge_attendance(data: b.AttendanceRecorded, context: EventContext) -> Judg
     return Recorded()
 
 
-def _judge_counting_board_election(
+def _validate_counting_board_election(
     data: b.CountingBoardElected, context: EventContext, cycle: Cycle, conference: Conference
 ) -> Judgement:
     rulebook = cycle.frame.rulebook
@@ -201,7 +203,7 @@ def _judge_counting_board_election(
     return Recorded()
 
 
-def _judge_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) -> Judgement:
+def _validate_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) -> Judgement:
     """
     Validate the minutes of a conference.
 
@@ -212,7 +214,7 @@ def _judge_minutes(data: b.MinutesIssued, cycle: Cycle, conference: Conference) 
     if refusal := _check_no_running_ballot(cycle, conference):
         return refusal
     stated = {(d.title, d.proposed, d.passed_over) for d in data.divergences}
-    actual = find_divergences(cycle)
+    actual = find_proposals_that_skip_ranking_order(cycle)
     if stated == actual:
         return Recorded()
     missing = sorted(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.conference import find_divergences
+from services.ballots.domain.conference import find_proposals_that_skip_ranking_order
 from services.ballots.domain.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
@@ -110,7 +110,7 @@ def _available_minutes_and_closing_actions(
     name = conference.name
     ranking_divergences = tuple(
         b.Divergence(title=title, proposed=proposed, passed_over=passed_over)
-        for title, proposed, passed_over in sorted(find_divergences(cycle))
+        for title, proposed, passed_over in sorted(find_proposals_that_skip_ranking_order(cycle))
     )
     minuted = conference.minuted_at is not None
     decided = any(

@@ -24,7 +24,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_award_consensus(data: b.TitleAgreed, context: EventContext, cycle: Cycle) -> Judgement:
+def validate_award_consensus(data: b.TitleAgreed, context: EventContext, cycle: Cycle) -> Judgement:
     """
     Validate a conference's agreement, without a ballot, to propose units for an award title.
 

@@ -31,7 +31,7 @@ def has_council_approved(vote: CouncilVote, council: Council) -> bool:
     return tie and council.tie == "chair-decides" and vote.chair_agrees
 
 
-def judge_quota_change(data: b.QuotaSet, context: EventContext) -> Judgement:
+def validate_quota_change(data: b.QuotaSet, context: EventContext) -> Judgement:
     """Validate a title's yearly quota, which cannot be lower than the number of awards already conferred."""
     title = find_title(context, data.title)
     if isinstance(title, Refused):
@@ -48,7 +48,7 @@ def quota_exceeded_refusal(title: str, quota: int, given: int) -> Refused:
     return Refused(Code.QUOTA_EXCEEDED, facts)
 
 
-def judge_council_vote(data: b.CouncilVoted, context: EventContext) -> Judgement:
+def validate_council_vote(data: b.CouncilVoted, context: EventContext) -> Judgement:
     """Validate a council vote, which needs a quorum and qualified dossiers and may be repeated."""
     title = find_title(context, data.title)
     if isinstance(title, Refused):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
 from services.ballots.domain.outcome import BallotCount, conclude_ballot
 from services.ballots.domain.state import Ballot, Conference, Cycle
 from thidua.contracts import Event
@@ -17,8 +17,8 @@ BoardEvent = (
 )
 
 
-def judge_counting_board_event(
-    data: BoardEvent, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+def validate_counting_board_event(
+    data: BoardEvent, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Judgement:
     """
     Validate an event of the board that counts a paper ballot.
@@ -39,28 +39,28 @@ def judge_counting_board_event(
         return Refused(Code.ROLE_REQUIRED, {"required": [Fact.COUNTING_BOARD], "held": []})
     match data:
         case b.SlipsIssued():
-            return _judge_ballot_papers_issued(data, ballot, conference)
+            return _validate_ballot_papers_issued_event(data, ballot, conference)
         case b.BoxSealed():
-            return _judge_box_sealed_or_opened(
+            return _validate_box_sealed_or_opened_event(
                 ballot,
                 ready=ballot.issued is not None and ballot.box == "none",
                 needed=b.SlipsIssued.word(),
             )
         case b.BoxOpened():
-            return _judge_box_sealed_or_opened(
+            return _validate_box_sealed_or_opened_event(
                 ballot, ready=ballot.box == "sealed", needed=b.BoxSealed.word()
             )
         case b.CountRecorded():
-            return _judge_paper_ballot_count(data, event, ballot, conference)
+            return _validate_paper_ballot_count(data, event, ballot, conference)
         case b.CountSigned():
-            return _judge_count_signature(data, context, ballot, cycle, seat)
+            return _validate_count_signature(data, context, ballot, cycle, seat)
         case b.CountDisputed():
             return (
                 _check_board_member_and_count_exist(data, event, ballot, conference) or Recorded()
             )
 
 
-def _judge_ballot_papers_issued(
+def _validate_ballot_papers_issued_event(
     data: b.SlipsIssued, ballot: Ballot, conference: Conference
 ) -> Judgement:
     """
@@ -83,11 +83,11 @@ def _judge_ballot_papers_issued(
     return Recorded()
 
 
-def _judge_box_sealed_or_opened(ballot: Ballot, *, ready: bool, needed: str) -> Judgement:
+def _validate_box_sealed_or_opened_event(ballot: Ballot, *, ready: bool, needed: str) -> Judgement:
     return Recorded() if ready else state_fault(Fact[f"BOX_{ballot.box.upper()}"], needed)
 
 
-def _judge_paper_ballot_count(
+def _validate_paper_ballot_count(
     data: b.CountRecorded, event: Event, ballot: Ballot, conference: Conference
 ) -> Judgement:
     if ballot.box != "opened":
@@ -152,8 +152,12 @@ def _check_board_member_and_count_exist(
     return None
 
 
-def _judge_count_signature(
-    data: b.CountSigned, context: EventContext, ballot: Ballot, cycle: Cycle, seat: OfficeOccupancy
+def _validate_count_signature(
+    data: b.CountSigned,
+    context: EventContext,
+    ballot: Ballot,
+    cycle: Cycle,
+    seat: OfficeHoldersAndSeats,
 ) -> Judgement:
     """
     Validate a counting board member's signature on a count of paper ballots.

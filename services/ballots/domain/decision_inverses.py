@@ -15,7 +15,7 @@ from thidua.contracts import commendations as c
 from thidua.deciding.frozen import omit, replace
 
 
-def decisions_without_event(
+def undo_event_in_award_process(
     decisions: AwardProcessState, item: EventData, year: int
 ) -> AwardProcessState | None:
     """

@@ -20,7 +20,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_dossier_submitted(data: b.DossierSubmitted, context: EventContext) -> Judgement:
+def validate_dossier_submitted_event(data: b.DossierSubmitted, context: EventContext) -> Judgement:
     """
     Validate a unit's single dossier, which may only cover titles for which the unit is proposed.
 
@@ -34,7 +34,7 @@ def judge_dossier_submitted(data: b.DossierSubmitted, context: EventContext) -> 
     return Recorded()
 
 
-def judge_dossier_received(data: b.DossierReceived, context: EventContext) -> Judgement:
+def validate_dossier_received_event(data: b.DossierReceived, context: EventContext) -> Judgement:
     """
     Validate the authority's record of when a dossier was posted and received.
 
@@ -57,7 +57,7 @@ def judge_dossier_received(data: b.DossierReceived, context: EventContext) -> Ju
     )
 
 
-def judge_dossier_returned(data: b.DossierReturned, context: EventContext) -> Judgement:
+def validate_dossier_returned_event(data: b.DossierReturned, context: EventContext) -> Judgement:
     """
     Validate the authority's return of an incomplete dossier to its unit.
 
@@ -75,7 +75,7 @@ def judge_dossier_returned(data: b.DossierReturned, context: EventContext) -> Ju
     return Recorded()
 
 
-def judge_dossier_completed(data: b.DossierCompleted, context: EventContext) -> Judgement:
+def validate_dossier_completed_event(data: b.DossierCompleted, context: EventContext) -> Judgement:
     """Check that a unit completes its returned dossier within the working days that the regulation allows."""
     dossier = _find_received_dossier(data.unit, context)
     if isinstance(dossier, Refused):
@@ -93,7 +93,7 @@ def judge_dossier_completed(data: b.DossierCompleted, context: EventContext) -> 
     return _late_completion_refusal(limit, context)
 
 
-def judge_dossier_appraised(data: b.DossierAppraised, context: EventContext) -> Judgement:
+def validate_dossier_appraised_event(data: b.DossierAppraised, context: EventContext) -> Judgement:
     """
     Validate the appraisal of a dossier; a changed result or "not qualified" requires a reason.
 
@@ -131,7 +131,7 @@ def dossier_completion_deadline(returned_on: date, context: EventContext) -> dat
     return add_working_days(returned_on, within, registry.holidays(), registry.worked_days())
 
 
-def judge_cluster_report_submitted(
+def validate_cluster_report_submitted_event(
     data: b.ClusterReportSubmitted, context: EventContext
 ) -> Judgement:
     """

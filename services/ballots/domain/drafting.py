@@ -13,7 +13,7 @@ from services.ballots.domain.elections import Election
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
-    OfficeOccupancy,
+    OfficeHoldersAndSeats,
     check_membership,
     find_title,
 )
@@ -41,8 +41,8 @@ _LARGE_GROUP_SIZE = 5
 """The size from which a trustee group must tolerate the loss of two key holders."""
 
 
-def judge_election_drafted(
-    data: s.ElectionDrafted, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+def validate_election_drafted_event(
+    data: s.ElectionDrafted, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Judgement:
     """
     Validate the draft of a secret ballot.
@@ -115,7 +115,7 @@ def build_opening_event_from_draft(
 
 
 def finalise_election_parameters(
-    election: Election, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+    election: Election, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Judgement:
     """
     Build the ``ElectionFixed`` event, which publishes a secret ballot's final definition and its hash.
@@ -174,7 +174,7 @@ def _check_ballot_layout(
     question: Question,
     context: EventContext,
     cycle: Cycle,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
 ) -> Refused | None:
     """
     Check the layout of a secret ballot.

@@ -45,7 +45,7 @@ _MAX_FINDINGS_BYTES: Final = 40_000
 _FindingsByUnit = Mapping[str, tuple[b.Finding, ...]]
 
 
-def due_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ...]:
+def pending_eligibility_events(view: View[Cycle], subject: str) -> tuple[Own, ...]:
     """
     Return the events that record a new eligibility result for a cycle, if one must be recorded now.
 
@@ -174,29 +174,35 @@ def _evaluate_rules(
     """Check *unit* against each eligibility rule that the rulebook requires, and yield the results."""
     required = frame.rulebook.requirements if frame.rulebook is not None else Requirements()
     if required.registration:
-        yield _apply_exception(considered, unit, _evaluate_registration_rule(considered, unit))
+        yield _apply_granted_exemption(
+            considered, unit, _evaluate_registration_rule(considered, unit)
+        )
     if required.pledge:
-        yield _apply_exception(considered, unit, _evaluate_pledge_rule(considered, unit, version))
+        yield _apply_granted_exemption(
+            considered, unit, _evaluate_pledge_rule(considered, unit, version)
+        )
     if required.ranking:
-        yield _apply_exception(considered, unit, _evaluate_ranking_rule(considered, unit))
+        yield _apply_granted_exemption(considered, unit, _evaluate_ranking_rule(considered, unit))
     if required.not_suspended:
         regulation = regulation_in_force(registry, frame)
         strict = regulation is None or regulation.suspended == "not-considered"
-        yield _apply_exception(
+        yield _apply_granted_exemption(
             considered, unit, _evaluate_suspension_rule(considered, unit, strict=strict)
         )
     if required.minimum_total is not None:
-        yield _apply_exception(
+        yield _apply_granted_exemption(
             considered, unit, _evaluate_minimum_score_rule(considered, unit, required.minimum_total)
         )
     if required.minimum_months is not None:
         findings = _evaluate_minimum_age_rule(
             registry, frame, unit, required.minimum_months, version
         )
-        yield _apply_exception(considered, unit, findings)
+        yield _apply_granted_exemption(considered, unit, findings)
 
 
-def _apply_exception(considered: EligibilityFacts, unit: str, finding: b.Finding) -> b.Finding:
+def _apply_granted_exemption(
+    considered: EligibilityFacts, unit: str, finding: b.Finding
+) -> b.Finding:
     """
     Turn a failed eligibility check into a passed one if the unit was exempted from that rule.
 

@@ -225,7 +225,7 @@ def _with_successor_unit(member: b.BoardMember, registry: Registry, day: date) -
 
 
 @dataclass(frozen=True)
-class OfficeOccupancy:
+class OfficeHoldersAndSeats:
     """
     The units that hold the office of chair or deputy, and the number of seats in that office.
 
@@ -252,7 +252,7 @@ class OfficeOccupancy:
 
 def office_occupancy(
     about: str, year: Frame, registry: Registry, day: date, version: int
-) -> OfficeOccupancy:
+) -> OfficeHoldersAndSeats:
     """
     Return the holders and the number of seats of an office in the given year.
 
@@ -267,7 +267,7 @@ def office_occupancy(
     holders, other_holders = (chair, deputies) if about == "chair" else (deputies, chair)
     members = active_members(registry, year, day, version)
     seats = 1 if about == "chair" else registry.organised(year.cluster, year.year).deputies
-    return OfficeOccupancy(
+    return OfficeHoldersAndSeats(
         tuple(unit for unit in holders if unit in members), frozenset(other_holders), seats
     )
 

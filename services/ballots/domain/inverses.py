@@ -6,7 +6,7 @@ A withdrawal produces this state, and a correction is validated against it.
 
 from __future__ import annotations
 
-from services.ballots.domain.decision_inverses import decisions_without_event
+from services.ballots.domain.decision_inverses import undo_event_in_award_process
 from services.ballots.domain.decisions import increment_title_revision
 from services.ballots.domain.state import Ballot, Conference, Cycle, Proposal
 from thidua.contracts import EventData
@@ -30,7 +30,7 @@ def cycle_without_event(cycle: Cycle, item: EventData) -> Cycle | None:
     if ballot := cycle.ballots.get(getattr(item, "ballot", "")):
         earlier = _undo_ballot_event(ballot, item)
         return None if earlier is None else cycle.with_ballot(earlier)
-    decisions = decisions_without_event(cycle.decisions, item, cycle.frame.year)
+    decisions = undo_event_in_award_process(cycle.decisions, item, cycle.frame.year)
     return None if decisions is None else replace(cycle, decisions=decisions)
 
 

@@ -18,23 +18,26 @@ from services.ballots.domain import (
     nominations,
     officers,
 )
-from services.ballots.domain.conference import judge_conference_event, judge_ranking_approved
-from services.ballots.domain.consensus import judge_award_consensus
-from services.ballots.domain.counting import judge_counting_board_event
-from services.ballots.domain.drafting import judge_election_drafted
+from services.ballots.domain.conference import (
+    validate_conference_event,
+    validate_ranking_approved_event,
+)
+from services.ballots.domain.consensus import validate_award_consensus
+from services.ballots.domain.counting import validate_counting_board_event
+from services.ballots.domain.drafting import validate_election_drafted_event
 from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.eligibility_rules import due_eligibility_events
+from services.ballots.domain.eligibility_rules import pending_eligibility_events
 from services.ballots.domain.event_context import (
     EventContext,
-    OfficeOccupancy,
+    OfficeHoldersAndSeats,
     build_event_context,
     office_occupancy,
 )
 from services.ballots.domain.evolve import STATE_EVENT_TYPES, evolve_cycle_state
 from services.ballots.domain.offers import available_actions
-from services.ballots.domain.opening import judge_ballot_opened
+from services.ballots.domain.opening import validate_ballot_opened_event
 from services.ballots.domain.outcome import conclude_ballot
-from services.ballots.domain.recorded_votes import judge_vote_recorded
+from services.ballots.domain.recorded_votes import validate_vote_recorded_event
 from services.ballots.domain.remedies import judge_correction, judge_withdrawal
 from services.ballots.domain.secret_count import (
     close_secret_ballot,
@@ -42,20 +45,20 @@ from services.ballots.domain.secret_count import (
     void_undecrypted_ballot,
 )
 from services.ballots.domain.secret_voting import (
-    judge_credential_registered,
-    judge_secret_vote_cast,
-    judge_voter_confirmation_of_vote,
     open_election,
+    validate_credential_registered_event,
+    validate_secret_vote_cast_event,
+    validate_voter_confirmation_of_vote,
 )
-from services.ballots.domain.show_of_hands import judge_show_of_hands
+from services.ballots.domain.show_of_hands import validate_show_of_hands
 from services.ballots.domain.state import Ballot, Cycle, initial_cycle
-from services.ballots.domain.ties import judge_tie_break_decision
-from services.ballots.domain.trustees import judge_trustee_event
+from services.ballots.domain.ties import validate_tie_break_decision
+from services.ballots.domain.trustees import validate_trustee_event
 from services.ballots.domain.voting import (
-    judge_absentee_written_vote,
-    judge_ballot_extended,
-    judge_ballot_voided,
-    judge_vote_cast,
+    validate_absentee_written_vote,
+    validate_ballot_extended_event,
+    validate_ballot_voided_event,
+    validate_vote_cast_event,
 )
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
@@ -119,10 +122,10 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     roles = _publisher_roles(
         event, cycle, roles_held(event.source, registry, frame, before, day, version)
     )
-    if version > 1 and _is_own_or_inherited_dossier(event, registry, day):
+    if version > 1 and _is_dossier_of_unit_or_predecessor(event, registry, day):
         roles |= {Role.MEMBER}
     context = replace(context, roles=roles)
-    judgement = _check_publisher(context) or _apply_rule(context, view)
+    judgement = _check_publisher(context) or _run_validation_rule(context, view)
     presiding = _presiding_unit(event, cycle)
     return naming_officers(judgement, registry, frame, before, day, version, presiding)
 
@@ -136,9 +139,9 @@ def _target_event_data(event: Event) -> EventData | None:
     )
 
 
-def _apply_rule(context: EventContext, view: View[Cycle]) -> Judgement:
+def _run_validation_rule(context: EventContext, view: View[Cycle]) -> Judgement:
     def run_rule(state: EventContext) -> Judgement:
-        return _dispatch_to_rule(state.event, state, state.cycle, view)
+        return _dispatch_to_validator(state.event, state, state.cycle, view)
 
     return (
         run_rule(context)
@@ -166,14 +169,14 @@ def _check_publisher(context: EventContext) -> Refused | None:
         or unit == event.unit
     ):
         return None
-    if context.version > 1 and _is_own_or_inherited_dossier(event, registry, context.day):
+    if context.version > 1 and _is_dossier_of_unit_or_predecessor(event, registry, context.day):
         return None
     return Refused(
         Code.ROLE_REQUIRED, {"required": [Fact.UNIT_SOURCE(unit)], "held": [event.source]}
     )
 
 
-def _is_own_or_inherited_dossier(event: Event, registry: Registry, day: date) -> bool:
+def _is_dossier_of_unit_or_predecessor(event: Event, registry: Registry, day: date) -> bool:
     """
     Return whether the event is about the publisher's own award dossier or one that it inherited in a merger.
 
@@ -210,7 +213,7 @@ def _publisher_roles(event: Event, cycle: Cycle, general_roles: frozenset[Role])
     return frozenset(roles)
 
 
-def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
+def _dispatch_to_validator(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
     event: Event, context: EventContext, cycle: Cycle, view: View[Cycle]
 ) -> Judgement:
     data = cast("b.BallotsEvent", event.data)
@@ -220,14 +223,14 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
         case b.BallotEventWithdrawn():
             return judge_withdrawal(data, context)
         case s.ElectionDrafted():
-            seat = _office_occupancy(view, event.subject, data, context.day)
-            return judge_election_drafted(data, context, cycle, seat)
+            seat = _current_office_holders(view, event.subject, data, context.day)
+            return validate_election_drafted_event(data, context, cycle, seat)
         case s.CredentialRegistered():
-            return judge_credential_registered(data, context, cycle)
+            return validate_credential_registered_event(data, context, cycle)
         case s.SecretVoteCast():
-            return judge_secret_vote_cast(data, context, cycle)
+            return validate_secret_vote_cast_event(data, context, cycle)
         case s.TrackerChecked():
-            return judge_voter_confirmation_of_vote(data, context, cycle)
+            return validate_voter_confirmation_of_vote(data, context, cycle)
         case (
             s.TrusteeCommitted()
             | s.TrusteePublished()
@@ -239,8 +242,8 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
         ):
             election = cycle.elections.get(data.ballot)
             draft = None if election is None else election.draft
-            seat = _office_occupancy(view, event.subject, draft, context.day)
-            return judge_trustee_event(data, context, cycle, seat)
+            seat = _current_office_holders(view, event.subject, draft, context.day)
+            return validate_trustee_event(data, context, cycle, seat)
         case (
             b.ConferenceConvened()
             | b.ConferenceOpened()
@@ -253,7 +256,7 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
             | b.ProceedingsRecorded()
             | b.ConferenceClosed()
         ):
-            return judge_conference_event(data, context, cycle)
+            return validate_conference_event(data, context, cycle)
         case (
             b.SlipsIssued()
             | b.BoxSealed()
@@ -262,103 +265,103 @@ def _dispatch_to_rule(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatc
             | b.CountSigned()
             | b.CountDisputed()
         ):
-            seat = _office_occupancy(
+            seat = _current_office_holders(
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
-            return judge_counting_board_event(data, context, cycle, seat)
+            return validate_counting_board_event(data, context, cycle, seat)
         case b.BallotOpened():
-            seat = _office_occupancy(view, event.subject, data, context.day)
-            opened = judge_ballot_opened(data, context, cycle, seat)
+            seat = _current_office_holders(view, event.subject, data, context.day)
+            opened = validate_ballot_opened_event(data, context, cycle, seat)
             return open_election(data, opened, context, cycle) if data.mode == "secret" else opened
         case b.BallotExtended():
-            return judge_ballot_extended(data, context, cycle)
+            return validate_ballot_extended_event(data, context, cycle)
         case b.BallotVoided():
-            return judge_ballot_voided(data, context, cycle)
+            return validate_ballot_voided_event(data, context, cycle)
         case b.VoteCast() | b.VoteCorrected():
-            seat = _office_occupancy(
+            seat = _current_office_holders(
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
-            return judge_vote_cast(data, context, cycle, seat)
+            return validate_vote_cast_event(data, context, cycle, seat)
         case b.VoteRecorded():
-            seat = _office_occupancy(view, event.subject, data, context.day)
-            return judge_vote_recorded(data, context, cycle, seat)
+            seat = _current_office_holders(view, event.subject, data, context.day)
+            return validate_vote_recorded_event(data, context, cycle, seat)
         case b.HandsRecorded():
-            return judge_show_of_hands(data, context, cycle)
+            return validate_show_of_hands(data, context, cycle)
         case b.WrittenOpinionReceived():
-            seat = _office_occupancy(
+            seat = _current_office_holders(
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
-            return judge_absentee_written_vote(data, context, cycle, seat)
+            return validate_absentee_written_vote(data, context, cycle, seat)
         case b.TieDecided():
-            seat = _office_occupancy(
+            seat = _current_office_holders(
                 view, event.subject, cycle.ballots.get(data.ballot), context.day
             )
-            return judge_tie_break_decision(data, context, cycle, seat)
+            return validate_tie_break_decision(data, context, cycle, seat)
         case b.TitleAgreed():
-            return judge_award_consensus(data, context, cycle)
+            return validate_award_consensus(data, context, cycle)
         case b.RankingApproved():
-            return judge_ranking_approved(data, context, cycle)
+            return validate_ranking_approved_event(data, context, cycle)
         case b.NominationSubmitted():
-            return nominations.judge_nomination_submitted(data, context)
+            return nominations.validate_nomination_submitted_event(data, context)
         case b.OfficerCarriedOver():
-            return officers.judge_incumbent_officer_registration(data, context)
+            return officers.validate_incumbent_officer_registration(data, context)
         case b.OfficerRecognised():
-            return officers.judge_officer_recognised(data, context)
+            return officers.validate_officer_recognised_event(data, context)
         case b.RecognitionRefused():
-            return officers.judge_officer_recognition_refusal(data, context)
+            return officers.validate_officer_recognition_refusal(data, context)
         case b.ClusterReportSubmitted():
-            return dossier.judge_cluster_report_submitted(data, context)
+            return dossier.validate_cluster_report_submitted_event(data, context)
         case b.DossierSubmitted():
-            return dossier.judge_dossier_submitted(data, context)
+            return dossier.validate_dossier_submitted_event(data, context)
         case b.DossierReceived():
-            return dossier.judge_dossier_received(data, context)
+            return dossier.validate_dossier_received_event(data, context)
         case b.DossierReturned():
-            return dossier.judge_dossier_returned(data, context)
+            return dossier.validate_dossier_returned_event(data, context)
         case b.DossierCompleted():
-            return dossier.judge_dossier_completed(data, context)
+            return dossier.validate_dossier_completed_event(data, context)
         case b.DossierAppraised():
-            return dossier.judge_dossier_appraised(data, context)
+            return dossier.validate_dossier_appraised_event(data, context)
         case b.QuotaSet():
-            return council.judge_quota_change(data, context)
+            return council.validate_quota_change(data, context)
         case b.CouncilVoted():
-            return council.judge_council_vote(data, context)
+            return council.validate_council_vote(data, context)
         case b.StateTitleProposed():
-            return awards.judge_national_title_proposal(data, context)
+            return awards.validate_national_title_proposal(data, context)
         case b.AwardDecided():
-            return awards.judge_award_decision(data, context)
+            return awards.validate_award_decision(data, context)
         case b.AwardRefused():
-            return awards.judge_award_refusal(data, context)
+            return awards.validate_award_refusal(data, context)
         case b.AwardRevoked():
-            return awards.judge_award_revoked(data, context)
+            return awards.validate_award_revoked_event(data, context)
         case b.AwardDowngraded():
-            return awards.judge_award_downgraded(data, context)
+            return awards.validate_award_downgraded_event(data, context)
         case b.ResultNotified():
-            return awards.judge_result_notification(data, context)
+            return awards.validate_result_notification(data, context)
         case c.CommendationProposed():
-            return commendations.judge_commendation_proposed(data, context)
+            return commendations.validate_commendation_proposed_event(data, context)
         case c.CommendationDecided():
-            return commendations.judge_commendation_decided(data, context)
+            return commendations.validate_commendation_decided_event(data, context)
         case c.CommendationRefused():
-            return commendations.judge_commendation_refusal(data, context)
+            return commendations.validate_commendation_refusal(data, context)
         case c.CommendationRevoked():
-            return commendations.judge_commendation_revoked(data, context)
+            return commendations.validate_commendation_revoked_event(data, context)
         case _:
             assert_never(data)
 
 
-def _office_occupancy(
+def _current_office_holders(
     view: View[Cycle],
     subject: str,
     ballot: Ballot | b.BallotOpened | b.VoteRecorded | s.ElectionDrafted | None,
     day: date,
-) -> OfficeOccupancy:
+) -> OfficeHoldersAndSeats:
     """
     Return which units hold the office that *ballot* fills (chair or deputy) on *day*, and how many seats the office has.
 
     If the ballot is about an award title instead, the result is empty.
     """
     if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
-        return OfficeOccupancy()
+        return OfficeHoldersAndSeats()
     year = view.cycle(next_year(subject, ballot.for_year)).frame
     return office_occupancy(ballot.about, year, view.registry(subject), day, view.version)
 
@@ -373,21 +376,21 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
     if not cycle.frame.opened:
         return ()
     for ballot in cycle.ballots.values():
-        expires_at = _expiry_time(ballot, cycle)
+        expires_at = _ballot_expiry_time(ballot, cycle)
         if expires_at is not None and expires_at <= rx:
             expiry_events = _expire_ballot(ballot, cycle, view, rx)
             return tuple(replace(derived, cause=ballot.opened_by) for derived in expiry_events)
-    return due_eligibility_events(view, subject)
+    return pending_eligibility_events(view, subject)
 
 
 def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
     """Return the next time at which a ballot closes, or at which a secret ballot's decryption deadline passes."""
     cycle = view.cycle(subject)
-    ends = (_expiry_time(ballot, cycle) for ballot in cycle.ballots.values())
+    ends = (_ballot_expiry_time(ballot, cycle) for ballot in cycle.ballots.values())
     return min((moment for moment in ends if moment is not None), default=None)
 
 
-def _expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
+def _ballot_expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
     """Return the time at which *ballot* automatically closes or becomes void, or ``None`` if it has no such time."""
     if ballot.state == "open" and ballot.mode != "paper":
         return ballot.closes
@@ -400,7 +403,7 @@ def _expire_ballot(
 ) -> tuple[Own, ...]:
     """Return the derived events that close or void *ballot* when its time runs out."""
     if ballot.mode != "secret":
-        seat = _office_occupancy(view, cycle.frame.subject, ballot, local_day(rx))
+        seat = _current_office_holders(view, cycle.frame.subject, ballot, local_day(rx))
         return conclude_ballot(ballot, cycle, seat, "deadline", version=view.version)
     election = cycle.elections[ballot.name]
     if ballot.state == "open":

@@ -16,7 +16,9 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_nomination_submitted(data: b.NominationSubmitted, context: EventContext) -> Judgement:
+def validate_nomination_submitted_event(
+    data: b.NominationSubmitted, context: EventContext
+) -> Judgement:
     """Validate a nomination: any member may nominate any member, including itself, but duplicates are refused."""
     if refusal := check_candidate(context, data.nominee, data.about, data.for_year):
         return refusal

@@ -15,7 +15,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_incumbent_officer_registration(
+def validate_incumbent_officer_registration(
     data: b.OfficerCarriedOver, context: EventContext
 ) -> Judgement:
     """
@@ -41,7 +41,9 @@ def judge_incumbent_officer_registration(
     )
 
 
-def judge_officer_recognised(data: b.OfficerRecognised, context: EventContext) -> Judgement:
+def validate_officer_recognised_event(
+    data: b.OfficerRecognised, context: EventContext
+) -> Judgement:
     """Check that the authority recognises only the officer whom the members elected (TT 07/2019 Art 6(2))."""
     officer = _find_officer(data.office, data.unit, context)
     if isinstance(officer, Refused):
@@ -58,7 +60,7 @@ def judge_officer_recognised(data: b.OfficerRecognised, context: EventContext) -
     )
 
 
-def judge_officer_recognition_refusal(
+def validate_officer_recognition_refusal(
     data: b.RecognitionRefused, context: EventContext
 ) -> Judgement:
     """Validate the authority's refusal to recognise a newly elected officer, after which the members vote again."""

@@ -12,7 +12,7 @@ from services.ballots.domain.council import quota_exceeded_refusal
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
-    OfficeOccupancy,
+    OfficeHoldersAndSeats,
     check_candidate,
     check_recipient_kind,
     check_scoring_closed,
@@ -36,11 +36,11 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_ballot_opened(
+def validate_ballot_opened_event(
     data: b.BallotOpened,
     context: EventContext,
     cycle: Cycle,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
     *,
     is_counted: bool = False,
 ) -> Judgement:
@@ -138,7 +138,7 @@ def _check_votes_can_be_counted(
 
 
 def _check_voting_round(
-    data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+    data: b.BallotOpened, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Refused | None:
     """
     Check that no other ballot on the question is in progress.
@@ -184,7 +184,7 @@ def _check_voting_round(
 
 
 def _check_office_vacant(
-    data: b.BallotOpened, context: EventContext, seat: OfficeOccupancy
+    data: b.BallotOpened, context: EventContext, seat: OfficeHoldersAndSeats
 ) -> Refused | None:
     if data.for_year not in {context.shared_cycle_state.year, context.shared_cycle_state.year + 1}:
         return _invalid_year_refusal(
@@ -205,7 +205,7 @@ def _check_nominees(
     data: b.BallotOpened,
     context: EventContext,
     cycle: Cycle,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
     conference: Conference | None,
 ) -> Refused | None:
     if refusal := check_nominees_are_members(data, context, cycle):
@@ -291,7 +291,7 @@ def check_no_exclusive_title(nominee: str, title: Title, context: EventContext) 
 
 
 def _check_office_nominees(
-    data: b.BallotOpened, cycle: Cycle, seat: OfficeOccupancy
+    data: b.BallotOpened, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Refused | None:
     for nominee in data.nominees:
         if nominee in cycle.counting_board_units:
@@ -311,7 +311,7 @@ def number_of_winners_allowed(
     context: EventContext,
     cycle: Cycle,
     question: Question,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
 ) -> int:
     """
     Return the number of winners that a ballot can have.

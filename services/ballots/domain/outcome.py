@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from typing import Literal
 
 from services.ballots.domain.eligibility import OFFICES, VERSION_3
-from services.ballots.domain.event_context import OfficeOccupancy
+from services.ballots.domain.event_context import OfficeHoldersAndSeats
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
@@ -119,7 +119,7 @@ def _select_winners(
 def conclude_ballot(
     ballot: Ballot,
     cycle: Cycle,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
     reason: Literal["deadline", "all-voted", "counted"],
     count: BallotCount | None = None,
     *,
@@ -138,15 +138,17 @@ def conclude_ballot(
     events: list[EventData] = [
         b.BallotClosed(ballot=ballot.name, reason=reason),
         tally,
-        *outcome_events(ballot, cycle, seat, tally, participant_count, version=version),
+        *build_ballot_outcome_events(
+            ballot, cycle, seat, tally, participant_count, version=version
+        ),
     ]
     return tuple(Own(data, subject) for data in events)
 
 
-def outcome_events(
+def build_ballot_outcome_events(
     ballot: Ballot,
     cycle: Cycle,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
     tally: b.TallyPublished,
     participant_count: int,
     *,
@@ -163,12 +165,12 @@ def outcome_events(
     if (holder := seat.blocking_holder(ballot.places)) is not None:
         filled_reason = f"Chức danh đã có đơn vị đảm nhiệm: {holder}"
         return [b.BallotVoided(ballot=ballot.name, reason=filled_reason)]
-    return _build_outcome_events(
+    return _build_events_for_outcome(
         ballot, cycle, tally, participant_count, seat.barred | {*seat.held}, version
     )
 
 
-def _build_outcome_events(
+def _build_events_for_outcome(
     ballot: Ballot,
     cycle: Cycle,
     tally: b.TallyPublished,
@@ -208,7 +210,7 @@ def _build_outcome_events(
         )
     ]
     running = {*outcome.among, *outcome.equal}
-    events += winner_events(
+    events += build_events_for_winners(
         ballot,
         cycle,
         _number_winners_in_order(outcome.passed, votes, ranks, version),
@@ -259,7 +261,7 @@ def _number_winners_in_order(
     return [(places.index(place) + 1, unit) for place, unit in zip(places, passed, strict=True)]
 
 
-def winner_events(
+def build_events_for_winners(
     ballot: Ballot,
     cycle: Cycle,
     numbered: Sequence[tuple[int, str]],

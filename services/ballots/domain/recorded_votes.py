@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from services.ballots.domain.counting import check_count_totals, inconsistent_counts_refusal
 from services.ballots.domain.evolve import evolve_cycle_state
-from services.ballots.domain.opening import judge_ballot_opened
+from services.ballots.domain.opening import validate_ballot_opened_event
 from services.ballots.domain.outcome import conclude_ballot
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
@@ -14,12 +14,12 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+    from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
     from services.ballots.domain.state import Ballot, Cycle
 
 
-def judge_vote_recorded(
-    data: b.VoteRecorded, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+def validate_vote_recorded_event(
+    data: b.VoteRecorded, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Judgement:
     """
     Validate a finished vote, and derive the events that open, close and decide its ballot.
@@ -38,7 +38,7 @@ def judge_vote_recorded(
         for_year=data.for_year,
         previous=data.previous,
     )
-    judgement = judge_ballot_opened(opened, context, cycle, seat, is_counted=True)
+    judgement = validate_ballot_opened_event(opened, context, cycle, seat, is_counted=True)
     if isinstance(judgement, Refused):
         return judgement
     opening = (Own(opened, cycle.frame.subject), *judgement.follows)

@@ -55,7 +55,7 @@ def judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Jud
     elected.
     """
     item = cast("EventData", withdrawn_event_data(data))
-    if not _is_inherited_dossier(item, context) and (
+    if not _is_dossier_of_predecessor_unit(item, context) and (
         refusal := check_publisher_may_withdraw(context.event, item, context.roles)
     ):
         return refusal
@@ -103,7 +103,7 @@ def judge_correction(context: EventContext, rule: Callable[[EventContext], Judge
     return check_existing_awards_remain_valid(context, after) or judgement
 
 
-def _is_inherited_dossier(item: EventData, context: EventContext) -> bool:
+def _is_dossier_of_predecessor_unit(item: EventData, context: EventContext) -> bool:
     return isinstance(item, b.DossierSubmitted | b.DossierCompleted) and (
         context.event.unit in heirs(context.registry, item.unit, context.day)
     )
@@ -193,7 +193,7 @@ def _check_event_changeable(item: EventData, context: EventContext) -> Refused |
     decisions = context.decisions
     ballot = context.cycle.ballots.get(getattr(item, "ballot", ""))
     if ballot is not None:
-        return _check_not_counted(item, ballot)
+        return _check_ballot_not_yet_counted(item, ballot)
     dossier = decisions.dossiers.get(getattr(item, "unit", ""))
     blocking: type[EventData] | None = None
     match item:
@@ -216,7 +216,7 @@ def _check_event_changeable(item: EventData, context: EventContext) -> Refused |
     return None if blocking is None else dependent_event_refusal(blocking)
 
 
-def _check_not_counted(item: EventData, ballot: Ballot) -> Refused | None:
+def _check_ballot_not_yet_counted(item: EventData, ballot: Ballot) -> Refused | None:
     if isinstance(item, b.WrittenOpinionReceived):
         is_final = item.member in ballot.written and not is_written_opinion_counted(ballot)
     else:

@@ -7,8 +7,8 @@ from typing import Literal
 
 from services.ballots.domain.crypto_records import parse_election, verified_trustees
 from services.ballots.domain.elections import Election
-from services.ballots.domain.event_context import OfficeOccupancy
-from services.ballots.domain.outcome import count_participants, outcome_events
+from services.ballots.domain.event_context import OfficeHoldersAndSeats
+from services.ballots.domain.outcome import build_ballot_outcome_events, count_participants
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
@@ -82,7 +82,7 @@ def decrypt_result(
     fixed: s.ElectionFixed,
     tally: EncryptedTally,
     cycle: Cycle,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
     *,
     version: int,
 ) -> tuple[Own, ...]:
@@ -113,6 +113,8 @@ def decrypt_result(
     events = [
         s.ResultPublished(ballot=ballot.name, counted=tally.counted, result=result),
         published,
-        *outcome_events(ballot, cycle, seat, published, tally.counted, version=version),
+        *build_ballot_outcome_events(
+            ballot, cycle, seat, published, tally.counted, version=version
+        ),
     ]
     return tuple(Own(data, cycle.frame.subject) for data in events)

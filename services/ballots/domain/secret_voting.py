@@ -28,7 +28,7 @@ from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import proof_in
 
 
-def judge_credential_registered(
+def validate_credential_registered_event(
     data: s.CredentialRegistered, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """
@@ -116,7 +116,7 @@ def open_election(
     return Recorded((Own(frozen, subject), Own(election_opened, subject)))
 
 
-def judge_secret_vote_cast(
+def validate_secret_vote_cast_event(
     data: s.SecretVoteCast, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """
@@ -157,7 +157,7 @@ def judge_secret_vote_cast(
     return Recorded(close_secret_ballot(after, replace(election, votes=votes), cycle, "all-voted"))
 
 
-def judge_voter_confirmation_of_vote(
+def validate_voter_confirmation_of_vote(
     data: s.TrackerChecked, context: EventContext, cycle: Cycle
 ) -> Judgement:
     """

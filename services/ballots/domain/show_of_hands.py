@@ -9,7 +9,7 @@ from services.ballots.domain.state import Ballot, Cycle
 from services.ballots.domain.voting import (
     check_roll_call_open,
     check_vote_choices,
-    find_presided_ballot,
+    find_ballot_presided_by_publisher,
 )
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
@@ -17,7 +17,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
+def validate_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
     """
     Validate a recorded show of hands by the usual voting rules.
 
@@ -26,7 +26,7 @@ def judge_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: Cyc
     """
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/yes"})
-    ballot = find_presided_ballot(data.ballot, context, cycle)
+    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
     if refusal := check_roll_call_open(ballot, context):

@@ -9,13 +9,13 @@ from __future__ import annotations
 from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
-    OfficeOccupancy,
+    OfficeHoldersAndSeats,
     check_candidate,
     check_scoring_closed,
 )
 from services.ballots.domain.nominations import check_eligibility
 from services.ballots.domain.opening import voter_roll
-from services.ballots.domain.outcome import winner_events
+from services.ballots.domain.outcome import build_events_for_winners
 from services.ballots.domain.places import (
     check_nominee_not_already_voted_on,
     check_quota_not_exhausted,
@@ -29,8 +29,8 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_tie_break_decision(
-    data: b.TieDecided, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+def validate_tie_break_decision(
+    data: b.TieDecided, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Judgement:
     """
     Validate the decision that breaks a tie, and generate the events that elect or propose the chosen units.
@@ -51,7 +51,9 @@ def judge_tie_break_decision(
     )
     if refusal is not None:
         return refusal
-    events = winner_events(ballot, cycle, list(enumerate(data.chosen, 1)), ballot.outcome.votes)
+    events = build_events_for_winners(
+        ballot, cycle, list(enumerate(data.chosen, 1)), ballot.outcome.votes
+    )
     return Recorded(tuple(Own(derived, cycle.frame.subject) for derived in events))
 
 
@@ -82,7 +84,7 @@ def _check_publisher_may_resolve_tie(
         return state_fault(Fact.NOBODY_DECIDES_A_TIE, Fact.CONFERENCE_AS_TIE_STEP)
     if data.conference is None:
         if not {Role.CHAIR, Role.DEPUTY} & context.roles:
-            return _role_refusal(context, Fact.CHAIR, Fact.DEPUTY)
+            return _wrong_role_refusal(context, Fact.CHAIR, Fact.DEPUTY)
         if tied.left_to == "lots":
             return state_fault(Fact.LOTS_ARE_DRAWN, Fact.DECISION_OF_THE_CONFERENCE)
         officers = [officer for officer in (cycle.frame.chair, cycle.frame.deputy) if officer]
@@ -104,7 +106,7 @@ def _check_publisher_may_resolve_tie(
     return (
         None
         if context.event.unit == conference.presiding
-        else _role_refusal(context, Fact.PRESIDING)
+        else _wrong_role_refusal(context, Fact.PRESIDING)
     )
 
 
@@ -158,7 +160,7 @@ def _check_chosen_units(
 
 
 def _check_office_available(
-    data: b.TieDecided, ballot: Ballot, seat: OfficeOccupancy
+    data: b.TieDecided, ballot: Ballot, seat: OfficeHoldersAndSeats
 ) -> Refused | None:
     """Check that the office is still vacant and that no chosen unit has since taken the other office."""
     if (holder := seat.blocking_holder(len(data.chosen))) is not None:
@@ -190,6 +192,6 @@ def _check_title_eligibility(
     return next((refusal for refusal in refusals if refusal is not None), None)
 
 
-def _role_refusal(context: EventContext, *required: str) -> Refused:
+def _wrong_role_refusal(context: EventContext, *required: str) -> Refused:
     facts = {"required": list(required), "held": sorted(context.roles)}
     return Refused(Code.ROLE_REQUIRED, facts)

@@ -17,7 +17,7 @@ from services.ballots.domain.crypto_records import (
 )
 from services.ballots.domain.drafting import finalise_election_parameters
 from services.ballots.domain.elections import Election
-from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
 from services.ballots.domain.secret_count import decrypt_result, has_enough_decryptions
 from services.ballots.domain.state import Cycle
 from thidua.clock import local_day
@@ -42,8 +42,8 @@ from thidua.voting.tally import read_partial_decryption, tally_in
 _KeyEvent = s.TrusteeCommitted | s.TrusteePublished | s.TrusteeSharesSealed | s.TrusteeKeyConfirmed
 
 
-def judge_trustee_event(
-    data: s.TrusteeEvent, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+def validate_trustee_event(
+    data: s.TrusteeEvent, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Judgement:
     """Validate a trustee's event: the publisher must hold the key share, and every proof must verify."""
     election = cycle.elections.get(data.ballot)
@@ -54,28 +54,28 @@ def judge_trustee_event(
         holder = Fact.TRUSTEE_NUMBER(data.owner) if place is None else place.source
         return Refused(Code.ROLE_REQUIRED, {"required": [holder], "held": [context.event.source]})
     if isinstance(data, s.KeyShareDestroyed):
-        return _judge_key_share_destruction(data, context, cycle, election)
+        return _validate_key_share_destruction(data, context, cycle, election)
     if election.is_voided:
         return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID})
     try:
         match data:
             case s.TrusteeDrillPassed():
-                return _judge_test_decryption(data, election)
+                return _validate_test_decryption(data, election)
             case s.PartiallyDecrypted():
-                return _judge_partial_decryption(data, context, cycle, election, seat)
+                return _validate_partial_decryption(data, context, cycle, election, seat)
             case _:
-                return _judge_key_generation(data, place, context, cycle, election, seat)
+                return _validate_key_generation(data, place, context, cycle, election, seat)
     except BallotFaultError as error:
         return invalid_ballot_refusal(error)
 
 
-def _judge_key_generation(
+def _validate_key_generation(
     data: _KeyEvent,
     place: Place,
     context: EventContext,
     cycle: Cycle,
     election: Election,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
 ) -> Judgement:
     """
     Validate a key generation message.
@@ -105,7 +105,7 @@ def _judge_key_generation(
         ),
     }[type(data)]
     if data.owner in submitted:
-        return _duplicate_refusal(data)
+        return _duplicate_submission_refusal(data)
     if previous_round is not None and len(previous_round) < len(keys.seats):
         return state_fault(f"{len(previous_round)} / {len(keys.seats)}", needed)
     match data:
@@ -129,7 +129,7 @@ def _peer_public_keys(place: Place, election: Election) -> list[Published]:
     return [published(election.keys.published[owner], GROUP) for owner in place.peers]
 
 
-def _judge_test_decryption(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
+def _validate_test_decryption(data: s.TrusteeDrillPassed, election: Election) -> Judgement:
     """
     Validate a trustee's test decryption (drill) before the ballot opens.
 
@@ -139,7 +139,7 @@ def _judge_test_decryption(data: s.TrusteeDrillPassed, election: Election) -> Ju
     if fixed is None:
         return state_fault(Fact.KEYS_INCOMPLETE, s.ElectionFixed.word())
     if data.owner in election.drilled:
-        return _duplicate_refusal(data)
+        return _duplicate_submission_refusal(data)
     if data.fingerprint != fixed.fingerprint:
         path = f"trustee {data.owner}/fingerprint"
         raise BallotFaultError(path, fixed.fingerprint, data.fingerprint)
@@ -148,12 +148,12 @@ def _judge_test_decryption(data: s.TrusteeDrillPassed, election: Election) -> Ju
     return Recorded()
 
 
-def _judge_partial_decryption(
+def _validate_partial_decryption(
     data: s.PartiallyDecrypted,
     context: EventContext,
     cycle: Cycle,
     election: Election,
-    seat: OfficeOccupancy,
+    seat: OfficeHoldersAndSeats,
 ) -> Judgement:
     """
     Validate one trustee's part of the decryption of a secret ballot's result.
@@ -168,7 +168,7 @@ def _judge_partial_decryption(
     if election.result is not None:
         return Refused(Code.ALREADY_DONE, {"what": Fact.RESULT_OF(data.ballot)})
     if data.owner in election.decrypted:
-        return _duplicate_refusal(data)
+        return _duplicate_submission_refusal(data)
     tally = tally_in(encrypted.tally, encrypted.counted)
     parsed_election, trustees = parse_election(fixed.election), verified_trustees(election.keys)
     read_partial_decryption(parsed_election, trustees, tally, data.owner, data.decryption)
@@ -180,13 +180,13 @@ def _judge_partial_decryption(
     return Recorded(events)
 
 
-def _judge_key_share_destruction(
+def _validate_key_share_destruction(
     data: s.KeyShareDestroyed, context: EventContext, cycle: Cycle, election: Election
 ) -> Judgement:
     """Allow a key share's destruction only after the complaint period of every ballot that used it has ended."""
     keys = election.keys
     if data.owner in keys.destroyed:
-        return _duplicate_refusal(data)
+        return _duplicate_submission_refusal(data)
     if data.owner not in keys.confirmed:
         return state_fault(Fact.NO_KEY, s.TrusteeKeyConfirmed.word())
     for name, other in cycle.elections.items():
@@ -218,5 +218,5 @@ def _complaint_period_start(name: str, election: Election, cycle: Cycle) -> date
     return ballot.closed_at if conference is None else conference.minuted_at
 
 
-def _duplicate_refusal(data: s.TrusteeEvent) -> Refused:
+def _duplicate_submission_refusal(data: s.TrusteeEvent) -> Refused:
     return Refused(Code.ALREADY_DONE, {"what": Fact.EVENT_OF_TRUSTEE(data.word(), data.owner)})

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 
 from services.ballots.domain.drafting import check_publisher_presides
-from services.ballots.domain.event_context import EventContext, OfficeOccupancy
+from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
 from services.ballots.domain.evolve import is_written_opinion_counted
 from services.ballots.domain.outcome import conclude_ballot, count_participants
 from services.ballots.domain.state import Ballot, Cycle
@@ -18,13 +18,15 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_ballot_extended(data: b.BallotExtended, context: EventContext, cycle: Cycle) -> Judgement:
+def validate_ballot_extended_event(
+    data: b.BallotExtended, context: EventContext, cycle: Cycle
+) -> Judgement:
     """
     Validate an extension of a ballot's closing time, up to the number of extensions that the rulebook allows.
 
     An extension is refused once the quorum has voted, so that nobody can wait for a favourable count.
     """
-    ballot = find_presided_ballot(data.ballot, context, cycle)
+    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
     if ballot.mode == "paper" or ballot.closes is None:
@@ -40,7 +42,9 @@ def judge_ballot_extended(data: b.BallotExtended, context: EventContext, cycle: 
     return Recorded()
 
 
-def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycle) -> Judgement:
+def validate_ballot_voided_event(
+    data: b.BallotVoided, context: EventContext, cycle: Cycle
+) -> Judgement:
     """
     Validate the presiding unit's voiding of an open ballot, or of a secret ballot that has no result yet.
 
@@ -55,16 +59,20 @@ def judge_ballot_voided(data: b.BallotVoided, context: EventContext, cycle: Cycl
         opened = cycle.ballots.get(data.ballot)
         return (
             check_publisher_presides(election.draft.conference, context, cycle)
-            or (None if opened is None else _check_may_void(opened, context, cycle))
+            or (
+                None if opened is None else _check_publisher_may_void_ballot(opened, context, cycle)
+            )
             or Recorded()
         )
-    ballot = find_presided_ballot(data.ballot, context, cycle)
+    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
     if isinstance(ballot, Refused):
         return ballot
-    return _check_may_void(ballot, context, cycle) or Recorded()
+    return _check_publisher_may_void_ballot(ballot, context, cycle) or Recorded()
 
 
-def _check_may_void(ballot: Ballot, context: EventContext, cycle: Cycle) -> Refused | None:
+def _check_publisher_may_void_ballot(
+    ballot: Ballot, context: EventContext, cycle: Cycle
+) -> Refused | None:
     """
     Refuse to void a ballot that already has enough votes to conclude.
 
@@ -86,8 +94,11 @@ def _check_may_void(ballot: Ballot, context: EventContext, cycle: Cycle) -> Refu
     return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED) if too_late else None
 
 
-def judge_vote_cast(
-    data: b.VoteCast | b.VoteCorrected, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+def validate_vote_cast_event(
+    data: b.VoteCast | b.VoteCorrected,
+    context: EventContext,
+    cycle: Cycle,
+    seat: OfficeHoldersAndSeats,
 ) -> Judgement:
     """
     Validate a roll-call vote by an attending member on the voter roll.
@@ -118,8 +129,8 @@ def judge_vote_cast(
     return Recorded()
 
 
-def judge_absentee_written_vote(
-    data: b.WrittenOpinionReceived, context: EventContext, cycle: Cycle, seat: OfficeOccupancy
+def validate_absentee_written_vote(
+    data: b.WrittenOpinionReceived, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
 ) -> Judgement:
     """Validate an absent member's written opinion; a late opinion is recorded but not counted."""
     if data.ballot in cycle.elections:
@@ -180,7 +191,7 @@ def check_vote_choices(marks: b.Marks, voter: str, ballot: Ballot) -> Refused | 
 
 
 def _close_if_all_voted(
-    ballot: Ballot, cycle: Cycle, seat: OfficeOccupancy, version: int
+    ballot: Ballot, cycle: Cycle, seat: OfficeHoldersAndSeats, version: int
 ) -> tuple[Own, ...]:
     """
     Return the events that close a ballot early because everyone has voted and votes cannot be changed.
@@ -195,7 +206,9 @@ def _close_if_all_voted(
     return conclude_ballot(ballot, cycle, seat, "all-voted", version=version)
 
 
-def find_presided_ballot(name: str, context: EventContext, cycle: Cycle) -> Ballot | Refused:
+def find_ballot_presided_by_publisher(
+    name: str, context: EventContext, cycle: Cycle
+) -> Ballot | Refused:
     """
     Return the open ballot with the given name, if the event's publisher may manage it.
 

@@ -20,7 +20,7 @@ import structlog
 
 from services.door.admission import AuthenticatedEvent, NotAdmittedError
 from services.door.evidence.citations import FileCitationIndex
-from services.door.evidence.recheck import RecheckRequest, RecheckResult
+from services.door.evidence.recheck import PdfRecheckRequest, PdfRecheckResult
 from services.door.evidence.store import StoreFullError, StoreUnavailableError
 from thidua.client.door_client import Publisher
 from thidua.clock import from_ms, to_ms
@@ -42,7 +42,7 @@ if TYPE_CHECKING:
 
     from services.door.door import Door
     from services.door.evidence.signatures import SignatureReader
-    from services.door.evidence.store import FileUsage
+    from services.door.evidence.store import FileUsageRecord
     from thidua.contracts import EventData
     from thidua.log import Entry
     from thidua.signing import SigningKey
@@ -56,7 +56,7 @@ UseKey = tuple[str, str, str]
 """The subject, unit and file hash that identify one ``evidence-stored`` event."""
 
 
-class EvidenceAnnouncer:
+class EvidenceEventPublisher:
     """
     The publisher of events for stored evidence files. It submits them in order, one at a time.
 
@@ -75,8 +75,8 @@ class EvidenceAnnouncer:
         self._sent: str | None = None
         self._warned_no_key = False
         self._attempts: dict[UseKey, int] = {}
-        self._request = RecheckRequest(folder)
-        self._recheck: tuple[list[FileUsage], RecheckResult] | None = None
+        self._request = PdfRecheckRequest(folder)
+        self._recheck: tuple[list[FileUsageRecord], PdfRecheckResult] | None = None
         self._summarised: set[UseKey] = set()
         self._verdicts: dict[UseKey, tuple[SignatureCheck, ...]] = {}
         self._verdict_events: dict[UseKey, int] = {}
@@ -94,7 +94,7 @@ class EvidenceAnnouncer:
         """
         self.refused.pop(key, None)
 
-    async def announce_new_files(self, uses: list[FileUsage]) -> None:
+    async def publish_events_for_new_files(self, uses: list[FileUsageRecord]) -> None:
         """
         Publish an ``evidence-stored`` event for each of the given files that the log does not mention yet.
 
@@ -106,7 +106,7 @@ class EvidenceAnnouncer:
             for u in uses
             if u.key not in self.recorded
             and u.key not in self.refused
-            and not self.must_be_deleted(u)
+            and not self.must_file_be_deleted(u)
         ]
         if not todo:
             return
@@ -120,9 +120,9 @@ class EvidenceAnnouncer:
         with _try_signing_lock(self._lock) as acquired:
             for use in todo if acquired else ():
                 await self.read_new_entries()
-                if use.key in self.recorded or self.must_be_deleted(use):
+                if use.key in self.recorded or self.must_file_be_deleted(use):
                     continue
-                if not await self._announce_file(use, kid):
+                if not await self._publish_file_stored_event(use, kid):
                     return
                 await self.read_new_entries()
 
@@ -131,13 +131,13 @@ class EvidenceAnnouncer:
         registry = self._door.receipts.registry(subject.partition("/")[0])
         return registry is not None and sha256 in registry.files_taken_down
 
-    def must_be_deleted(self, use: FileUsage) -> bool:
+    def must_file_be_deleted(self, use: FileUsageRecord) -> bool:
         """Return whether an uploaded file must be deleted: the authority ordered its removal, or the log lists it as deleted."""
         return (use.key, use.at_ms) in self._tombstones or self.is_taken_down(
             use.subject, use.sha256
         )
 
-    async def delete(self, use: FileUsage, remove: Callable[[FileUsage], None]) -> bool:
+    async def delete(self, use: FileUsageRecord, remove: Callable[[FileUsageRecord], None]) -> bool:
         """
         Record in the log that an upload is deleted, then call *remove* to delete it. Return ``False`` if a retry is needed.
 
@@ -151,7 +151,7 @@ class EvidenceAnnouncer:
             if (
                 use.key not in self.recorded
                 and use.key not in self.refused
-                and not self.must_be_deleted(use)
+                and not self.must_file_be_deleted(use)
             ):
                 # Its announcement may be on its way to the log.
                 return False
@@ -170,7 +170,7 @@ class EvidenceAnnouncer:
             self.refused.pop(use.key, None)
             return True
 
-    async def _announce_file(self, use: FileUsage, kid: str) -> bool:
+    async def _publish_file_stored_event(self, use: FileUsageRecord, kid: str) -> bool:
         """Submit the event for one file and return whether it reached the log."""
         name = f"{use.sha256[:16]}.{use.kind}"
         evidence = EvidenceV2(sha256=use.sha256, bytes=use.size, name=name)
@@ -187,7 +187,7 @@ class EvidenceAnnouncer:
         attempt = str(self._attempts.get(use.key, 0))
         return await self._publish(data, use, kid, ("evidence", *use.key, attempt))
 
-    async def announce_next_signature_check(self, uses: list[FileUsage]) -> None:
+    async def publish_next_signature_check(self, uses: list[FileUsageRecord]) -> None:
         """
         Validate the digital signatures of one stored PDF, and publish the result unless the log already has it.
 
@@ -197,19 +197,24 @@ class EvidenceAnnouncer:
         is_recordable = self._door.receipts.judge_version("units") >= EvidenceChecked.SINCE
         if self._recheck is None and self._request.is_pending():
             pdfs = [use for use in uses if use.kind == "pdf" and use.key in self.recorded]
-            self._recheck = (pdfs if is_recordable else [], RecheckResult(recordable=is_recordable))
+            self._recheck = (
+                pdfs if is_recordable else [],
+                PdfRecheckResult(recordable=is_recordable),
+            )
         kid = self._registered_key_id()
         if is_recordable and kid is not None:
             summarised = next((use for use in uses if use.key in self._summarised), None)
             if summarised is not None:
-                if await self._announce_signature_check(summarised, kid) != "retry":
+                if await self._publish_signature_check_event(summarised, kid) != "retry":
                     self._summarised.discard(summarised.key)
             elif self._recheck is not None and self._recheck[0]:
                 remaining, result = self._recheck
                 # The file may have been deleted since the request.
                 is_stored = remaining[-1] in uses
                 outcome = (
-                    await self._announce_signature_check(remaining[-1], kid) if is_stored else None
+                    await self._publish_signature_check_event(remaining[-1], kid)
+                    if is_stored
+                    else None
                 )
                 if outcome != "retry":
                     remaining.pop()
@@ -220,8 +225,8 @@ class EvidenceAnnouncer:
             self._request.finish(self._recheck[1])
             self._recheck = None
 
-    async def _announce_signature_check(
-        self, use: FileUsage, kid: str
+    async def _publish_signature_check_event(
+        self, use: FileUsageRecord, kid: str
     ) -> Literal["same", "changed", "skipped", "retry"]:
         with _try_signing_lock(self._lock) as acquired:
             if not acquired:
@@ -248,7 +253,7 @@ class EvidenceAnnouncer:
             return "changed" if checks == self._verdicts.get(use.key) else "skipped"
 
     async def _publish(
-        self, data: EventData, use: FileUsage, kid: str, identity: tuple[str, ...]
+        self, data: EventData, use: FileUsageRecord, kid: str, identity: tuple[str, ...]
     ) -> bool:
         """
         Submit an event about a file, with an id derived from *identity*, and return whether it reached the log.
@@ -312,9 +317,9 @@ class EvidenceAnnouncer:
         """Read new log entries, and note which evidence files they record, refuse, cite or delete."""
         async with self._reading:
             await self._door.reading.catch_up()
-            await self._read_pages()
+            await self._read_log_pages()
 
-    async def _read_pages(self) -> None:
+    async def _read_log_pages(self) -> None:
         until = self._door.receipts.position
         while self._position < until:
             page = await self._door.log.read(self._position, min(PAGE, until - self._position))
@@ -334,7 +339,7 @@ class EvidenceAnnouncer:
         if entry.refused is None:
             self._verdicts[key] = tuple(SignatureCheck(**fields) for fields in data["signatures"])
 
-    def _apply_tombstone(self, entry: Entry, subject: str, data: dict[str, Any]) -> None:
+    def _apply_file_deletion_event(self, entry: Entry, subject: str, data: dict[str, Any]) -> None:
         key = (subject, data["unit"], data["sha256"])
         # A later upload of the same file needs new event ids.
         self._attempts[key] = self._attempts.get(key, 0) + 1
@@ -349,7 +354,7 @@ class EvidenceAnnouncer:
         if payload["type"] == EvidenceChecked.TYPE:
             self._apply_signature_check(entry, payload["subject"], payload["data"])
         if payload["type"] == EvidenceDeleted.TYPE:
-            self._apply_tombstone(entry, payload["subject"], payload["data"])
+            self._apply_file_deletion_event(entry, payload["subject"], payload["data"])
         if event_of(payload["type"]) is not EvidenceStoredV2:
             return
         data = payload["data"]

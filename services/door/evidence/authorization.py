@@ -19,15 +19,15 @@ if TYPE_CHECKING:
 
     from services.door.door import Door
     from services.door.drafts import DraftStore
-    from services.door.evidence.announcer import EvidenceAnnouncer
-    from services.door.evidence.store import FileUsage
+    from services.door.evidence.announcer import EvidenceEventPublisher
+    from services.door.evidence.store import FileUsageRecord
 
 
 class EvidenceAuthorizer:
     """The access checks for evidence requests. A failed check raises :class:`NotAdmittedError`."""
 
     def __init__(
-        self, door: Door, clock: WallClock, announcer: EvidenceAnnouncer, drafts: DraftStore
+        self, door: Door, clock: WallClock, announcer: EvidenceEventPublisher, drafts: DraftStore
     ) -> None:
         self._drafts = drafts
         self._announcer = announcer
@@ -68,7 +68,7 @@ class EvidenceAuthorizer:
         return statement
 
     async def authorize_download(
-        self, header: str | None, sha256: str, uses: Sequence[FileUsage]
+        self, header: str | None, sha256: str, uses: Sequence[FileUsageRecord]
     ) -> None:
         """
         Raise an error unless the requester may download the file.
@@ -87,7 +87,7 @@ class EvidenceAuthorizer:
             }
             raise NotAdmittedError(Code.UPLOAD_INVALID, facts)
         await self._announcer.read_new_entries()
-        uses = [use for use in uses if not self._announcer.must_be_deleted(use)]
+        uses = [use for use in uses if not self._announcer.must_file_be_deleted(use)]
         if not uses:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": sha256})
         _, kind, code = key.owner.split("/")
@@ -103,8 +103,8 @@ class EvidenceAuthorizer:
         raise NotAdmittedError(Code.EVIDENCE_FORBIDDEN, {"given": key.owner})
 
     async def authorize_deletion(
-        self, header: str | None, sha256: str, uses: Sequence[FileUsage]
-    ) -> list[FileUsage]:
+        self, header: str | None, sha256: str, uses: Sequence[FileUsageRecord]
+    ) -> list[FileUsageRecord]:
         """Return the requester's uploads of a file that no event or draft cites; raise an error if there are none."""
         statement, key = await verify_signed_request(
             self._door, self._clock, header, RequestStatement
@@ -139,6 +139,6 @@ class EvidenceAuthorizer:
         return any(unit in registry.members(cluster, day) for day in days)
 
 
-def _owner_source_uri(use: FileUsage) -> str:
+def _owner_source_uri(use: FileUsageRecord) -> str:
     is_authority = use.unit == use.subject.partition("/")[0]
     return f"/{'authorities' if is_authority else 'units'}/{use.unit}"

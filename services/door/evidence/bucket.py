@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 import fsspec
 from botocore.exceptions import BotoCoreError, ClientError
 
-from services.door.evidence.store import FileUsage, StoreUnavailableError, verified_chunks
+from services.door.evidence.store import FileUsageRecord, StoreUnavailableError, verified_chunks
 from thidua.client.evidence import CHUNK
 
 if TYPE_CHECKING:
@@ -56,12 +56,12 @@ class BucketStore:
         """Yield the content of a stored file in chunks, verifying its hash."""
         return verified_chunks(sha256, self._read_chunks(self._object_path(sha256)))
 
-    def record_usage(self, use: FileUsage) -> None:
+    def record_usage(self, use: FileUsageRecord) -> None:
         """Record that a unit submitted a file as evidence for a cycle (one year of its cluster)."""
         path = f"{self._root}/uses/{use.relative_path}"
         self._create_object(path, lambda: self._files.pipe_file(path, use.to_json(), mode="create"))
 
-    def usage_records(self) -> list[FileUsage]:
+    def usage_records(self) -> list[FileUsageRecord]:
         """Return the records of who submitted which file. Raise :class:`StoreUnavailableError` if the bucket is missing."""
         bucket = self._root.partition("/")[0]
         with _translate_errors():
@@ -69,13 +69,13 @@ class BucketStore:
             if not self._files.exists(bucket):
                 raise StoreUnavailableError(f"there is no bucket {bucket}")
             paths: Iterable[str] = self._files.find(f"{self._root}/uses")
-            return sorted(FileUsage.from_json(self._files.cat_file(path)) for path in paths)
+            return sorted(FileUsageRecord.from_json(self._files.cat_file(path)) for path in paths)
 
-    def delete(self, use: FileUsage) -> None:
+    def delete(self, use: FileUsageRecord) -> None:
         """Delete a usage record, and the content unless another record needs it."""
         with _translate_errors():
             paths: Iterable[str] = self._files.find(f"{self._root}/uses/{use.sha256}")
-            records = [FileUsage.from_json(self._files.cat_file(path)) for path in paths]
+            records = [FileUsageRecord.from_json(self._files.cat_file(path)) for path in paths]
             # The content goes first: after a crash, the remaining record causes another attempt.
             if records == [use]:
                 with suppress(FileNotFoundError):

@@ -10,7 +10,7 @@ from thidua.deciding.log_index import recorded_event
 from thidua.signing import payload_of
 
 if TYPE_CHECKING:
-    from services.door.evidence.store import FileUsage
+    from services.door.evidence.store import FileUsageRecord
     from thidua.log import Entry
 
 _MAY_CITE: Final = re.compile(rb"evidence|document|\\u00")
@@ -30,7 +30,7 @@ class FileCitationIndex:
             for key in cited_files_by_owner(event.data, event.source, event.document):
                 self._subjects.setdefault(key, set()).add(event.subject)
 
-    def is_cited(self, use: FileUsage) -> bool:
+    def is_cited(self, use: FileUsageRecord) -> bool:
         """Return whether an event refers to the uploaded file, in any year of the same cluster or in its authority's registry."""
         authority, cluster, _ = use.subject.split("/")
         return any(

@@ -222,7 +222,7 @@ def _changed_fields(reader: PdfFileReader, revision: int) -> set[str] | None:
         for earlier in range(revision):
             for written in reader.xrefs.explicit_refs_in_revision(earlier):
                 reference = Reference(written.idnum, written.generation, old)
-                if written.idnum in freed and _is_in_use(old, reference):
+                if written.idnum in freed and _is_pdf_object_referenced(old, reference):
                     return None
     try:
         return set(_SEALING_POLICY.apply(old, new).changed_form_fields)
@@ -230,7 +230,7 @@ def _changed_fields(reader: PdfFileReader, revision: int) -> set[str] | None:
         return None
 
 
-def _is_in_use(revision: Any, reference: Reference) -> bool:
+def _is_pdf_object_referenced(revision: Any, reference: Reference) -> bool:
     revision._load_reverse_xref_cache()
     return bool(revision._get_usages_of_ref(reference))
 

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
 
 
 @dataclass(slots=True)
-class RecheckResult:
+class PdfRecheckResult:
     """The result of rechecking the stored PDFs: how many were checked, got a new result in the log, or were skipped."""
 
     checked: int = 0
@@ -25,7 +25,7 @@ class RecheckResult:
     """Whether the log's judge version accepts new verdicts."""
 
 
-class RecheckRequest:
+class PdfRecheckRequest:
     """An operator's request to recheck all stored PDFs, and its result, both kept as files in the evidence *folder*."""
 
     def __init__(self, folder: Path) -> None:
@@ -40,11 +40,11 @@ class RecheckRequest:
         """Return whether a recheck of the stored PDFs has been requested and has not finished yet."""
         return self._request.exists()
 
-    def finish(self, result: RecheckResult) -> None:
+    def finish(self, result: PdfRecheckResult) -> None:
         """Store the result of a recheck and delete the request file."""
         self._result.write_text(json.dumps(asdict(result)), encoding="utf-8")
         self._request.unlink(missing_ok=True)
 
-    def result(self) -> RecheckResult:
+    def result(self) -> PdfRecheckResult:
         """Return the result of the last finished recheck of the stored PDFs."""
-        return RecheckResult(**json.loads(self._result.read_bytes()))
+        return PdfRecheckResult(**json.loads(self._result.read_bytes()))

@@ -17,11 +17,11 @@ from starlette.requests import ClientDisconnect
 
 from services.door.admission import NotAdmittedError
 from services.door.evidence import tus
-from services.door.evidence.announcer import EvidenceAnnouncer
+from services.door.evidence.announcer import EvidenceEventPublisher
 from services.door.evidence.authorization import EvidenceAuthorizer
 from services.door.evidence.scanning import create_scanner
 from services.door.evidence.signatures import SignatureReader
-from services.door.evidence.spool import Spool
+from services.door.evidence.spool import UploadSpool
 from services.door.evidence.storage_worker import StorageWorker
 from services.door.evidence.store import SPOOL_FOLDER, StoreFullError, upload_id
 from services.door.evidence.uploads import UploadHandler
@@ -34,7 +34,7 @@ if TYPE_CHECKING:
     from services.door.door import Door
     from services.door.drafts import DraftStore
     from services.door.evidence.settings import EvidenceSettings
-    from services.door.evidence.store import FileUsage
+    from services.door.evidence.store import FileUsageRecord
 
 log = structlog.get_logger(__name__)
 
@@ -80,14 +80,16 @@ def evidence_routes(door: Door, drafts: DraftStore, settings: EvidenceSettings) 
         return APIRouter()
     clock = WallClock()
     folder = settings.evidence_folder
-    spool = Spool(folder / SPOOL_FOLDER, settings.accepted_file_types)
+    spool = UploadSpool(folder / SPOOL_FOLDER, settings.accepted_file_types)
     worker = StorageWorker(
         spool, settings.open_store(folder), create_scanner(settings.evidence_scan)
     )
     signatures = SignatureReader(worker.store, spool.folder, settings.trusted_roots_file)
-    announcer = EvidenceAnnouncer(door, settings.required_signing_key, folder, signatures)
+    announcer = EvidenceEventPublisher(door, settings.required_signing_key, folder, signatures)
     door.metrics.watch_disk({"evidence": folder})
-    door.metrics.watch_evidence(lambda: worker.fault is not None, lambda: len(spool.list_uploads()))
+    door.metrics.register_evidence_gauges(
+        lambda: worker.fault is not None, lambda: len(spool.list_uploads())
+    )
     uploads = UploadHandler(settings, worker, announcer)
     authorizer = EvidenceAuthorizer(door, clock, announcer, drafts)
     routes = APIRouter(lifespan=_background_tasks(worker, announcer, clock))
@@ -98,21 +100,21 @@ def evidence_routes(door: Door, drafts: DraftStore, settings: EvidenceSettings) 
 
 
 def _background_tasks(
-    worker: StorageWorker, announcer: EvidenceAnnouncer, clock: WallClock
+    worker: StorageWorker, announcer: EvidenceEventPublisher, clock: WallClock
 ) -> Callable[[Any], Any]:
     """Return a lifespan handler that scans, stores and announces completed uploads in the background."""
 
     async def store_completed_uploads() -> None:
         await asyncio.to_thread(worker.process_uploads, clock.now_ms())
 
-    async def announce_stored_files() -> None:
+    async def publish_stored_file_events() -> None:
         await announcer.read_new_entries()
         for use in [*worker.uses.values()]:
-            if announcer.must_be_deleted(use):
+            if announcer.must_file_be_deleted(use):
                 await announcer.delete(use, worker.delete)
         uses = sorted(worker.uses.values())
-        await announcer.announce_new_files(uses)
-        await announcer.announce_next_signature_check(uses)
+        await announcer.publish_events_for_new_files(uses)
+        await announcer.publish_next_signature_check(uses)
 
     async def repeat_forever(step: Callable[[], Coroutine[Any, Any, None]]) -> None:
         while True:
@@ -129,7 +131,7 @@ def _background_tasks(
     async def lifespan(_app: object) -> AsyncIterator[None]:
         tasks = [
             asyncio.create_task(repeat_forever(step))
-            for step in (store_completed_uploads, announce_stored_files)
+            for step in (store_completed_uploads, publish_stored_file_events)
         ]
         try:
             yield
@@ -255,7 +257,9 @@ def _file_routes(
         """Return 200 if a clean file with this hash is stored and 404 otherwise, without revealing its owner."""
         return Response(status_code=200 if worker.usage_records_for_file(sha256) else 404)
 
-    async def authorized_usage_records(sha256: str, authorization: str | None) -> list[FileUsage]:
+    async def authorized_usage_records(
+        sha256: str, authorization: str | None
+    ) -> list[FileUsageRecord]:
         """Return a file's usage records after checking that the requester may download it."""
         uses = worker.usage_records_for_file(sha256)
         await authorizer.authorize_download(authorization, sha256, uses)
@@ -293,7 +297,7 @@ def _file_routes(
 
 
 def _deletion_route(
-    worker: StorageWorker, announcer: EvidenceAnnouncer, authorizer: EvidenceAuthorizer
+    worker: StorageWorker, announcer: EvidenceEventPublisher, authorizer: EvidenceAuthorizer
 ) -> APIRouter:
     routes = APIRouter(prefix="/v1/evidence", route_class=TusRoute)
 

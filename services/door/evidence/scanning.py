@@ -102,7 +102,7 @@ def _scan_with_command(command: list[str], path: Path) -> bool:
     if not _run_command(command, path):
         return False
     if "clam" in Path(command[0]).name:
-        with _eicar_archive(path) as test:
+        with _build_antivirus_test_archive(path) as test:
             if _run_command(command, test):
                 raise TooLargeToScanError(path)
     return True
@@ -135,7 +135,7 @@ def _scan_with_clamd(host: str, port: int, path: Path) -> bool:
         return False
     if not reply.endswith(b": OK"):
         raise NoScanResultError(ascii(reply[:80]))
-    with _eicar_archive(path) as test:
+    with _build_antivirus_test_archive(path) as test:
         if not _send_to_clamd(host, port, test).endswith(b" FOUND"):
             raise TooLargeToScanError(path)
     return True
@@ -164,7 +164,7 @@ def _send_to_clamd(host: str, port: int, path: Path) -> bytes:
 
 
 @contextmanager
-def _eicar_archive(path: Path) -> Iterator[Path]:
+def _build_antivirus_test_archive(path: Path) -> Iterator[Path]:
     """
     Yield a temporary archive that contains the EICAR test virus and is as large as the file at *path*.
 

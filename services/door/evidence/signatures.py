@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from datetime import datetime
     from pathlib import Path
 
-    from services.door.evidence.store import EvidenceStore, FileUsage
+    from services.door.evidence.store import EvidenceStore, FileUsageRecord
 
 log = structlog.get_logger(__name__)
 
@@ -61,7 +61,7 @@ class SignatureReader:
         self._folder = folder
         self._roots = roots
 
-    def read_signatures(self, use: FileUsage) -> tuple[Signature, ...] | None:
+    def read_signatures(self, use: FileUsageRecord) -> tuple[Signature, ...] | None:
         """
         Return a stored PDF's digital signatures, or ``None`` if the server is too busy to read them.
 

@@ -66,7 +66,7 @@ class UploadRejection:
     facts: dict[str, object]
 
 
-class Spool:
+class UploadSpool:
     """A folder of uploads in progress, which any number of processes may share."""
 
     def __init__(self, folder: Path, kinds: tuple[str, ...]) -> None:

@@ -14,7 +14,7 @@ from services.door.evidence.scanning import (
     TooLargeToScanError,
 )
 from services.door.evidence.store import (
-    FileUsage,
+    FileUsageRecord,
     StoreDamagedError,
     StoreFullError,
     StoreUnavailableError,
@@ -24,7 +24,7 @@ from thidua.refusals import Code
 
 if TYPE_CHECKING:
     from services.door.evidence.scanning import Scan
-    from services.door.evidence.spool import Spool, Upload
+    from services.door.evidence.spool import Upload, UploadSpool
     from services.door.evidence.store import EvidenceStore
 
 log = structlog.get_logger(__name__)
@@ -49,13 +49,13 @@ class StorageWorker:
     block.
     """
 
-    def __init__(self, spool: Spool, store: EvidenceStore, scan: Scan | None) -> None:
+    def __init__(self, spool: UploadSpool, store: EvidenceStore, scan: Scan | None) -> None:
         self.spool = spool
         self.store = store
         self.scan = scan
-        self.uses: dict[str, FileUsage] = {}
+        self.uses: dict[str, FileUsageRecord] = {}
         self.fault: str | None = None
-        self._by_file: dict[str, list[FileUsage]] = {}
+        self._by_file: dict[str, list[FileUsageRecord]] = {}
         self._reloaded_ms = 0
 
     def reload(self, now_ms: int) -> None:
@@ -65,7 +65,7 @@ class StorageWorker:
                 self._cache_usage_record(use)
         self._reloaded_ms = now_ms
 
-    def usage_records_for_file(self, sha256: str) -> list[FileUsage]:
+    def usage_records_for_file(self, sha256: str) -> list[FileUsageRecord]:
         """Return the records of which units submitted a file in which cycles."""
         return self._by_file.get(sha256, [])
 
@@ -99,7 +99,7 @@ class StorageWorker:
             if self.fault != previous_fault:
                 log.warning("evidence_waits", reason=self.fault, error=str(error))
 
-    def delete(self, use: FileUsage) -> None:
+    def delete(self, use: FileUsageRecord) -> None:
         """Delete a unit's upload from the store and from the cache."""
         with deletion_lock(self.spool.folder, exclusive=True):
             self.store.delete(use)
@@ -143,7 +143,7 @@ class StorageWorker:
             raise self.spool.reject_upload(upload, Code.EVIDENCE_UNSCANNED, facts) from None
         if not clean:
             raise self.spool.reject_upload(upload, Code.EVIDENCE_INFECTED, facts)
-        use = FileUsage(
+        use = FileUsageRecord(
             now_ms,
             upload.sha256,
             upload.subject,
@@ -160,7 +160,7 @@ class StorageWorker:
         self.spool.delete_upload(upload)
         log.info("evidence_kept", upload=upload.id, bytes=upload.size)
 
-    def _cache_usage_record(self, use: FileUsage) -> None:
+    def _cache_usage_record(self, use: FileUsageRecord) -> None:
         if use.id not in self.uses:
             self.uses[use.id] = use
             self._by_file.setdefault(use.sha256, []).append(use)

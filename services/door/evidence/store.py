@@ -58,7 +58,7 @@ class StoreDamagedError(StopError):
 
 
 @dataclass(frozen=True, slots=True, order=True)
-class FileUsage:
+class FileUsageRecord:
     """
     A record that a unit submitted a file as evidence for a cycle (one year of its cluster).
 
@@ -100,7 +100,7 @@ class FileUsage:
         return json.dumps(asdict(self), ensure_ascii=False).encode()
 
     @classmethod
-    def from_json(cls, raw: bytes) -> FileUsage:
+    def from_json(cls, raw: bytes) -> FileUsageRecord:
         """Parse a record from its stored JSON."""
         return cls(**json.loads(raw))
 
@@ -135,13 +135,13 @@ class EvidenceStore(Protocol):
         Raise :class:`StoreDamagedError` before the last chunk if the content does not match its hash.
         """
 
-    def record_usage(self, use: FileUsage) -> None:
+    def record_usage(self, use: FileUsageRecord) -> None:
         """Record that a unit submitted a file as evidence for a cycle. An existing record is left unchanged."""
 
-    def usage_records(self) -> list[FileUsage]:
+    def usage_records(self) -> list[FileUsageRecord]:
         """Return the records of which unit submitted which file, oldest first."""
 
-    def delete(self, use: FileUsage) -> None:
+    def delete(self, use: FileUsageRecord) -> None:
         """
         Delete a usage record, and the content unless another record needs it. Repeating the call is harmless.
 
@@ -176,23 +176,25 @@ class FolderStore:
         """Yield the content of a stored file in chunks, verifying its hash."""
         return verified_chunks(sha256, pieces(self._file_path(sha256)))
 
-    def record_usage(self, use: FileUsage) -> None:
+    def record_usage(self, use: FileUsageRecord) -> None:
         """Record that a unit submitted a file as evidence for a cycle (one year of its cluster)."""
         path = self.folder / "uses" / use.relative_path
         if not path.exists():
             self._write_atomically(path, [use.to_json()], f"{use.sha256}-use")
 
-    def usage_records(self) -> list[FileUsage]:
+    def usage_records(self) -> list[FileUsageRecord]:
         """Return the records of which unit submitted which file, oldest first."""
         return sorted(
-            FileUsage.from_json(path.read_bytes())
+            FileUsageRecord.from_json(path.read_bytes())
             for path in (self.folder / "uses").glob("*/*.json")
         )
 
-    def delete(self, use: FileUsage) -> None:
+    def delete(self, use: FileUsageRecord) -> None:
         """Delete a usage record, and the content unless another record needs it."""
         path = self.folder / "uses" / use.relative_path
-        records = [FileUsage.from_json(other.read_bytes()) for other in path.parent.glob("*.json")]
+        records = [
+            FileUsageRecord.from_json(other.read_bytes()) for other in path.parent.glob("*.json")
+        ]
         # The content goes first: after a crash, the remaining record causes another attempt.
         content = self._file_path(use.sha256)
         if records == [use] and content.exists():

@@ -17,11 +17,11 @@ if TYPE_CHECKING:
     from collections.abc import AsyncIterator
     from typing import BinaryIO
 
-    from services.door.evidence.announcer import EvidenceAnnouncer
+    from services.door.evidence.announcer import EvidenceEventPublisher
     from services.door.evidence.settings import EvidenceSettings
     from services.door.evidence.spool import Upload
     from services.door.evidence.storage_worker import StorageWorker
-    from services.door.evidence.store import FileUsage
+    from services.door.evidence.store import FileUsageRecord
     from services.door.evidence.tus import Checksum
     from thidua.client.evidence import UploadStatement
 
@@ -34,7 +34,7 @@ class UploadHandler:
     """The handler for units' upload requests."""
 
     def __init__(
-        self, settings: EvidenceSettings, keeping: StorageWorker, announcing: EvidenceAnnouncer
+        self, settings: EvidenceSettings, keeping: StorageWorker, announcing: EvidenceEventPublisher
     ) -> None:
         self._settings = settings
         self._keeping = keeping
@@ -166,7 +166,7 @@ class UploadHandler:
             raise NotAdmittedError(Code.UPLOAD_CHECKSUM)
         return written
 
-    def _locate_upload(self, name: str) -> tuple[Upload | None, FileUsage | None]:
+    def _locate_upload(self, name: str) -> tuple[Upload | None, FileUsageRecord | None]:
         """
         Return the unfinished upload and the stored file's record that have this id; either may be ``None``.
 

@@ -44,7 +44,7 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
     if (
         cycle.concluded
         or not cycle.responded_units
-        or units_yet_to_answer(cycle, registry, day, view.version)
+        or units_yet_to_sign_or_decline(cycle, registry, day, view.version)
     ):
         return ()
     return (
@@ -71,7 +71,9 @@ def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
     ends = {day + timedelta(days=1) for day in last_days}
     ends |= {unit.ended for unit in registry.units.values() if unit.code in waiting and unit.ended}
     days_without_waiting = (
-        day for day in sorted(ends) if not units_yet_to_answer(cycle, registry, day, view.version)
+        day
+        for day in sorted(ends)
+        if not units_yet_to_sign_or_decline(cycle, registry, day, view.version)
     )
     first = next(days_without_waiting, None)
     return None if first is None else start_of_local_day(first)
@@ -132,7 +134,7 @@ def _pledge_opening_events(
     return (Own(opened, frame.subject, draft.event, draft.stated),)
 
 
-def units_yet_to_answer(
+def units_yet_to_sign_or_decline(
     cycle: Cycle, registry: Registry, day: date, version: int
 ) -> frozenset[str]:
     """

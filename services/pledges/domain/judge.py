@@ -59,7 +59,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     data = cast("p.PledgesEvent", event.data)
     if isinstance(data, p.MovementApproved):
         roles = roles_held(event.source, registry, None, None, local_day(rx))
-        return role_fault(event, roles, None) or _judge_campaign_approval(
+        return role_fault(event, roles, None) or _validate_campaign_approval(
             data, event, registry, rx, view.version
         )
     cycle = cycle_with_targets(view, event.subject)
@@ -78,12 +78,12 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     if isinstance(data, p.PledgeEventWithdrawn):
         judgement = judgement or remedies.judge_withdrawal(data, event, cycle, roles)
     else:
-        rule = _judge_cycle_event if event.correction is None else _judge_correction
+        rule = _validate_cycle_event if event.correction is None else _validate_correction
         judgement = judgement or rule(data, cycle, view, rx)
     return naming_officers(judgement, registry, cycle.frame, before, day, version)
 
 
-def _judge_campaign_approval(
+def _validate_campaign_approval(
     data: p.MovementApproved, event: Event, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     if event.correction is not None and data.year not in registry.movements:
@@ -91,13 +91,13 @@ def _judge_campaign_approval(
     if event.correction is None and data.year in registry.movements:
         return Refused(Code.ALREADY_DONE, {"what": Fact.MOVEMENT_OF_YEAR(data.year)})
     return (
-        pledge.check_not_future(data.decided_on, rx)
+        pledge.check_date_not_in_future(data.decided_on, rx)
         or stale_fault(data.decided_on, data.year, version)
         or Recorded()
     )
 
 
-def _judge_correction(
+def _validate_correction(
     data: p.PledgesCycleEvent, cycle: Cycle, view: View[Cycle], rx: datetime
 ) -> Judgement:
     """Validate a correction like a new event of its type, as if the event that it corrects had not been recorded."""
@@ -107,14 +107,14 @@ def _judge_correction(
     if isinstance(data, p.PledgeSent) and data.version == cycle.pledge_version:
         # The original was already checked against the deadline and the answers.
         return Recorded()
-    judgement = remedies.check_inspection_unused(data, cycle) or _judge_cycle_event(
-        data, rest, view, rx
-    )
+    judgement = remedies.check_inspection_has_no_dependent_events(
+        data, cycle
+    ) or _validate_cycle_event(data, rest, view, rx)
     # A corrected answer does not conclude the pledge a second time.
     return Recorded() if isinstance(judgement, Recorded) else judgement
 
 
-def _judge_cycle_event(  # noqa: PLR0911 - one line per event
+def _validate_cycle_event(  # noqa: PLR0911 - one line per event
     data: p.PledgesCycleEvent, cycle: Cycle, view: View[Cycle], rx: datetime
 ) -> Judgement:
     registry, version = view.registry(cycle.frame.subject), view.version
@@ -122,26 +122,26 @@ def _judge_cycle_event(  # noqa: PLR0911 - one line per event
         case p.MovementLaunched():
             return _duplicate_action_refusal(Fact.MOVEMENT) if cycle.launched else Recorded()
         case p.PledgeDraftedV2():
-            return pledge.judge_draft(data, cycle, view, rx)
+            return pledge.validate_pledge_draft(data, cycle, view, rx)
         case p.PledgeSigned() | p.PledgeDeclined():
-            return pledge.judge_signature_or_decline(data, cycle, registry, rx, version)
+            return pledge.validate_pledge_signature_or_decline(data, cycle, registry, rx, version)
         case p.PledgeSent():
-            return pledge.judge_submission(data, cycle, registry, rx, version)
+            return pledge.validate_pledge_submission(data, cycle, registry, rx, version)
         case p.TargetRevisedV2():
-            return pledge.judge_target_revision(data, cycle, registry, rx, version)
+            return pledge.validate_target_revision(data, cycle, registry, rx, version)
         case p.TargetResultReportedV2():
-            return pledge.judge_target_result(data, cycle, registry, rx, version)
+            return pledge.validate_target_result(data, cycle, registry, rx, version)
         case p.ExampleReported():
-            return movement.judge_good_practice_report(data, cycle)
+            return movement.validate_good_practice_report(data, cycle)
         case p.ExampleFollowed() | p.ExampleAdopted():
-            return movement.judge_good_practice_follow_up(data, cycle)
+            return movement.validate_good_practice_follow_up(data, cycle)
         case p.InspectionPlanned():
             members = pledge_members(registry, cycle.frame, local_day(rx), version)
-            return movement.judge_inspection_planned(data, cycle, members)
+            return movement.validate_inspection_planned_event(data, cycle, members)
         case p.InspectionRecorded():
-            return movement.judge_inspection_recorded(data, cycle, local_day(rx))
+            return movement.validate_inspection_recorded_event(data, cycle, local_day(rx))
         case p.ShortcomingMended():
-            return movement.judge_shortcoming_fixed(data, cycle)
+            return movement.validate_shortcoming_fixed_event(data, cycle)
         case OwnEvent() | p.PledgeEventWithdrawn():
             return role_required(data.ROLES, frozenset())
         case _:

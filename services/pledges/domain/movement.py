@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-def judge_good_practice_report(data: p.ExampleReported, cycle: Cycle) -> Judgement:
+def validate_good_practice_report(data: p.ExampleReported, cycle: Cycle) -> Judgement:
     """Validate a report of a good example (a model practice); only the unit that first reported it may update it."""
     example = cycle.examples.get(data.example)
     if example is not None and example.unit != data.unit:
@@ -22,7 +22,7 @@ def judge_good_practice_report(data: p.ExampleReported, cycle: Cycle) -> Judgeme
     return Recorded()
 
 
-def judge_good_practice_follow_up(
+def validate_good_practice_follow_up(
     data: p.ExampleFollowed | p.ExampleAdopted, cycle: Cycle
 ) -> Judgement:
     """
@@ -38,7 +38,7 @@ def judge_good_practice_follow_up(
     return Recorded()
 
 
-def judge_inspection_planned(
+def validate_inspection_planned_event(
     data: p.InspectionPlanned, cycle: Cycle, members: tuple[str, ...]
 ) -> Judgement:
     """
@@ -59,7 +59,9 @@ def judge_inspection_planned(
     return Recorded()
 
 
-def judge_inspection_recorded(data: p.InspectionRecorded, cycle: Cycle, today: date) -> Judgement:
+def validate_inspection_recorded_event(
+    data: p.InspectionRecorded, cycle: Cycle, today: date
+) -> Judgement:
     """
     Validate the result of an inspection.
 
@@ -90,7 +92,7 @@ def judge_inspection_recorded(data: p.InspectionRecorded, cycle: Cycle, today: d
     )
 
 
-def judge_shortcoming_fixed(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
+def validate_shortcoming_fixed_event(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
     """Validate a unit's report that it fixed a shortcoming found by an inspection; a later report replaces it."""
     inspection = cycle.inspections.get(data.inspection)
     shortcomings = (

@@ -31,7 +31,7 @@ def available_actions(
     """Yield the actions that the unit or authority *source* might take in the cycle or registry *subject*."""
     today = local_day(rx)
     if "/" not in subject:
-        yield from _available_movement_actions(subject, today)
+        yield from _available_campaign_actions(subject, today)
         return
     cycle = cycle_with_targets(view, subject)
     if not cycle.frame.opened or cycle.frame.closed or not source.startswith("/units/"):
@@ -50,7 +50,7 @@ def available_actions(
     yield from chair_offers if unit == chair else may_too(chair_offers)
 
 
-def _available_movement_actions(authority: str, today: date) -> Iterator[Offer]:
+def _available_campaign_actions(authority: str, today: date) -> Iterator[Offer]:
     """Yield the authority's actions that approve the emulation movement for this year and the next."""
     for year in (today.year, today.year + 1):
         approved = p.MovementApproved(

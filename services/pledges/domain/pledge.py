@@ -8,7 +8,7 @@ from services.pledges.domain.derived_events import (
     REVISED_RULES,
     build_pledge_concluded_event,
     pledge_members,
-    units_yet_to_answer,
+    units_yet_to_sign_or_decline,
 )
 from services.pledges.domain.remedies import check_scoring_open
 from services.pledges.domain.state import Cycle
@@ -33,7 +33,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_draft(
+def validate_pledge_draft(
     data: p.PledgeDraftedV2, cycle: Cycle, view: View[Cycle], rx: datetime
 ) -> Judgement:
     """Validate a draft of the pledge: its version number, its targets and its final year."""
@@ -73,7 +73,7 @@ def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None
     return check_scoring_open(cycle)
 
 
-def judge_signature_or_decline(
+def validate_pledge_signature_or_decline(
     data: p.PledgeSigned | p.PledgeDeclined,
     cycle: Cycle,
     registry: Registry,
@@ -101,7 +101,7 @@ def judge_signature_or_decline(
         return Refused(Code.NOT_ON_ROLL, {"unit": data.unit})
     if data.unit in cycle.responded_units:
         return Refused(Code.SIGNED_ALREADY, {"unit": data.unit})
-    if cycle.concluded or units_yet_to_answer(cycle, registry, local_day(rx), version) - {
+    if cycle.concluded or units_yet_to_sign_or_decline(cycle, registry, local_day(rx), version) - {
         data.unit
     }:
         return Recorded()
@@ -113,7 +113,7 @@ def judge_signature_or_decline(
     )
 
 
-def judge_submission(
+def validate_pledge_submission(
     data: p.PledgeSent, cycle: Cycle, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     """
@@ -164,7 +164,7 @@ def _check_pledge_in_force(
     return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
 
 
-def judge_target_revision(
+def validate_target_revision(
     data: p.TargetRevisedV2, cycle: Cycle, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     """
@@ -186,7 +186,7 @@ def judge_target_revision(
     return Recorded()
 
 
-def judge_target_result(
+def validate_target_result(
     data: p.TargetResultReportedV2, cycle: Cycle, registry: Registry, rx: datetime, version: int
 ) -> Judgement:
     """
@@ -202,7 +202,9 @@ def judge_target_result(
     if data.unit not in cycle.signed:
         return state_fault(Fact.UNIT_HAS_NOT_SIGNED(data.unit), p.PledgeSigned.word())
     return (
-        check_not_future(data.as_of, rx) or _check_result_date(data, cycle, version) or Recorded()
+        check_date_not_in_future(data.as_of, rx)
+        or _check_result_date(data, cycle, version)
+        or Recorded()
     )
 
 
@@ -219,7 +221,7 @@ def _check_result_date(
     )
 
 
-def check_not_future(day: date, rx: datetime) -> Refused | None:
+def check_date_not_in_future(day: date, rx: datetime) -> Refused | None:
     """Refuse a date that lies in the future."""
     today = local_day(rx)
     if day <= today:

@@ -36,7 +36,7 @@ def judge_withdrawal(
                 return state_fault(Fact.EXAMPLE_ADOPTED_BY(adopters[0]), Fact.WITHDRAWN_FIRST)
             return Recorded()
         case _:
-            return check_inspection_unused(item, cycle) or Recorded()
+            return check_inspection_has_no_dependent_events(item, cycle) or Recorded()
 
 
 def check_scoring_open(cycle: Cycle) -> Refused | None:
@@ -46,7 +46,7 @@ def check_scoring_open(cycle: Cycle) -> Refused | None:
     return state_fault(Fact.RANKING_OF(cycle.frame.subject), Fact.SCORING_REOPENED_FIRST)
 
 
-def check_inspection_unused(item: EventData, cycle: Cycle) -> Refused | None:
+def check_inspection_has_no_dependent_events(item: EventData, cycle: Cycle) -> Refused | None:
     """
     Refuse to correct or withdraw an inspection step that a later step builds on.
 

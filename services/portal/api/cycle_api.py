@@ -34,7 +34,7 @@ from services.reporting.projections.dossiers import Dossier, list_dossiers
 from services.reporting.projections.eligibility import EligibilityResult, list_eligibility_results
 from services.reporting.projections.examples import (
     GoodExample,
-    filter_examples,
+    filter_good_practices,
     list_good_practice_examples,
 )
 from services.reporting.projections.inspections import Inspection, list_inspections
@@ -199,7 +199,9 @@ def _add_score_and_pledge_routes(routes: APIRouter, query_cycle: CycleQuery) -> 
         """List the good examples, with their place, results, follow-up and the units that adopted them."""
         return query_cycle(
             cycle,
-            lambda read: filter_examples(list_good_practice_examples(read, cycle), field, place),
+            lambda read: filter_good_practices(
+                list_good_practice_examples(read, cycle), field, place
+            ),
         )
 
     @routes.get(f"{YEAR}/inspections", summary="Kiểm tra phong trào / inspections of the movement")

@@ -12,7 +12,7 @@ from fastapi.responses import FileResponse, JSONResponse, Response
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
 from services.archive.event_source import CURSOR, EVERYTHING, LATEST, START
-from services.portal.api.long_polling import MAX_LIMIT, MAX_WAITING_REQUESTS, LongPolls
+from services.portal.api.long_polling import MAX_LIMIT, MAX_WAITING_REQUESTS, LongPollingFeedReader
 from services.portal.api.responses import ERROR_RESPONSES
 from services.portal.rendering.errors import PROBLEM, RETRY_SECONDS
 from thidua.client.feed import FeedFilter, HistoryLostError
@@ -64,25 +64,28 @@ class FeedResponse(BaseModel):
 class _UnknownParameterError(Exception):
     def __init__(self, name: str, given: object) -> None:
         super().__init__(name)
-        self.facts = {"path": _printable(name), "given": _printable(given)}
+        self.facts = {
+            "path": _truncate_for_error_message(name),
+            "given": _truncate_for_error_message(given),
+        }
 
 
-def _printable(value: object) -> str:
+def _truncate_for_error_message(value: object) -> str:
     return str(value)[:80].encode("utf-8", "replace").decode()
 
 
 def add_feed(app: FastAPI, source: EventSource) -> None:
     """Add the feed and its AsyncAPI document, and let the server end its long polls on shutdown."""
-    app.state.long_polls = polls = LongPolls(source)
+    app.state.long_polls = polls = LongPollingFeedReader(source)
     app.state.leave = polls.leave
     registered = EVERYTHING
     routes = APIRouter()
 
     async def check_names(wanted: FeedFilter) -> None:
         nonlocal registered
-        if any(_unknown_names(wanted, registered)):
+        if any(_unknown_filter_values(wanted, registered)):
             registered = await asyncio.to_thread(source.registered)
-            for name, given in _unknown_names(wanted, registered):
+            for name, given in _unknown_filter_values(wanted, registered):
                 raise _UnknownParameterError(name, given)
 
     @routes.get(
@@ -126,7 +129,7 @@ def _parse_query(request: Request) -> FeedQuery:
         raise _UnknownParameterError(str(first["loc"][0]), first["input"]) from None
 
 
-def _unknown_names(wanted: FeedFilter, registered: FeedFilter) -> Iterator[tuple[str, str]]:
+def _unknown_filter_values(wanted: FeedFilter, registered: FeedFilter) -> Iterator[tuple[str, str]]:
     yield from (("type", name) for name in wanted.types if name not in _TYPE_NAMES)
     yield from (("cluster", name) for name in wanted.clusters if name not in registered.clusters)
     yield from (("unit", name) for name in wanted.units if name not in registered.units)

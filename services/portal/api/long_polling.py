@@ -24,7 +24,7 @@ _READING_THREADS: Final = 2
 """The number of concurrent reads. More would take threads and database connections from the pages."""
 
 
-class LongPolls:
+class LongPollingFeedReader:
     """The reader that serves the event feed by long polling. A waiting request holds neither a thread nor a database connection."""
 
     def __init__(self, source: EventSource) -> None:
@@ -52,7 +52,9 @@ class LongPolls:
         clock = asyncio.get_running_loop().time
         deadline = clock() + wait
         while True:
-            batch = await self._shared_read(after, limit if wanted == EVERYTHING else MAX_LIMIT)
+            batch = await self._read_once_for_all_waiters(
+                after, limit if wanted == EVERYTHING else MAX_LIMIT
+            )
             events, is_full = take_batch(filter(wanted.matches, batch.events), limit)
             if is_full and events[-1] is not batch.events[-1]:
                 return Batch(events, events[-1].cursor, more=True)
@@ -61,7 +63,7 @@ class LongPolls:
             after = batch.cursor
             await self._wait_for_entry(position_of(after), deadline)
 
-    async def _shared_read(self, after: str, limit: int) -> Batch:
+    async def _read_once_for_all_waiters(self, after: str, limit: int) -> Batch:
         """Read the events after a cursor, sharing one read among all requests with that cursor until the archive changes."""
         checkpoint = self.source.archive.checkpoint()
         sealed, root = (checkpoint.size, checkpoint.root) if checkpoint else (0, None)
@@ -72,14 +74,16 @@ class LongPolls:
             if len(self._batches) >= _CACHED_BATCHES:
                 del self._batches[next(iter(self._batches))]
             self._batches[key] = asyncio.create_task(self._read_in_thread(after, limit))
-            self._batches[key].add_done_callback(partial(self._forget_unless_final, key, sealed))
+            self._batches[key].add_done_callback(
+                partial(self._evict_batch_unless_complete, key, sealed)
+            )
         return await asyncio.shield(self._batches[key])
 
     async def _read_in_thread(self, after: str, limit: int) -> Batch:
         async with self._readers:
             return await asyncio.to_thread(self.source.read, after, limit=limit)
 
-    def _forget_unless_final(
+    def _evict_batch_unless_complete(
         self, key: tuple[str, int], sealed: int, read: asyncio.Task[Batch]
     ) -> None:
         # A batch that ends before the archive does may be outdated by a withholding that is not projected yet.
@@ -93,7 +97,7 @@ class LongPolls:
         wake_up = asyncio.Event()
         self._waiting[wake_up] = position
         if self._watcher is None or self._watcher.done():
-            self._watcher = asyncio.create_task(self._watch())
+            self._watcher = asyncio.create_task(self._poll_for_new_events())
         try:
             with suppress(TimeoutError):
                 async with asyncio.timeout_at(deadline):
@@ -101,7 +105,7 @@ class LongPolls:
         finally:
             del self._waiting[wake_up]
 
-    async def _watch(self) -> None:
+    async def _poll_for_new_events(self) -> None:
         """
         Poll for new events, and wake each waiting request when there are events after its position.
 

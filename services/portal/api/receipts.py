@@ -46,7 +46,7 @@ class CheckedReceipt:
     sealed: SealedEntry | None = None
 
 
-def parse_claim(text: str) -> ReceiptClaim | None:
+def parse_receipt_claim(text: str) -> ReceiptClaim | None:
     """
     Parse an event hash, a JSON or signed receipt, or a signed event; return ``None`` for any other text.
 
@@ -65,7 +65,7 @@ def parse_claim(text: str) -> ReceiptClaim | None:
 
 def check_receipt(read: ReadSnapshot, archive: SealedLog, text: str) -> CheckedReceipt:
     """Check the receipt in *text* against the log."""
-    claim = parse_claim(text)
+    claim = parse_receipt_claim(text)
     if claim is None:
         return CheckedReceipt("unreadable")
     entry = find_timeline_entry(read, event=claim.hash)

@@ -14,7 +14,7 @@ from services.portal.api.cycle_api import build_cycle_router
 from services.portal.api.documents import build_document_router
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.api.responses import ERROR_RESPONSES, Answer, Counted, Listed
-from services.portal.history_cache import capture_as_of
+from services.portal.history_cache import capture_as_of_parameter
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import NotFoundError, require_found
 from services.portal.sealed_entries import read_archived_entry_bytes
@@ -62,7 +62,10 @@ def add_api(
     )
     for router in (*years, routes):
         app.include_router(
-            router, prefix="/v1", responses=ERROR_RESPONSES, dependencies=[Depends(capture_as_of)]
+            router,
+            prefix="/v1",
+            responses=ERROR_RESPONSES,
+            dependencies=[Depends(capture_as_of_parameter)],
         )
     sealed = APIRouter()
     _add_archive_routes(sealed, archive)

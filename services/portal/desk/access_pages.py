@@ -59,7 +59,7 @@ def access_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveL
     return routes
 
 
-class PortalGate:
+class PortalAccessCallbacks:
     """The portal's callbacks for the access control middleware: they load the registered keys and render denied requests."""
 
     def __init__(

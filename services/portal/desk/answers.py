@@ -57,7 +57,7 @@ _CITING_FIELDS: Final = {
 """The event types that name what they answer by its hash, with the field that holds it."""
 
 
-def submissions_that_task_answers(
+def submissions_that_task_responds_to(
     live: LiveLedger, request: DeskRequest, task: Task
 ) -> list[Submission]:
     """Return the earlier submissions to which a task responds, and those to which they responded, oldest first."""

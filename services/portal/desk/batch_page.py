@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Path, Request, Response
 from fastapi.responses import HTMLResponse
 
-from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_plan import EventBatchPlan
 from services.portal.desk.batch_review import event_title, render_batch_review
 from services.portal.desk.batches import (
     add_tasks,
+    are_tasks_selected_by_default,
     find_batch,
-    selects_by_exclusion,
     tasks_outside_clusters,
     tasks_that_would_be_accepted,
 )
@@ -81,7 +81,7 @@ class _BatchPages(DeskPages):
         """Render the shared fields and the list of tasks to select from."""
         with self.read_models.open_snapshot() as read:
             context = self.build_request_context(code, read)
-            by_exclusion = selects_by_exclusion(context.ledger, code, group)
+            by_exclusion = are_tasks_selected_by_default(context.ledger, code, group)
             # A form that lists no tasks only needs to know that there are several.
             selected = _find_batch(context, group, limit=2 if by_exclusion else None)
             picked = tasks_that_would_be_accepted(context.ledger, selected, context.now)
@@ -98,7 +98,7 @@ class _BatchPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             context = self.build_request_context(code, read)
             group, picked = _find_batch(context, name), set(typed.get(SELECTION_FIELD, ()))
-            if selects_by_exclusion(context.ledger, code, name):
+            if are_tasks_selected_by_default(context.ledger, code, name):
                 excluded = typed.get(_EXCLUSION.name, ())
                 picked = set(tasks_outside_clusters(context.ledger, group, excluded, context.now))
             at = submission_time(context, typed)
@@ -111,7 +111,7 @@ class _BatchPages(DeskPages):
                     SELECTION_FIELD, "Hãy chọn ít nhất một việc.", "Choose at least one."
                 )
                 return self._render_form(context, group, typed, picked, (empty_selection,))
-            plan = BatchPlan(context, at)
+            plan = EventBatchPlan(context, at)
             result = add_tasks(plan, group, picked, typed)
             if result.faults:
                 return self._render_form(context, group, typed, picked, result.faults)
@@ -150,7 +150,7 @@ class _BatchPages(DeskPages):
                 "cluster": registry_search_urls(context.formatter.root, context.code)["cluster"]
             },
         )
-        by_exclusion = selects_by_exclusion(context.ledger, context.code, group.name)
+        by_exclusion = are_tasks_selected_by_default(context.ledger, context.code, group.name)
         fields = builder.build_fields(input_field_specs(group.tasks[0]))
         field_labels = dict(iter_field_labels(fields))
         response = self.render_page(

@@ -71,7 +71,7 @@ class _EarlierEvent(NamedTuple):
     is_in_force: bool
 
 
-class BatchPlan:
+class EventBatchPlan:
     """
     A list of events being prepared for signing together. Each is checked by a dry run on top of the ones before it.
 

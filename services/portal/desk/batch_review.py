@@ -20,7 +20,7 @@ if TYPE_CHECKING:
 
     from fastapi import Response
 
-    from services.portal.desk.batch_plan import BatchPlan, PlannedEvent
+    from services.portal.desk.batch_plan import EventBatchPlan, PlannedEvent
     from services.portal.desk.field_specs import FieldSpec
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.request_context import DeskPages, DeskRequest
@@ -32,7 +32,7 @@ _UNIT_ATTRIBUTE: Final = "onbehalfof"
 def render_batch_review(
     pages: DeskPages,
     request: DeskRequest,
-    plan: BatchPlan,
+    plan: EventBatchPlan,
     *,
     title: str,
     back: str,
@@ -95,7 +95,7 @@ def _to_json(value: object) -> str:
     return json.dumps(value, ensure_ascii=False, separators=(",", ":"))
 
 
-def _envelope_for_browser(plan: BatchPlan, event: PlannedEvent) -> dict[str, Any]:
+def _envelope_for_browser(plan: EventBatchPlan, event: PlannedEvent) -> dict[str, Any]:
     """Return an event's attributes for the browser to sign, with instructions for sending it under the key ``sending``."""
     instructions = {
         "remoteEffects": event.has_remote_effects,
@@ -159,7 +159,7 @@ def _iter_text_values(
 class _NameLookup:
     """The display names of the codes in a batch of events, as ``names[event subject][kind of code][code]``."""
 
-    def __init__(self, request: DeskRequest, plan: BatchPlan) -> None:
+    def __init__(self, request: DeskRequest, plan: EventBatchPlan) -> None:
         self.names: dict[str, dict[str, dict[str, str]]] = {}
         self._request, self._plan = request, plan
         self._choices: dict[tuple[str, str], Mapping[str, str]] = {}

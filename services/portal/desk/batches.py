@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
     from datetime import datetime
 
-    from services.portal.desk.batch_plan import BatchPlan
+    from services.portal.desk.batch_plan import EventBatchPlan
     from services.portal.desk.form_parsing import FieldError, FormInput
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
@@ -82,7 +82,7 @@ def find_batch(
     return next(iter(find_batches(islice(tasks, limit))), None)
 
 
-def selects_by_exclusion(ledger: Ledger, authority: str, name: str) -> bool:
+def are_tasks_selected_by_default(ledger: Ledger, authority: str, name: str) -> bool:
     """Return whether a batch covers so many clusters that its form asks which ones to leave out, not which to include."""
     has_many_clusters = len(ledger.registry(authority).clusters) > MAX_LISTED_OPTIONS
     # An award decision names each unit, so the user must compare it with the full list.
@@ -116,7 +116,7 @@ def tasks_that_would_be_accepted(ledger: Ledger, group: Batch, at: datetime) -> 
 
 
 def add_tasks(
-    plan: BatchPlan, group: Batch, picked: Collection[str], typed: FormInput
+    plan: EventBatchPlan, group: Batch, picked: Collection[str], typed: FormInput
 ) -> BatchResult:
     """Validate the selected tasks with the form input that they share, and add their events to the batch *plan*."""
     for task in (candidate for candidate in group.tasks if candidate.name in picked):

@@ -16,17 +16,19 @@ if TYPE_CHECKING:
     from thidua.deciding import Refused
 
 
-class ClosingPreview(NamedTuple):
+class ScoringClosurePreview(NamedTuple):
     """A preview of what closing the scoring period now would do: the resulting ranking, or the reason it would be refused."""
 
     ranking: u.RankingConsolidatedV2 | None
     refused: Refused | None
 
 
-def preview_closing(ledger: Ledger, source: str, cycle: str, now: datetime) -> ClosingPreview:
+def preview_scoring_closure(
+    ledger: Ledger, source: str, cycle: str, now: datetime
+) -> ScoringClosurePreview:
     """Simulate the chair's closing of the scoring period and return the result, without writing to the log."""
     tried = try_event(ledger, source, cycle, u.ScoringClosed(), now)
-    return ClosingPreview(last_ranking(tried.follows), tried.refused)
+    return ScoringClosurePreview(last_ranking(tried.follows), tried.refused)
 
 
 def last_ranking(follows: Iterable[Event]) -> u.RankingConsolidatedV2 | None:

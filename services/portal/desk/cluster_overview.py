@@ -79,7 +79,7 @@ class Overview:
     page: ListPage[ClusterProgress]
 
 
-class OverdueCache:
+class OverdueCycleCache:
     """
     A cache of which cycles have something overdue, because finding out needs each cycle's progress board.
 
@@ -97,10 +97,14 @@ class OverdueCache:
         cached_key, position, cached = self._latest
         flags: dict[str, bool] = {}
         if key == cached_key and position <= read.position:
-            changed = {_cluster_of(subject) for subject in subjects_after_position(read, position)}
+            changed = {
+                _cluster_of_cycle(subject) for subject in subjects_after_position(read, position)
+            }
             if "" not in changed:
                 flags = {
-                    name: flag for name, flag in cached.items() if _cluster_of(name) not in changed
+                    name: flag
+                    for name, flag in cached.items()
+                    if _cluster_of_cycle(name) not in changed
                 }
         if missing := [row.cycle for row in rows if row.cycle not in flags]:
             boards = read_progress_boards(read, missing, request.now)
@@ -109,7 +113,7 @@ class OverdueCache:
         return [row for row in rows if flags[row.cycle]]
 
 
-def _cluster_of(subject: str) -> str:
+def _cluster_of_cycle(subject: str) -> str:
     """Return a cycle's ``<authority>/<cluster>``, or an empty string for a registry."""
     return subject.rpartition("/")[0]
 
@@ -123,7 +127,7 @@ def cluster_overview(
     year: int | None,
     state: StateFilter,
     page_number: int,
-    cache: OverdueCache,
+    cache: OverdueCycleCache,
 ) -> Overview:
     """
     Return an authority's overview of its clusters in a year, by default the current one.

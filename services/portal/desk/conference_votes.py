@@ -46,7 +46,7 @@ class VotingStep(NamedTuple):
         return self.vote is None or self.vote.previous is not None
 
 
-class QuestionSection(NamedTuple):
+class VotingQuestionSection(NamedTuple):
     """The form's section for one award or office: its voting state ``before`` and ``after`` the form, and the steps to enter."""
 
     before: AgendaItem
@@ -74,7 +74,7 @@ class VoteRecordForm:
         self, form: PaperRecordForm, conference: str, add: Callable[[str, EventData], bool]
     ) -> None:
         self._form, self._conference, self._add = form, conference, add
-        self.sections: list[QuestionSection] = []
+        self.sections: list[VotingQuestionSection] = []
         self.consents: list[ConsensusTitle] = []
 
     @property
@@ -197,7 +197,7 @@ class VoteRecordForm:
             item = form.year_end_state.agenda_item(question)
             result = next(ballot for ballot in item.ballots if ballot.name == event.ballot)
             steps.append(step._replace(result=result))
-        self.sections.append(QuestionSection(before, steps, item))
+        self.sections.append(VotingQuestionSection(before, steps, item))
 
     def _read_tie(self, field: str, item: AgendaItem) -> b.TieDecided | None:
         form, ballot = self._form, item.open_tie

@@ -8,7 +8,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.batches import find_batches
-from services.portal.desk.closing_preview import ClosingPreview, preview_closing
+from services.portal.desk.closing_preview import ScoringClosurePreview, preview_scoring_closure
 from services.portal.desk.conference import cycle_with_open_conference
 from services.portal.desk.display_names import DisplayNames, task_title
 from services.portal.desk.import_cycle_kinds import available_imports
@@ -140,7 +140,7 @@ class CycleView:
         )
 
     @property
-    def has_recorder(self) -> bool:
+    def has_on_behalf_recorder(self) -> bool:
         """Whether someone else may enter events on the user's behalf in this year, or has already done so."""
         code, grants = (
             self.request.code,
@@ -152,7 +152,7 @@ class CycleView:
         )
 
     @cached_property
-    def has_unchecked_records(self) -> bool:
+    def has_unconfirmed_paper_records(self) -> bool:
         """Whether the user has yet to confirm or dispute any of the events that others entered on its behalf this year."""
         code = self.request.code
         states = {
@@ -278,13 +278,13 @@ class CycleView:
         return latest if latest and latest.reopened else None
 
     @cached_property
-    def closing_preview(self) -> ClosingPreview | None:
+    def closing_preview(self) -> ScoringClosurePreview | None:
         """The ranking that closing the scoring period now would give, or ``None`` if closing it is not the officers' next step."""
         is_scoring = "ranking" not in self.milestones or self.reopened_ranking is not None
         if not (self.is_officer and self.is_running and self.self_scores and is_scoring):
             return None
         request = self.request
-        return preview_closing(request.ledger, request.source, self.cycle, request.now)
+        return preview_scoring_closure(request.ledger, request.source, self.cycle, request.now)
 
     @cached_property
     def is_in_conference(self) -> bool:

@@ -18,7 +18,7 @@ from thidua.text import display_date
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from services.portal.desk.batch_plan import BatchPlan
+    from services.portal.desk.batch_plan import EventBatchPlan
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.request_context import DeskRequest
     from thidua.contracts import EventData
@@ -92,7 +92,7 @@ def preselect_verdict_for_complete_dossiers(
 
 
 def add_verdicts(
-    plan: BatchPlan, request: DeskRequest, waiting: Sequence[WaitingDossier], typed: FormInput
+    plan: EventBatchPlan, request: DeskRequest, waiting: Sequence[WaitingDossier], typed: FormInput
 ) -> list[FieldError]:
     """Add to the batch *plan* the events that acknowledge the dossiers and then those for the verdicts; return any errors."""
     steps = [
@@ -131,7 +131,11 @@ def _dossier_tasks(
 
 
 def _add_event(
-    plan: BatchPlan, request: DeskRequest, task: Task, dossier: WaitingDossier, typed: FormInput
+    plan: EventBatchPlan,
+    request: DeskRequest,
+    task: Task,
+    dossier: WaitingDossier,
+    typed: FormInput,
 ) -> list[FieldError]:
     def form_field(name: str) -> str:
         return name if name == RECEIVED_ON else dossier.form_field_name(name.partition("/")[0])

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter, Request, Response
 
-from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_plan import EventBatchPlan
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.dossier_queue import (
     add_verdicts,
@@ -90,7 +90,7 @@ class _QueuePages(DeskPages):
         at = submission_time(request, typed)
         if isinstance(at, FieldError):
             return self._render_form(request, waiting, typed, [at])
-        plan, t = BatchPlan(request, at), request.formatter.t
+        plan, t = EventBatchPlan(request, at), request.formatter.t
         errors = add_verdicts(plan, request, waiting, typed)
         if waiting and not errors and not plan.events:
             message = t(

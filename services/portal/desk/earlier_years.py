@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from thidua.tlog.tiles import TileFolder
 
 
-class EarlierYears:
+class LazyCycleStateLoader:
     """
     A thread-safe view of the log that loads each cycle's state on first use.
 
@@ -93,7 +93,7 @@ class EarlierYears:
 class _LazyCycleStates(Mapping[str, Any]):
     """A mapping from each cycle (a cluster's year) to one service's state for it, loaded on first use."""
 
-    def __init__(self, years: EarlierYears, service: str) -> None:
+    def __init__(self, years: LazyCycleStateLoader, service: str) -> None:
         self._years, self._service = years, service
 
     def __getitem__(self, cycle: str) -> Any:

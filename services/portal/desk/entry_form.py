@@ -12,7 +12,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots import queries as ballots
-from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_plan import EventBatchPlan
 from services.portal.desk.field_specs import FieldSpec
 from services.portal.desk.form_parsing import FieldError, format_input, parse_form
 from services.portal.desk.forms import Field, Option
@@ -55,7 +55,7 @@ class PaperRecordForm:
         at = submission_time(request, typed)
         if isinstance(at, FieldError):
             self.add_field_error(*at)
-        self.plan = BatchPlan(request, None if isinstance(at, FieldError) else at)
+        self.plan = EventBatchPlan(request, None if isinstance(at, FieldError) else at)
 
     @property
     def is_authority(self) -> bool:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 from fastapi import APIRouter, Path, Query, Request, Response
 from fastapi.responses import RedirectResponse
 
-from services.portal.desk.answers import submissions_that_task_answers
+from services.portal.desk.answers import submissions_that_task_responds_to
 from services.portal.desk.blocking_entries import find_blocking_entry
 from services.portal.desk.cross_check import (
     build_cross_check_view,
@@ -286,7 +286,7 @@ class _FormPages(DeskPages):
             if PREVIOUS_INPUT_FIELD in typed
             else None,
             context=names.form_background_context(task),
-            answered=submissions_that_task_answers(self.live, desk_request, task),
+            answered=submissions_that_task_responds_to(self.live, desk_request, task),
             checked=build_cross_check_view(self.live, desk_request, task, typed),
             former_forms=[f"{desk_request.code}/{name}" for name in former_task_names(task)],
             moved_from=moved_from,

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import APIRouter, Query, Response
 
-from services.portal.desk.cluster_overview import OverdueCache, StateFilter, cluster_overview
+from services.portal.desk.cluster_overview import OverdueCycleCache, StateFilter, cluster_overview
 from services.portal.desk.cycle_view import (
     CycleView,
     current_cycle_views,
@@ -62,8 +62,8 @@ class _HomePages(DeskPages):
     """The handlers for one language."""
 
     @cached_property
-    def _overdue_cache(self) -> OverdueCache:
-        return OverdueCache()
+    def _overdue_cache(self) -> OverdueCycleCache:
+        return OverdueCycleCache()
 
     def show_unit_selection(self, search: SearchText = "", page: PageNumber = 1) -> Response:
         """Render the page on which users select their unit or authority."""

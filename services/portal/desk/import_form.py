@@ -79,7 +79,7 @@ class ColumnLayout(NamedTuple):
 
 
 @dataclass(frozen=True)
-class TableChoice:
+class ImportTableSelection:
     """The tables found in an imported file, the indexes of those that the user selected, and their column mappings."""
 
     tables: list[Table]
@@ -99,7 +99,7 @@ class TableChoice:
 
 def choose_tables(
     grids: Sequence[Grid], fields: Sequence[ColumnSpec], typed: FormInput, *, one_sheet: bool
-) -> TableChoice:
+) -> ImportTableSelection:
     """Guess which tables and columns of a file to import, then override the guesses with the user's selections."""
     proposed = find_tables(grids, fields)
     chosen = default_table_indexes(proposed, fields, one_sheet=one_sheet)
@@ -121,7 +121,7 @@ def choose_tables(
             table, columns=columns, first_row=row - 1 if row else table.first_row
         )
         layouts.setdefault(number, ColumnLayout(number, tables[index]))
-    return TableChoice(tables, chosen, list(layouts.values()))
+    return ImportTableSelection(tables, chosen, list(layouts.values()))
 
 
 def _parse_index(text: str, limit: int) -> int | None:

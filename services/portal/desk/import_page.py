@@ -10,7 +10,7 @@ from urllib.parse import urlencode
 from fastapi import APIRouter, Request, Response
 from pydantic import ValidationError
 
-from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_plan import EventBatchPlan
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.excel_files import ACCEPTED_EXTENSIONS, WorkbookReader
 from services.portal.desk.import_cycle_kinds import (
@@ -159,7 +159,7 @@ class _ImportPages(DeskPages):
         if not errors and EDIT_FIELD not in typed and typed.get(SEEN_FIELD) == (seen,):
             values, field_errors = _parse_settings(preview, typed)
             if not field_errors:
-                plan = BatchPlan(context.request)
+                plan = EventBatchPlan(context.request)
                 errors = self._add_events_to_plan(context, plan, preview, values)
                 if not errors:
                     return self._render_review(context, plan, preview, typed)
@@ -178,7 +178,11 @@ class _ImportPages(DeskPages):
         )
 
     def _add_events_to_plan(
-        self, context: ImportContext, plan: BatchPlan, preview: Preview, values: Mapping[str, Any]
+        self,
+        context: ImportContext,
+        plan: EventBatchPlan,
+        preview: Preview,
+        values: Mapping[str, Any],
     ) -> list[Problem]:
         """Add the imported events to the batch, and return an error at the source cell of each event that would be refused."""
         errors: list[Problem] = []
@@ -200,7 +204,7 @@ class _ImportPages(DeskPages):
         return f"nhap/{self.kind.slug}" + (f"/{context.subject}" if self.kind.is_of_cycle else "")
 
     def _render_review(
-        self, context: ImportContext, plan: BatchPlan, preview: Preview, typed: FormInput
+        self, context: ImportContext, plan: EventBatchPlan, preview: Preview, typed: FormInput
     ) -> Response:
         request, formatter = context.request, context.request.formatter
         rulebook = (

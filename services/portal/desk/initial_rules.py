@@ -38,7 +38,7 @@ _STATUTORY_FIELDS: Final = {"titles/multiple": "titles", "reward_step": "reward_
 _WEEKDAYS: Final = (Word("thứ Bảy", "a Saturday"), Word("Chủ nhật", "a Sunday"))
 
 
-class InitialRules(NamedTuple):
+class InitialRulesFormState(NamedTuple):
     """
     The initial state of a form for a year's rules.
 
@@ -67,7 +67,7 @@ def _nonblank_input(typed: FormInput, name: str) -> list[str]:
 
 def initial_rules(
     ledger: Ledger, task: Task, now: datetime, template: str | None = None
-) -> InitialRules | None:
+) -> InitialRulesFormState | None:
     """
     Return the initial state of a form that sets a year's rules, or ``None`` for any other task's form.
 
@@ -116,12 +116,14 @@ def _build_initial_form_state(
     year: int | None = None,
     kept: Iterable[str] = (),
     notes: Mapping[str, Word] | None = None,
-) -> InitialRules:
+) -> InitialRulesFormState:
     kept = task.offer.asked.intersection(kept)
-    return InitialRules(to_form_input(input_field_specs(task), data), year, kept, notes or {})
+    return InitialRulesFormState(
+        to_form_input(input_field_specs(task), data), year, kept, notes or {}
+    )
 
 
-def _initial_calendar(task: Task, year: int) -> InitialRules:
+def _initial_calendar(task: Task, year: int) -> InitialRulesFormState:
     official = law.calendar(year)
     if official is None:
         return _build_initial_form_state(task, {})
@@ -154,7 +156,7 @@ def _iso_dates(days: Iterable[date]) -> list[str]:
     return [day.isoformat() for day in sorted(days)]
 
 
-def _initial_salary(task: Task, current: int | None, today: date) -> InitialRules:
+def _initial_salary(task: Task, current: int | None, today: date) -> InitialRulesFormState:
     statutory = law.salary(today)
     if statutory is None or statutory.amount == current:
         return _build_initial_form_state(task, {"valid_from": today.isoformat()})
@@ -185,7 +187,7 @@ def rule_templates_for_task(task: Task) -> Mapping[str, Word]:
 
 def _initial_regulation(
     task: Task, offered: u.RegulationIssuedV3, before: int | None, today: date, template: str
-) -> InitialRules:
+) -> InitialRulesFormState:
     year = offered.year
     if before is None:
         data = law.starting_point("regulation", template)
@@ -260,7 +262,7 @@ def _weekend_deadline_warnings(regulation: u.RegulationIssuedV3) -> Iterator[Wor
 
 def _initial_dossier_checklist(
     task: Task, offered: u.DossierRequirementsSet, before: int | None
-) -> InitialRules:
+) -> InitialRulesFormState:
     if before is not None:
         return _build_initial_form_state(
             task, offered.model_dump(mode="json", exclude={"basis"}), before, {"papers"}
@@ -275,7 +277,9 @@ _BY_ARTICLE_84: Final = Word(
 )
 
 
-def _initial_rulebook(ledger: Ledger, task: Task, offered: u.RulebookAdoptedV3) -> InitialRules:
+def _initial_rulebook(
+    ledger: Ledger, task: Task, offered: u.RulebookAdoptedV3
+) -> InitialRulesFormState:
     frame = ledger.shared_cycle_state(task.offer.subject)
     rulebooks = {
         frame.year: frame.rulebook,

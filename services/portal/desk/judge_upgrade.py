@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import APIRouter, Request, Response
 
-from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_plan import EventBatchPlan
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
 from services.portal.rendering import parameters as given
@@ -68,7 +68,7 @@ class _UpgradePages(DeskPages):
             request = self.build_request_context(code, read)
             ledger, problem = request.ledger, None
             if review and (activations := _pending_version_activations(ledger)):
-                plan = BatchPlan(request)
+                plan = EventBatchPlan(request)
                 refused = next(filter(None, (plan.add(code, data) for data in activations)), None)
                 if refused is None:
                     title = request.formatter.t("Áp dụng quy tắc mới", "Activate the new rules")

@@ -16,7 +16,7 @@ import structlog
 
 from services.ballots import queries as ballots
 from services.pledges import queries as pledges
-from services.portal.desk.earlier_years import EarlierYears
+from services.portal.desk.earlier_years import LazyCycleStateLoader
 from services.portal.rendering.errors import LogLoadingError
 from services.portal.sealed_entries import read_archived_entry_bytes
 from services.reporting.projections.subject_index import subject_index
@@ -288,7 +288,7 @@ class LiveLedger:
         [last] = files.entries(index.position - 1, index.position)
         if hash_in(read_entry(*last)) != index.hash:
             return snapshot
-        years = EarlierYears(self._judges(), files, index, self._mask)
+        years = LazyCycleStateLoader(self._judges(), files, index, self._mask)
         return Ledger(index.position, index.clock, years.service_states())
 
 

@@ -72,12 +72,14 @@ class _MailPages(DeskPages):
         """
         with self.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
-            tasks = _tasks_named(CycleView(self.build_request_context(code, read), cycle), name)
+            tasks = _find_tasks_by_name(
+                CycleView(self.build_request_context(code, read), cycle), name
+            )
         target = tasks[0].name if len(tasks) == 1 else f"dieu-hanh/{cycle}"
         return RedirectResponse(f"{ROOT}/{code}/{target}", HTTPStatus.SEE_OTHER)
 
 
-def _tasks_named(view: CycleView, name: str) -> list[Task]:
+def _find_tasks_by_name(view: CycleView, name: str) -> list[Task]:
     event, row = _EVENT_BY_STEP.get(name, name), view.own_progress_row
     cells = [cell for cell in (*row.cells, *row.periods) if cell.step == event] if row else []
     if not cells:

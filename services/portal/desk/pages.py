@@ -20,7 +20,7 @@ from services.portal.desk.invitation_pages import invitation_pages
 from services.portal.desk.judge_upgrade import judge_upgrade_pages
 from services.portal.desk.keys import key_pages
 from services.portal.desk.mail_pages import mail_pages
-from services.portal.desk.pickers import picker_routes
+from services.portal.desk.pickers import autocomplete_routes
 from services.portal.desk.recorded_workbooks_page import recorded_workbook_pages
 from services.portal.desk.recording_pages import recording_pages
 from services.portal.desk.registry_pages import registry_pages
@@ -49,7 +49,7 @@ def add_workspace_routes(
     # The first matching route wins, so fixed paths come before those that start with a unit code.
     routers = (
         script_routes(ROOT),
-        picker_routes(read_models, renderer, live),
+        autocomplete_routes(read_models, renderer, live),
         access_pages(read_models, renderer, live),
         key_pages(ROOT, POLICY, read_models, renderer, live),
         submission_pages(read_models, renderer, live),

@@ -32,13 +32,13 @@ class Match(NamedTuple):
     name: str
 
 
-def picker_routes(
+def autocomplete_routes(
     read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
 ) -> APIRouter:
     """Return the search routes used by pickers, the search boxes that replace very long drop-down lists."""
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _PickerRoutes(read_models, renderer, live, language)
+        pages = _AutocompleteRoutes(read_models, renderer, live, language)
         routes.add_api_route(f"{prefix}{_PATH}/owner.json", pages.search_key_owners)
         routes.add_api_route(f"{prefix}{_PATH}/{{code}}/{{kind}}.json", pages.search_registry)
     return routes
@@ -49,7 +49,7 @@ def registry_search_urls(root: str, authority: str) -> dict[str, str]:
     return {kind: f"{root}{_PATH}/{authority}/{kind}.json" for kind in ("unit", "cluster")}
 
 
-class _PickerRoutes(DeskPages):
+class _AutocompleteRoutes(DeskPages):
     """The handlers for one language."""
 
     def search_registry(

@@ -82,7 +82,7 @@ class ProposalRecordForm:
             issued = b.MinutesIssued(
                 conference=self.conference.name,
                 document=minutes,
-                divergences=form.year_end_state.proposals_against_ranking,
+                divergences=form.year_end_state.proposals_that_skip_ranking_order,
             )
             form.plan_event("minutes", issued, self.conference.presiding)
         if submission is None or self.ranking is None:

@@ -9,19 +9,19 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from fastapi import APIRouter, Request, Response
 
-from services.portal.desk.batch_plan import BatchFile, BatchPlan
+from services.portal.desk.batch_plan import BatchFile, EventBatchPlan
 from services.portal.desk.claimed_points import CLAIMS, ClaimsParameter, parse_claims
 from services.portal.desk.excel_rules import form_rules
 from services.portal.desk.form_parsing import FieldError, parse_form
 from services.portal.desk.record_source import SOURCE_FILE, STATED, paper_record_attributes
 from services.portal.desk.recorded_workbooks import ParsedWorkbook, Workbook, read_workbook
-from services.portal.desk.recording_pages import OVERVIEW, RecordingPages, sandbox_time_field
+from services.portal.desk.recording_pages import OVERVIEW, OnBehalfEntryPages, sandbox_time_field
 from services.portal.desk.request_context import EDIT_FIELD, submission_time
 from services.portal.desk.workbook_uploads import (
     KEPT,
     LEAVE_OUT,
     MAX_BYTES,
-    kept_file_input,
+    previously_uploaded_file_input,
     read_uploads,
 )
 from services.portal.rendering import parameters as given
@@ -72,7 +72,7 @@ def recorded_workbook_pages(
     return routes
 
 
-class _RecordedWorkbookPages(RecordingPages):
+class _RecordedWorkbookPages(OnBehalfEntryPages):
     """The handlers for one language."""
 
     parsing: asyncio.Semaphore
@@ -104,7 +104,7 @@ class _RecordedWorkbookPages(RecordingPages):
             errors = [*(parsed.faults or attributes)] if isinstance(attributes, list) else []
             errors += [at] if isinstance(at, FieldError) else []
             files = _read_files(recorder, workbooks)
-            plan = BatchPlan(recorder.request, None if isinstance(at, FieldError) else at)
+            plan = EventBatchPlan(recorder.request, None if isinstance(at, FieldError) else at)
             for file in () if errors else files:
                 _add_sheets(recorder, plan, file, parsed.data)
             if errors or EDIT_FIELD in typed or any(file.errors for file in files):
@@ -120,7 +120,7 @@ class _RecordedWorkbookPages(RecordingPages):
                 plan,
                 recorder.request.formatter.t("Bảng tự chấm điểm", "Self-assessed scores"),
                 _SUFFIX,
-                {**typed, **kept_file_input(workbooks)},
+                {**typed, **previously_uploaded_file_input(workbooks)},
                 board_steps=("self-score",),
                 claims=claims,
                 files=files,
@@ -151,7 +151,7 @@ class _RecordedWorkbookPages(RecordingPages):
             stated_words=STATED.words,
             claims=(CLAIMS, typed.get(CLAIMS, ("",))[0]),
             files=files,
-            kept=kept_file_input([file.workbook for file in files]),
+            kept=previously_uploaded_file_input([file.workbook for file in files]),
             kept_prefix=KEPT,
             leave_out=LEAVE_OUT,
             max_errors=_MAX_ERRORS_PER_FILE,
@@ -197,7 +197,7 @@ def _read_files(recorder: OnBehalfRecorder, workbooks: Iterable[Workbook]) -> li
 
 
 def _add_sheets(
-    recorder: OnBehalfRecorder, plan: BatchPlan, file: CheckedFile, values: dict[str, Any]
+    recorder: OnBehalfRecorder, plan: EventBatchPlan, file: CheckedFile, values: dict[str, Any]
 ) -> None:
     """Add a file's score sheets to the batch *plan*. If one would be refused, add the reason to the file's errors."""
     request, workbook = recorder.request, file.workbook

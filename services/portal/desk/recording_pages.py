@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from fastapi import APIRouter, Path, Query, Request, Response
 
-from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_plan import EventBatchPlan
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.claimed_points import CLAIMS, ClaimsParameter, format_claims, parse_claims
 from services.portal.desk.closing_preview import last_ranking
@@ -17,8 +17,13 @@ from services.portal.desk.form_parsing import FieldError, format_input, parse_fo
 from services.portal.desk.form_validation import most_specific_errors, schema_field_error
 from services.portal.desk.forms import FormBuilder, RowNote, iter_field_labels
 from services.portal.desk.record_responses import response_tasks
-from services.portal.desk.recording_review import papers_by_unit, units_still_missing
-from services.portal.desk.recording_steps import STEPS, UNITS, CloseScoringStep, OnBehalfRecorder
+from services.portal.desk.recording_review import source_documents_by_unit, units_with_missing_steps
+from services.portal.desk.recording_steps import (
+    STEPS,
+    UNITS,
+    CloseScoringStepForm,
+    OnBehalfRecorder,
+)
 from services.portal.desk.represented_tasks import can_record_on_behalf, tasks_on_behalf_of_unit
 from services.portal.desk.request_context import (
     EDIT_FIELD,
@@ -45,7 +50,7 @@ if TYPE_CHECKING:
     from services.portal.desk.claimed_points import Claims
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import LiveLedger
-    from services.portal.desk.recording_steps import RecordingStep
+    from services.portal.desk.recording_steps import OnBehalfStepForm
     from services.portal.desk.request_context import DeskRequest
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
@@ -65,7 +70,7 @@ def recording_pages(
     """Return the routes of the pages for entering events on other units' behalf, except the upload of score workbooks."""
     routes = APIRouter()
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _RecordingHandlers(read_models, renderer, live, language)
+        pages = _OnBehalfEntryHandlers(read_models, renderer, live, language)
         routes.add_api_route(f"{prefix}{OVERVIEW}", pages.show_overview, methods=["GET", "POST"])
         routes.add_api_route(f"{prefix}{OVERVIEW}/xac-nhan", pages.confirm_all)
         routes.add_api_route(f"{prefix}{OVERVIEW}/{{step}}", pages.show_step_form)
@@ -73,7 +78,7 @@ def recording_pages(
     return routes
 
 
-class RecordingPages(DeskPages):
+class OnBehalfEntryPages(DeskPages):
     """The base class of the handlers of the pages for entering events on other units' behalf."""
 
     def load_recorder(self, code: str, cycle: str, read: ReadSnapshot) -> OnBehalfRecorder:
@@ -103,7 +108,7 @@ class RecordingPages(DeskPages):
     def render_review(
         self,
         recorder: OnBehalfRecorder,
-        plan: BatchPlan,
+        plan: EventBatchPlan,
         title: str,
         suffix: str,
         typed: FormInput,
@@ -121,7 +126,7 @@ class RecordingPages(DeskPages):
         request, cycle, formatter = recorder.request, recorder.cycle, recorder.request.formatter
         ranking = last_ranking(tuple(plan.derived))
         # The conference needs a ranking, so cross-checks alone lead back to the overview.
-        moves_on = suffix and (ranking or STEPS.get(suffix[1:]) is not CloseScoringStep)
+        moves_on = suffix and (ranking or STEPS.get(suffix[1:]) is not CloseScoringStepForm)
         next_page = (
             f"{formatter.root}{ROOT}/{request.code}/nhap-thay/{cycle}",
             formatter.t("Về trang nhập thay", "Back to the records"),
@@ -138,7 +143,7 @@ class RecordingPages(DeskPages):
             cycle=cycle,
             ranking=ranking,
             upcoming=next_item(year_checklist(recorder), suffix) if moves_on else None,
-            missing=units_still_missing(recorder, plan, board_steps),
+            missing=units_with_missing_steps(recorder, plan, board_steps),
             query=f"?{CLAIMS}={format_claims(claims)}" if claims else "",
             **{"files": (), "papers": (), **context},
         )
@@ -150,7 +155,7 @@ def sandbox_time_field(request: DeskRequest, typed: FormInput) -> tuple[str, str
     return SANDBOX_TIME, typed.get(SANDBOX_TIME, (default,))[0]
 
 
-class _RecordingHandlers(RecordingPages):
+class _OnBehalfEntryHandlers(OnBehalfEntryPages):
     """The handlers for one language."""
 
     def show_overview(
@@ -203,7 +208,7 @@ class _RecordingHandlers(RecordingPages):
         with self.read_models.open_snapshot() as read:
             recorder = self.load_recorder(code, cycle, read)
             plan, entries = (
-                BatchPlan(recorder.request),
+                EventBatchPlan(recorder.request),
                 _unconfirmed_records(_entries_recorded_for_unit(recorder.request, cycle)),
             )
             for entry in entries:
@@ -221,7 +226,7 @@ class _RecordingHandlers(RecordingPages):
             form = self._load_step(code, cycle, step, read)
             claimed = (
                 form.claimed_input(parse_claims(claims))
-                if isinstance(form, CloseScoringStep)
+                if isinstance(form, CloseScoringStepForm)
                 else {}
             )
             return self._render_step(
@@ -235,9 +240,11 @@ class _RecordingHandlers(RecordingPages):
         typed = await read_form(request)
         return await asyncio.to_thread(self._handle_step, code, cycle, step, typed)
 
-    def _load_step(self, code: str, cycle: str, name: str, read: ReadSnapshot) -> RecordingStep:
+    def _load_step(self, code: str, cycle: str, name: str, read: ReadSnapshot) -> OnBehalfStepForm:
         recorder = self.load_recorder(code, cycle, read)
-        kind: type[RecordingStep] = require_found(STEPS.get(name) if recorder.units else None, name)
+        kind: type[OnBehalfStepForm] = require_found(
+            STEPS.get(name) if recorder.units else None, name
+        )
         return kind(recorder)
 
     def _handle_step(self, code: str, cycle: str, name: str, typed: FormInput) -> Response:
@@ -250,7 +257,7 @@ class _RecordingHandlers(RecordingPages):
             parsed, at = parse_form(specs, typed), submission_time(recorder.request, typed)
             if isinstance(at, FieldError):
                 return self._render_step(step, name, typed, [at])
-            plan = BatchPlan(recorder.request, at)
+            plan = EventBatchPlan(recorder.request, at)
             step.add_events(plan, parsed.data)
             invalid = [
                 schema_field_error(fault, parsed, specs) for fault in recorder.invalid_values
@@ -258,7 +265,7 @@ class _RecordingHandlers(RecordingPages):
             errors = [*parsed.faults, *recorder.errors, *most_specific_errors(invalid)]
             if errors or not (plan.events or plan.unchanged):
                 return self._render_step(step, name, typed, errors or [_NOTHING_CHOSEN])
-            is_closing = isinstance(step, CloseScoringStep)
+            is_closing = isinstance(step, CloseScoringStepForm)
             return self.render_review(
                 recorder,
                 plan,
@@ -268,12 +275,12 @@ class _RecordingHandlers(RecordingPages):
                 board_steps=() if is_closing else step.board_steps,
                 papers=()
                 if is_closing
-                else papers_by_unit(recorder, plan, step.board_steps, typed),
+                else source_documents_by_unit(recorder, plan, step.board_steps, typed),
             )
 
     def _render_step(
         self,
-        step: RecordingStep,
+        step: OnBehalfStepForm,
         name: str,
         typed: FormInput,
         errors: Iterable[FieldError] = (),

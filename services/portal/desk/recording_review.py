@@ -12,7 +12,7 @@ from thidua.contracts import units as u
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from services.portal.desk.batch_plan import BatchPlan
+    from services.portal.desk.batch_plan import EventBatchPlan
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.recording_steps import OnBehalfRecorder
 
@@ -26,7 +26,7 @@ _EVENT_BY_STEP: Final = {
 }
 
 
-class UnitPapers(NamedTuple):
+class UnitSourceDocument(NamedTuple):
     """
     The steps of the year that a batch enters for one unit from the same source documents.
 
@@ -41,12 +41,12 @@ class UnitPapers(NamedTuple):
     misnamed: dict[str, str]
 
 
-def papers_by_unit(
-    recorder: OnBehalfRecorder, plan: BatchPlan, steps: Sequence[str], typed: FormInput
-) -> list[UnitPapers]:
+def source_documents_by_unit(
+    recorder: OnBehalfRecorder, plan: EventBatchPlan, steps: Sequence[str], typed: FormInput
+) -> list[UnitSourceDocument]:
     """Return the steps that the batch *plan* enters for each unit, with the original file names from the form input *typed*."""
     names = file_names(typed)
-    rows: dict[tuple[str, str, tuple[str, ...]], UnitPapers] = {}
+    rows: dict[tuple[str, str, tuple[str, ...]], UnitSourceDocument] = {}
     for step in steps:
         for event in plan.events:
             envelope, data = event.envelope, event.envelope["data"]
@@ -56,9 +56,9 @@ def papers_by_unit(
             sources = files or (names.get(envelope["document"], envelope["document"]),)
             key = (data["unit"], envelope["stated"], sources)
             misnamed = dict(_misnamed_files(recorder, data["unit"], files))
-            rows.setdefault(key, UnitPapers(key[0], [], key[1], sources, misnamed)).steps.append(
-                step
-            )
+            rows.setdefault(
+                key, UnitSourceDocument(key[0], [], key[1], sources, misnamed)
+            ).steps.append(step)
     return [row for unit in recorder.units for row in rows.values() if row.unit == unit]
 
 
@@ -70,8 +70,8 @@ def _misnamed_files(
             yield name, named
 
 
-def units_still_missing(
-    recorder: OnBehalfRecorder, plan: BatchPlan, steps: Sequence[str]
+def units_with_missing_steps(
+    recorder: OnBehalfRecorder, plan: EventBatchPlan, steps: Sequence[str]
 ) -> list[str]:
     """Return the units that the user acts for and that will still lack one of the given *steps* after the batch *plan* is signed."""
     planned = {

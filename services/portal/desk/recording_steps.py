@@ -42,7 +42,7 @@ from thidua.words.fields import FieldWords, field_words
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
-    from services.portal.desk.batch_plan import BatchFile, BatchPlan
+    from services.portal.desk.batch_plan import BatchFile, EventBatchPlan
     from services.portal.desk.claimed_points import Claims
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.request_context import DeskRequest
@@ -152,7 +152,7 @@ class OnBehalfRecorder:
 
     def add_event_on_behalf(
         self,
-        plan: BatchPlan,
+        plan: EventBatchPlan,
         unit: str | None,
         kind: type[EventData],
         data: Values,
@@ -227,7 +227,7 @@ class OnBehalfRecorder:
         return None, unplaced
 
 
-class RecordingStep(ABC):
+class OnBehalfStepForm(ABC):
     """
     A form that enters one step of the year on behalf of many units.
 
@@ -282,7 +282,7 @@ class RecordingStep(ABC):
         """Return the fields of a unit's row."""
 
     @abstractmethod
-    def add_events(self, plan: BatchPlan, values: Values) -> None:
+    def add_events(self, plan: EventBatchPlan, values: Values) -> None:
         """Add the events that the parsed form describes to the batch *plan*."""
 
     def selected_unit_rows(self, values: Values, column: str, step: str) -> dict[str, Values]:
@@ -299,7 +299,7 @@ class RecordingStep(ABC):
         }
 
 
-class PledgeStep(RecordingStep):
+class PledgeStepForm(OnBehalfStepForm):
     """The form that enters the units' registrations and their signatures on the pledge, and the pledge's text if it is missing."""
 
     title = Word("Đăng ký thi đua và ký giao ước", "Registrations and the pledge")
@@ -370,7 +370,7 @@ class PledgeStep(RecordingStep):
             "pledge/text": ("Các đơn vị thành viên cam kết thi đua thực hiện các chỉ tiêu sau.",),
         }
 
-    def add_events(self, plan: BatchPlan, values: Values) -> None:
+    def add_events(self, plan: EventBatchPlan, values: Values) -> None:
         """Add the events for the units' registrations, the pledge's draft if it is missing, their signatures and its submission."""
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         for unit, row in self.selected_unit_rows(values, "registered", "registration").items():
@@ -404,7 +404,7 @@ class PledgeStep(RecordingStep):
             )
 
 
-class YearlyReportStep(RecordingStep):
+class YearlyReportStepForm(OnBehalfStepForm):
     """The form that enters the yearly reports of many units. A report's first file is cited as its source document."""
 
     title = Word("Báo cáo năm", "Yearly reports")
@@ -420,7 +420,7 @@ class YearlyReportStep(RecordingStep):
             _OWN_DATE,
         )
 
-    def add_events(self, plan: BatchPlan, values: Values) -> None:
+    def add_events(self, plan: EventBatchPlan, values: Values) -> None:
         """Add a report event for each unit for which the user attached a file or ticked the checkbox."""
         [step] = self.board_steps
         rows = self.selected_unit_rows(values, "received", step) | self.selected_unit_rows(
@@ -434,7 +434,7 @@ class YearlyReportStep(RecordingStep):
             self.recorder.add_event_on_behalf(plan, unit, u.ReportSubmittedV3, data, source, field=f"{UNITS}/{unit}/received")  # fmt: skip
 
 
-class HalfYearReportStep(YearlyReportStep):
+class HalfYearReportStepForm(YearlyReportStepForm):
     """The form that enters the half-year reports of many units."""
 
     title = Word("Báo cáo 6 tháng", "Half-year reports")
@@ -442,7 +442,7 @@ class HalfYearReportStep(YearlyReportStep):
     kind = "half-year"
 
 
-class CloseScoringStep(RecordingStep):
+class CloseScoringStepForm(OnBehalfStepForm):
     """
     The form that finishes scoring: it accepts the units' self-assessed scores, adds bonuses and penalties, and closes scoring.
 
@@ -535,7 +535,7 @@ class CloseScoringStep(RecordingStep):
                 typed |= _adjustment_input(unit, kind, points, "Theo bảng tự chấm điểm của đơn vị")
         return typed
 
-    def add_events(self, plan: BatchPlan, values: Values) -> None:
+    def add_events(self, plan: EventBatchPlan, values: Values) -> None:
         """Add the events for the cross-check plan if it is missing, the checks, the bonuses and penalties, and the close of scoring."""
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         if plan.ledger.cross_check_plan_and_teams(recorder.cycle)[0] is None:
@@ -549,7 +549,9 @@ class CloseScoringStep(RecordingStep):
         if values.get("close") and not recorder.has_errors:
             recorder.add_event_on_behalf(plan, chair, u.ScoringClosed, {}, values, field="close")
 
-    def _add_adjustments(self, plan: BatchPlan, unit: str, row: Values, values: Values) -> None:
+    def _add_adjustments(
+        self, plan: EventBatchPlan, unit: str, row: Values, values: Values
+    ) -> None:
         """
         Add events for a unit's bonus and penalty points in the form that differ from those in the log.
 
@@ -577,7 +579,7 @@ class CloseScoringStep(RecordingStep):
                     plan, chair, u.CycleEventWithdrawn, data, values, field=field
                 )
 
-    def _approve_chair_bonus(self, plan: BatchPlan, chair: str, values: Values) -> None:
+    def _approve_chair_bonus(self, plan: EventBatchPlan, chair: str, values: Values) -> None:
         """If the user is the authority, add its approval of the chair's own bonus points, without which scoring cannot close."""
         frame = self.recorder.frame
         points = Decimal(values.get(UNITS, {}).get(chair, {}).get("bonus", 0))
@@ -589,7 +591,7 @@ class CloseScoringStep(RecordingStep):
                 BonusApproved(unit=chair, adjustment=_ADJUSTMENTS["bonus"], points=points),
             )
 
-    def _add_plan(self, plan: BatchPlan, values: Values) -> None:
+    def _add_plan(self, plan: EventBatchPlan, values: Values) -> None:
         recorder, (chair, _) = self.recorder, self.recorder.officers(values)
         scored = scored_members(
             plan.ledger.folds["units"],
@@ -618,7 +620,7 @@ class CloseScoringStep(RecordingStep):
             plan, chair, u.CrossCheckPlanned, data, values, field="checker"
         )
 
-    def _add_cross_check(self, plan: BatchPlan, unit: str, values: Values) -> None:
+    def _add_cross_check(self, plan: EventBatchPlan, unit: str, values: Values) -> None:
         """Add an event that confirms a unit's self-assessed score, except for any deduction that the rules set for a late report."""
         recorder = self.recorder
         planned, _ = plan.ledger.cross_check_plan_and_teams(recorder.cycle)
@@ -648,10 +650,10 @@ def _adjustment_input(unit: str, kind: str, points: Decimal, reason: str) -> For
     }
 
 
-STEPS: Final[dict[str, type[RecordingStep]]] = {
-    "giao-uoc": PledgeStep,
-    "bao-cao-6-thang": HalfYearReportStep,
-    "bao-cao-nam": YearlyReportStep,
-    "chot-diem": CloseScoringStep,
+STEPS: Final[dict[str, type[OnBehalfStepForm]]] = {
+    "giao-uoc": PledgeStepForm,
+    "bao-cao-6-thang": HalfYearReportStepForm,
+    "bao-cao-nam": YearlyReportStepForm,
+    "chot-diem": CloseScoringStepForm,
 }
 """The steps by the last part of their address. Score workbooks have a page of their own."""

@@ -205,7 +205,7 @@ def _correction_and_withdrawal_tasks(
         asked = frozenset(
             shape.name
             for shape in field_specs(kind)
-            if shape.name not in remedy.key and _is_editable(shape)
+            if shape.name not in remedy.key and _is_field_editable(shape)
         )
         yield Task(
             f"{_CORRECT}.{position:08}",
@@ -235,5 +235,5 @@ def _correction_and_withdrawal_tasks(
         )
 
 
-def _is_editable(shape: FieldSpec) -> bool:
+def _is_field_editable(shape: FieldSpec) -> bool:
     return shape.kind != "secret" and not shape.is_internal and shape.name not in _COMPUTED_FIELDS

@@ -17,7 +17,7 @@ if TYPE_CHECKING:
     from services.portal.desk.ledger import Ledger
 
 
-def with_replanning_actions(
+def with_cross_check_replanning_actions(
     ledger: Ledger, source: str, offers: Sequence[Offer], at: datetime
 ) -> Iterator[Offer]:
     """

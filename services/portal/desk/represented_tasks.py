@@ -17,7 +17,7 @@ from thidua.contracts import service_of, upcast
 from thidua.contracts.recording import RecordingGranted
 from thidua.contracts.remedies import identifying_fields
 from thidua.deciding._recording import is_recordable
-from thidua.deciding._recording_state import affected_items, signer_code
+from thidua.deciding._recording_state import affected_submission_keys, signer_code
 from thidua.deciding.duties import subjects_of
 from thidua.deciding.registry import active_members, cycle_date_range
 
@@ -114,5 +114,5 @@ def _accepts_records_on_behalf(ledger: Ledger, task: Task) -> bool:
     if task.offer.asked & identifying_fields(data).keys():
         return True
     state = ledger.folds[service_of(data.TYPE) or ""].cycle(task.offer.subject)
-    authors = map(state.frame.recording.authors.get, affected_items(data))
+    authors = map(state.frame.recording.authors.get, affected_submission_keys(data))
     return all(author is None or author.recorder is not None for author in authors)

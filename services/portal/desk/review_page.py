@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from fastapi import Response
 
-from services.portal.desk.answers import submissions_that_task_answers
+from services.portal.desk.answers import submissions_that_task_responds_to
 from services.portal.desk.closing_preview import last_ranking
 from services.portal.desk.display_names import task_title
 from services.portal.desk.draft_changes import changed_fields
@@ -128,7 +128,7 @@ def render_review(
         fields=fields,
         costs=late_penalties(desk_request.ledger, task, later_tasks),
         typed=typed,
-        answered=submissions_that_task_answers(pages.live, desk_request, task),
+        answered=submissions_that_task_responds_to(pages.live, desk_request, task),
         fold_answered=bool(input_field_specs(task)),
         called=json.dumps({**display_names, **file_names(typed)}, ensure_ascii=False),
         persons=find_personal_data(fields),

@@ -66,7 +66,7 @@ def split_by_question(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
 
 
 @dataclass(frozen=True, slots=True)
-class DraftContext:
+class SecretBallotDraftContext:
     """
     Extra context for the form that drafts a secret ballot.
 
@@ -80,12 +80,14 @@ class DraftContext:
     needed: str
 
 
-def draft_context(read: ReadSnapshot, task: Task, typed: FormInput) -> DraftContext | None:
+def draft_context(
+    read: ReadSnapshot, task: Task, typed: FormInput
+) -> SecretBallotDraftContext | None:
     """Return the extra context for a task's form, or ``None`` if the task is not a secret ballot draft."""
     if task.event_name != ELECTION_DRAFTED:
         return None
     sources = (name for name in typed if name.startswith("trustees/") and name.endswith("/source"))
-    return DraftContext(
+    return SecretBallotDraftContext(
         _convened_conference(read, task) if "conference" in task.offer.asked else None,
         reusable_keys(read, task.offer.subject),
         frozenset(text for name in sources for text in typed[name]),

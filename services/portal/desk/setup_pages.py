@@ -13,7 +13,7 @@ from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.recording_steps import OnBehalfRecorder
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
 from services.portal.desk.year_checklist import next_item, year_checklist
-from services.portal.desk.year_setup import DEADLINES, YearSetup
+from services.portal.desk.year_setup import DEADLINES, YearSetupForm
 from services.portal.rendering.errors import require_found
 from services.reporting.name_order import sorted_by_name
 from thidua.clock import local_day
@@ -162,7 +162,7 @@ class _SetupPages(DeskPages):
             chosen=chosen,
         )
 
-    def _render_form(self, setup: YearSetup, typed: FormInput) -> Response:
+    def _render_form(self, setup: YearSetupForm, typed: FormInput) -> Response:
         desk, frame = setup.request, setup.shared_cycle_state
         regime = law.regime(date(frame.year, 12, 31))
         response = self.render_page(
@@ -191,14 +191,14 @@ def _selectable_years(desk: DeskRequest) -> range:
     return range(this_year - 1, this_year + 2)
 
 
-def _setup_for_chosen_cycle(desk: DeskRequest, chosen: Mapping[str, str]) -> YearSetup | None:
+def _setup_for_chosen_cycle(desk: DeskRequest, chosen: Mapping[str, str]) -> YearSetupForm | None:
     """Return the set-up form for the cluster and year that the user selected, or ``None`` if the selection is incomplete."""
     cluster, year, template = (chosen.get(name) for name in (CLUSTER, YEAR, TEMPLATE))
     if cluster not in desk.ledger.registry(desk.code).clusters or year not in {
         str(known) for known in _selectable_years(desk)
     }:
         return None
-    setup = YearSetup(desk, f"{desk.code}/{cluster}/{year}", None)
+    setup = YearSetupForm(desk, f"{desk.code}/{cluster}/{year}", None)
     if not setup.is_first_year:
         return setup
-    return YearSetup(desk, setup.cycle, template) if template in law.templates() else None
+    return YearSetupForm(desk, setup.cycle, template) if template in law.templates() else None

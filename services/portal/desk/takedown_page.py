@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 from fastapi import APIRouter, Request, Response
 from pydantic import TypeAdapter, ValidationError
 
-from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_plan import EventBatchPlan
 from services.portal.desk.batch_review import render_batch_review
 from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, read_form
 from services.portal.desk.submissions import submissions_at_positions
@@ -93,7 +93,7 @@ class _TakedownPages(DeskPages):
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
             entry, t = _require_entry_of_own_authority(request, position), request.formatter.t
-            if EDIT_FIELD in typed or not _is_available(request):
+            if EDIT_FIELD in typed or not _is_takedown_supported(request):
                 return self._render(request, entry, typed, {})
             ticked = typed.get("chon", ())
             chosen = [
@@ -114,7 +114,7 @@ class _TakedownPages(DeskPages):
                     "Hãy ghi lý do, từ 5 đến 2.000 ký tự.",
                     "Give a reason of 5 to 2,000 characters.",
                 )
-            plan = BatchPlan(request)
+            plan = EventBatchPlan(request)
             for choice in () if errors else chosen:
                 if plan.add(code, choice.build_event(position, reason)):
                     errors["chon"] = t(
@@ -178,7 +178,7 @@ class _TakedownPages(DeskPages):
             code=request.code,
             entry=entry,
             choices=self._build_checkboxes(request, entry),
-            is_available=_is_available(request),
+            is_available=_is_takedown_supported(request),
             typed=typed,
             errors=errors,
         )
@@ -195,5 +195,5 @@ def _require_entry_of_own_authority(request: DeskRequest, position: int) -> Time
     return own_entry
 
 
-def _is_available(request: DeskRequest) -> bool:
+def _is_takedown_supported(request: DeskRequest) -> bool:
     return request.ledger.folds["units"].version() >= u.TextWithheld.SINCE

@@ -8,7 +8,7 @@ from datetime import timedelta
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.replanning import with_replanning_actions
+from services.portal.desk.replanning import with_cross_check_replanning_actions
 from services.portal.desk.secret_drafts import split_by_question
 from services.units import queries as units
 from thidua.clock import local_day
@@ -143,7 +143,9 @@ def available_tasks(
         for fold, judge in judges
         for offer in offers(judge, fold.view(), subject, source, at)
     ]
-    return _actions_to_tasks(ledger, source, with_replanning_actions(ledger, source, actions, at))
+    return _actions_to_tasks(
+        ledger, source, with_cross_check_replanning_actions(ledger, source, actions, at)
+    )
 
 
 def _actions_to_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:

@@ -33,14 +33,14 @@ def calendar_entries(request: DeskRequest) -> Iterator[CalendarEntry]:
         if "/" in subject and int(subject[-4:]) >= earliest:
             view = CycleView(request, subject)
             if view.cycle_row.opened and view.own_progress_row is not None:
-                cycle = _CycleCalendar(view)
+                cycle = _CycleCalendarBuilder(view)
                 yield from cycle.steps()
                 yield from cycle.other_deadlines()
                 yield from cycle.conferences()
                 yield from cycle.visits()
 
 
-class _CycleCalendar:
+class _CycleCalendarBuilder:
     """A builder of a unit's calendar entries for one year of a cluster."""
 
     def __init__(self, view: CycleView) -> None:
@@ -67,7 +67,9 @@ class _CycleCalendar:
                 words.terms.period(cell.period) if cell.period else words.label("step", cell.step)
             )
             key = f"step/{cell.step}/{cell.period or ''}"
-            yield self._deadline(key, name, date.fromisoformat(cell.until), is_done=is_done)
+            yield self._build_deadline_entry(
+                key, name, date.fromisoformat(cell.until), is_done=is_done
+            )
 
     def other_deadlines(self) -> Iterator[CalendarEntry]:
         """Yield calendar entries for the remaining deadlines: the cluster officers' steps, fixes after inspections, and other tasks."""
@@ -79,12 +81,14 @@ class _CycleCalendar:
             if step.until and (is_own or (not step.units and view.is_officer)):
                 key = f"step/{step.step}/{step.until if is_own else ''}"
                 name = self._words.label("step", step.step)
-                yield self._deadline(key, name, date.fromisoformat(step.until))
+                yield self._build_deadline_entry(key, name, date.fromisoformat(step.until))
         listed = [view.task_for_own_step(cell) for cell in (*row.cells, *row.periods) if cell.until]
         for task in view.required_tasks:
             if task.until and task not in listed and task.event_name not in _EVENTS_WITH_OWN_ENTRY:
                 title = view.task_title(task)
-                yield self._deadline(f"task/{task.name}", title, task.last_day or task.until)
+                yield self._build_deadline_entry(
+                    f"task/{task.name}", title, task.last_day or task.until
+                )
 
     def conferences(self) -> Iterator[CalendarEntry]:
         """Yield a calendar entry for each conference, and another for its continuation if it was adjourned."""
@@ -98,7 +102,7 @@ class _CycleCalendar:
                 if row[column]:
                     yield CalendarEntry(
                         f"{self._view.cycle}/conference/{row['conference']}/{column}",
-                        self._title(title),
+                        self._format_entry_title(title),
                         parse_instant(row[column]),
                         self._path,
                         place=row["place"] or "",
@@ -117,40 +121,40 @@ class _CycleCalendar:
                 )
                 yield CalendarEntry(
                     f"{view.cycle}/team/{team['team']}",
-                    self._title(title),
+                    self._format_entry_title(title),
                     date.fromisoformat(team["starts"][:10]),
                     self._path,
                     last_day=date.fromisoformat(team["ends"]) if team["ends"] else None,
                     place=team["place"] or "",
-                    details=self._describe_visit(team["lead"], team["checks"]),
+                    details=self._describe_visit_participants(team["lead"], team["checks"]),
                 )
         for row in view.request.read.rows(inspections, cycle=view.cycle):
             if row["starts"] and self._code in (*row["members"], *row["inspected"], row["lead"]):
                 yield CalendarEntry(
                     f"{view.cycle}/inspection/{row['inspection']}",
-                    self._title(words.t("Kiểm tra phong trào thi đua", "Inspection")),
+                    self._format_entry_title(words.t("Kiểm tra phong trào thi đua", "Inspection")),
                     date.fromisoformat(row["starts"]),
                     self._path,
                     place=row["place"] or "",
-                    details=self._describe_visit(row["lead"], row["inspected"]),
+                    details=self._describe_visit_participants(row["lead"], row["inspected"]),
                 )
 
-    def _describe_visit(self, lead: str, visited: list[str]) -> str:
+    def _describe_visit_participants(self, lead: str, visited: list[str]) -> str:
         t, name = self._words.t, self._words.name
         units = ", ".join(map(name, visited))
         return f"{t('Chủ trì', 'Led by')}: {name(lead)}\n{t('Đơn vị', 'Units')}: {units}"
 
-    def _deadline(
+    def _build_deadline_entry(
         self, key: str, name: str, when: date | datetime, *, is_done: bool = False
     ) -> CalendarEntry:
         prefix = self._words.t("Đã xong", "Done") if is_done else self._words.t("Hạn cuối", "Due")
         return CalendarEntry(
             f"{self._view.cycle}/{key}",
-            self._title(f"{prefix}: {name}"),
+            self._format_entry_title(f"{prefix}: {name}"),
             when,
             self._path,
             has_alarm=not is_done and self._view.is_running,
         )
 
-    def _title(self, text: str) -> str:
+    def _format_entry_title(self, text: str) -> str:
         return f"{text} ({self._words.cycle_name(self._view.cycle)})"

@@ -39,7 +39,7 @@ _FIELDS_PER_FILE: Final = 6
 _UPLOAD_TIMEOUT_SECONDS: Final = 120
 
 
-def kept_file_input(workbooks: Sequence[Workbook]) -> FormInput:
+def previously_uploaded_file_input(workbooks: Sequence[Workbook]) -> FormInput:
     """Return the hidden form fields that carry the uploaded *workbooks* to the next request."""
     return {
         f"{KEPT}/{index}/{part}": (text,)

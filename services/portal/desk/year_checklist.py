@@ -6,10 +6,10 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.ballots import queries as ballots
 from services.portal.desk.recording_steps import (
-    CloseScoringStep,
-    HalfYearReportStep,
-    PledgeStep,
-    YearlyReportStep,
+    CloseScoringStepForm,
+    HalfYearReportStepForm,
+    PledgeStepForm,
+    YearlyReportStepForm,
 )
 from services.portal.desk.request_context import ROOT
 from thidua.words.codes import Word
@@ -53,7 +53,7 @@ def year_checklist(recorder: OnBehalfRecorder) -> list[ChecklistItem]:
         return item._replace(progress=f"{len(recorder.units) - len(pending)}/{len(recorder.units)}")
 
     half_year = per_unit_step_item(
-        HalfYearReportStep.title, "bao-cao-6-thang", HalfYearReportStep.board_steps
+        HalfYearReportStepForm.title, "bao-cao-6-thang", HalfYearReportStepForm.board_steps
     )
     return [
         cluster_step_item(
@@ -61,14 +61,18 @@ def year_checklist(recorder: OnBehalfRecorder) -> list[ChecklistItem]:
             f"nhap/bang-diem/{cycle}",
             is_done=recorder.frame.rulebook is not None,
         ),
-        per_unit_step_item(PledgeStep.title, "giao-uoc", PledgeStep.board_steps),
+        per_unit_step_item(PledgeStepForm.title, "giao-uoc", PledgeStepForm.board_steps),
         half_year._replace(is_optional=True),
-        per_unit_step_item(YearlyReportStep.title, "bao-cao-nam", YearlyReportStep.board_steps),
+        per_unit_step_item(
+            YearlyReportStepForm.title, "bao-cao-nam", YearlyReportStepForm.board_steps
+        ),
         per_unit_step_item(
             Word("Bảng tự chấm điểm", "Self-assessed scores"), "tu-cham", ("self-score",)
         ),
         cluster_step_item(
-            CloseScoringStep.title, f"nhap-thay/{cycle}/chot-diem", is_done=year.ranking is not None
+            CloseScoringStepForm.title,
+            f"nhap-thay/{cycle}/chot-diem",
+            is_done=year.ranking is not None,
         ),
         cluster_step_item(
             Word("Ghi kết quả hội nghị", "Record the conference"),

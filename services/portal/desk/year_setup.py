@@ -10,7 +10,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, get_args
 from unicodedata import normalize
 
-from services.portal.desk.batch_plan import BatchPlan
+from services.portal.desk.batch_plan import EventBatchPlan
 from services.portal.desk.default_rules import default_regulation
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
@@ -38,7 +38,7 @@ _QUOTA: Final = re.compile(r"[1-9]\d{0,2}")
 
 
 @dataclass
-class YearSetup:
+class YearSetupForm:
     """
     The form that sets up one year of a cluster. It neither asks for nor resubmits data that the log already has.
 
@@ -124,13 +124,13 @@ class YearSetup:
             values[f"multiple/{title['code']}"] = "" if multiple == "0" else multiple
         return {name: (value,) for name, value in values.items()}
 
-    def plan_events(self, typed: FormInput) -> BatchPlan | None:
+    def plan_events(self, typed: FormInput) -> EventBatchPlan | None:
         """Return the validated batch of events for a submitted form. If the form is invalid, set ``errors`` and return ``None``."""
         answers = {
             name: normalize("NFC", texts[0].strip()) for name, texts in typed.items() if texts
         }
         self._validate_answers(answers)
-        plan = BatchPlan(self.request)
+        plan = EventBatchPlan(self.request)
         for field_name, subject, data in () if self.errors else self._build_events(answers):
             version = plan.ledger.folds[service_of(data.TYPE) or ""].version()
             if refused := plan.add(subject, taken_by(data, version)):

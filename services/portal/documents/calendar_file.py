@@ -51,13 +51,13 @@ def write_calendar(
     calendar.add("version", "2.0")
     for field in ("name", "x-wr-calname"):
         # The library does not know that these are text, and would not escape a plain string.
-        calendar.add(field, vText(_plain(name)))
+        calendar.add(field, vText(_strip_control_characters(name)))
     calendar.add("refresh-interval", vDuration(_REFRESH_INTERVAL), {"VALUE": "DURATION"})
     for entry in entries:
         event = Event()
         event.add("uid", str(uuid5(NAMESPACE_URL, f"{owner}/{entry.key}")))
         event.add("dtstamp", changed.astimezone(UTC))
-        event.add("summary", _plain(entry.title))
+        event.add("summary", _strip_control_characters(entry.title))
         event.add("url", site + entry.path)
         if isinstance(entry.starts, datetime):
             event.add("dtstart", entry.starts.astimezone(UTC))
@@ -66,23 +66,26 @@ def write_calendar(
             event.add("dtend", (entry.last_day or entry.starts) + timedelta(days=1))
             event.add("transp", "TRANSPARENT")
         if entry.place:
-            event.add("location", _plain(entry.place))
+            event.add("location", _strip_control_characters(entry.place))
         if entry.details:
             # Some calendar programs display a description as HTML.
             event.add(
-                "description", _plain(entry.details).replace("<", "\N{FULLWIDTH LESS-THAN SIGN}")
+                "description",
+                _strip_control_characters(entry.details).replace(
+                    "<", "\N{FULLWIDTH LESS-THAN SIGN}"
+                ),
             )
         if entry.has_alarm:
             alarm = Alarm()
             alarm.add("action", "DISPLAY")
-            alarm.add("description", _plain(entry.title))
+            alarm.add("description", _strip_control_characters(entry.title))
             alarm.add("trigger", -_ALARM_BEFORE)
             event.add_component(alarm)
         calendar.add_component(event)
     return bytes(calendar.to_ical())
 
 
-def _plain(text: str) -> str:
+def _strip_control_characters(text: str) -> str:
     """Return *text* without the characters that the iCalendar format cannot escape."""
     plain = _CONTROL.sub("", _LINE_BREAK.sub("\n", text))
     # The library would turn the backslash and N in a path such as D:\Nop into a line break.

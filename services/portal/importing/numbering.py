@@ -97,7 +97,11 @@ class Outline:
                 # A spreadsheet stores 1.10 as the number 1.1.
                 parts = (*parts[:-1], "10")
         is_numbered = style != HEADING and not style.startswith(BULLET)
-        while is_numbered and self.path and not self._may_contain(self.path[-1], style, parts):
+        while (
+            is_numbered
+            and self.path
+            and not self._can_be_parent_of_row(self.path[-1], style, parts)
+        ):
             self.path.pop()
         parent = self.path[-1] if self.path else self.root
         position = len(parent.children) + 1
@@ -120,7 +124,7 @@ class Outline:
         return ".".join(map(_number_part_style, parts))
 
     @staticmethod
-    def _may_contain(parent: Node, style: str, parts: tuple[str, ...]) -> bool:
+    def _can_be_parent_of_row(parent: Node, style: str, parts: tuple[str, ...]) -> bool:
         """Return whether a numbered row can be under *parent*: 2.1 is not under 1, and nothing numbered is under a dash."""
         if parent.style.startswith((BULLET, f"{style}.")):
             return False

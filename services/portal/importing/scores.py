@@ -90,7 +90,7 @@ def read_scores(
     reading = ParsedScores({}, {}, {}, titles, tables[0], source.problems)
     by_name = defaultdict(list)
     for criterion in scoring.criteria:
-        by_name[_name_key(criterion.name_vi)].append(criterion.code)
+        by_name[_normalised_name_for_matching(criterion.name_vi)].append(criterion.code)
     extras: set[Node] = set()
     for node in source.outline.root.walk():
         name = normalise_words(source.items[node.key].name)
@@ -102,7 +102,7 @@ def read_scores(
     levels: set[Node] = set()
     for node in source.outline.root.walk():
         item = source.items[node.key]
-        named = by_name.get(_name_key(item.name), [])
+        named = by_name.get(_normalised_name_for_matching(item.name), [])
         code = _find_criterion_code(node.code, named, scoring, by_number=node not in extras)
         if code is not None and code in scoring.lines:
             levels |= set(node.walk()) if item.row.cell(SCORE.key).text else set()
@@ -139,7 +139,7 @@ def _claimed_points(source: CriteriaOutline, node: Node) -> Decimal:
     return sum((_claimed_points(source, child) for child in node.children), Decimal(0))
 
 
-def _name_key(name: str) -> str:
+def _normalised_name_for_matching(name: str) -> str:
     return normalise_words(shorten(name, _NAME_KEY_LENGTH, placeholder=""))
 
 

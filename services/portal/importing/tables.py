@@ -143,8 +143,8 @@ class Table:
         candidates = [
             column
             for column, texts in _unassigned_columns(self).items()
-            if _most_match(_NUMBER, texts)
-            and not _is_unlike(normalise_words(self.headings[column]), field)
+            if _majority_matches_pattern(_NUMBER, texts)
+            and not _heading_has_excluded_phrase(normalise_words(self.headings[column]), field)
         ]
         return self.with_column(field, candidates[0]) if len(candidates) == 1 else self
 
@@ -291,7 +291,7 @@ def _heading_match_score(texts: Sequence[str], field: ColumnSpec) -> int:
     whole, last = (
         normalise_words(_IN_BRACKETS.sub(" ", text)) for text in (" ".join(texts), texts[-1])
     )
-    if _is_unlike(whole, field):
+    if _heading_has_excluded_phrase(whole, field):
         return 0
     phrases = field.headings.split(", ")
     for rank, phrase in enumerate(phrases):
@@ -302,7 +302,7 @@ def _heading_match_score(texts: Sequence[str], field: ColumnSpec) -> int:
     return max((len(phrase) + 50 * whole.startswith(phrase) for phrase in contained), default=0)
 
 
-def _is_unlike(heading: str, field: ColumnSpec) -> bool:
+def _heading_has_excluded_phrase(heading: str, field: ColumnSpec) -> bool:
     return any(f" {phrase} " in f" {heading} " for phrase in field.unlike.split(", ") if phrase)
 
 
@@ -326,7 +326,7 @@ def _unassigned_columns(table: Table) -> dict[int, list[str]]:
     }
 
 
-def _most_match(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
+def _majority_matches_pattern(pattern: re.Pattern[str], texts: Sequence[str]) -> bool:
     return sum(bool(pattern.fullmatch(text)) for text in texts) * 2 > len(texts)
 
 
@@ -340,11 +340,11 @@ def _with_guessed_columns(table: Table, fields: Sequence[ColumnSpec]) -> Mapping
     first = min(free, default=None)
     if first is not None and NUMBER.key not in columns:
         is_leftmost = all(first < column for column in columns.values())
-        if is_leftmost and _most_match(_ROW_NUMBER, free[first]):
+        if is_leftmost and _majority_matches_pattern(_ROW_NUMBER, free[first]):
             columns[NUMBER.key] = first
             del free[first]
     main = next(field for field in fields if field.required)
-    prose = [column for column in free if not _most_match(_NUMBER, free[column])]
+    prose = [column for column in free if not _majority_matches_pattern(_NUMBER, free[column])]
     if main.key not in columns and prose:
         columns[main.key] = max(prose, key=lambda column: (len(free[column]), -column))
     figures = [column for column in free if column not in prose]

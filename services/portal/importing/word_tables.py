@@ -79,7 +79,7 @@ def _find_descendants(element: Element, *tags: str) -> Iterator[Element]:
             yield from _find_descendants(child, *tags)
 
 
-class _Numbering:
+class _ListNumbering:
     """The counters of a document's numbered lists, which advance paragraph by paragraph."""
 
     def __init__(self, parts: Mapping[str, bytes]) -> None:
@@ -164,7 +164,7 @@ class _DocumentReader:
 
     def __init__(self, parts: Mapping[str, bytes]) -> None:
         self.grids: list[Grid] = []
-        self._numbering = _Numbering(parts)
+        self._numbering = _ListNumbering(parts)
         self._bounds = Bounds()
 
     def read_blocks(self, container: Element) -> str:

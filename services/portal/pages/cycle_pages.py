@@ -27,7 +27,10 @@ from services.reporting.projections.conferences import list_conferences
 from services.reporting.projections.cycles import find_cycle, list_milestones
 from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.eligibility import list_eligibility_results
-from services.reporting.projections.examples import filter_examples, list_good_practice_examples
+from services.reporting.projections.examples import (
+    filter_good_practices,
+    list_good_practice_examples,
+)
 from services.reporting.projections.file_signatures import read_signature_findings
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.leadership import acting_officers
@@ -244,7 +247,7 @@ def _add_scoring_pages(routes: APIRouter, render_cycle_page: Show) -> None:
         def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
             every = list_good_practice_examples(read, cycle)
             return {
-                "examples": filter_examples(every, field, place),
+                "examples": filter_good_practices(every, field, place),
                 "fields": sorted({item.field for item in every}),
                 "places": sorted({item.place for item in every}),
                 "asked": {"field": field, "place": place},

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from fastapi import APIRouter, Depends, FastAPI
 from fastapi.responses import HTMLResponse
 
-from services.portal.history_cache import capture_as_of
+from services.portal.history_cache import capture_as_of_parameter
 from services.portal.pages.audit_pages import audit_pages
 from services.portal.pages.cycle_pages import cycle_pages
 from services.portal.pages.decided_results import decided_results_page
@@ -73,7 +73,7 @@ def add_pages(
             prefix=prefix,
             default_response_class=HTMLResponse,
             include_in_schema=False,
-            dependencies=[Depends(capture_as_of)],
+            dependencies=[Depends(capture_as_of_parameter)],
         )
 
     # File routes go first; otherwise a page's path parameter would capture the ".docx" or ".csv" suffix.

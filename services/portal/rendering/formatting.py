@@ -119,10 +119,10 @@ class Formatter:
         """Return the short name of a unit, cluster or authority, or its English name on an English page if it has one."""
         if self._names is None:
             return code
-        in_full = self.english and not self._has_no_english(code)
+        in_full = self.english and not self._lacks_english_name(code)
         return self.full_name(code) if in_full else self._names.short_name(code)
 
-    def _has_no_english(self, code: str) -> bool:
+    def _lacks_english_name(self, code: str) -> bool:
         names = self._names
         return names is not None and names.full_name(code, english=True) == names.full_name(code)
 
@@ -252,7 +252,7 @@ class Formatter:
     def unit_link(self, code: str, cycle: str | None = None) -> Markup:
         """Return a link to a unit's page, or to its page in a cycle."""
         path = f"/nam/{cycle}/don-vi/{quote(code)}" if cycle else f"/don-vi/{quote(code)}"
-        language = Markup(' lang="vi"') if self.english and self._has_no_english(code) else ""
+        language = Markup(' lang="vi"') if self.english and self._lacks_english_name(code) else ""
         return Markup('<a href="{}"{}>{}</a>').format(self.root + path, language, self.name(code))
 
     def unit_links(self, codes: list[str], cycle: str | None = None) -> Markup:

@@ -224,7 +224,7 @@ def _on_award_downgraded(
 @AWARDS.on(b.ResultNotified)
 def _on_result_notified(entry: ProjectedEntry, data: b.ResultNotified, rows: BufferedRows) -> None:
     if entry.correction is not None:
-        _delete_notices(entry, data, rows)
+        _delete_result_notifications(entry, data, rows)
     for unit in data.units:
         rows.put(
             notices,
@@ -267,7 +267,9 @@ def _on_award_withdrawn(entry: ProjectedEntry, item: b.AwardDecided, rows: Buffe
 
 
 @AWARDS.on_withdrawn(b.AwardRefused)
-def _on_refusal_withdrawn(entry: ProjectedEntry, item: b.AwardRefused, rows: BufferedRows) -> None:
+def _on_award_refusal_withdrawn(
+    entry: ProjectedEntry, item: b.AwardRefused, rows: BufferedRows
+) -> None:
     _delete_refusal(entry, rows, item.unit, item.title)
 
 
@@ -280,8 +282,10 @@ def _on_award_restored(entry: ProjectedEntry, item: Any, rows: BufferedRows) -> 
 
 
 @AWARDS.on_withdrawn(b.ResultNotified)
-def _on_notice_withdrawn(entry: ProjectedEntry, item: b.ResultNotified, rows: BufferedRows) -> None:
-    _delete_notices(entry, item, rows)
+def _on_result_notification_withdrawn(
+    entry: ProjectedEntry, item: b.ResultNotified, rows: BufferedRows
+) -> None:
+    _delete_result_notifications(entry, item, rows)
 
 
 def proposals_of_annulled_result(
@@ -309,7 +313,9 @@ def _delete_refusal(entry: ProjectedEntry, rows: BufferedRows, unit: str, title:
         rows.upsert(awards, entry.subject, unit, title, state=state)
 
 
-def _delete_notices(entry: ProjectedEntry, item: b.ResultNotified, rows: BufferedRows) -> None:
+def _delete_result_notifications(
+    entry: ProjectedEntry, item: b.ResultNotified, rows: BufferedRows
+) -> None:
     for row in rows.where(notices, cycle=entry.subject, notified_on=item.notified_on.isoformat()):
         rows.delete(notices, entry.subject, row["unit"])
 

@@ -248,17 +248,19 @@ def _on_ballot_papers_issued(
 
 
 @BALLOTS.on(b.BoxSealed)
-def _on_box_sealed(entry: ProjectedEntry, data: b.BoxSealed, rows: BufferedRows) -> None:
+def _on_ballot_box_sealed(entry: ProjectedEntry, data: b.BoxSealed, rows: BufferedRows) -> None:
     rows.upsert(ballots, entry.subject, data.ballot, box="sealed", seal_set=entry.effective_time)
 
 
 @BALLOTS.on(b.BoxOpened)
-def _on_box_opened(entry: ProjectedEntry, data: b.BoxOpened, rows: BufferedRows) -> None:
+def _on_ballot_box_opened(entry: ProjectedEntry, data: b.BoxOpened, rows: BufferedRows) -> None:
     rows.upsert(ballots, entry.subject, data.ballot, box="opened", seal_broken=entry.effective_time)
 
 
 @BALLOTS.on(b.CountRecorded)
-def _on_count_recorded(entry: ProjectedEntry, data: b.CountRecorded, rows: BufferedRows) -> None:
+def _on_vote_count_recorded(
+    entry: ProjectedEntry, data: b.CountRecorded, rows: BufferedRows
+) -> None:
     rows.put(
         counts,
         cycle=entry.subject,
@@ -279,14 +281,16 @@ def _on_count_recorded(entry: ProjectedEntry, data: b.CountRecorded, rows: Buffe
 
 
 @BALLOTS.on(b.CountSigned)
-def _on_count_signed(entry: ProjectedEntry, data: b.CountSigned, rows: BufferedRows) -> None:
+def _on_vote_count_signed(entry: ProjectedEntry, data: b.CountSigned, rows: BufferedRows) -> None:
     row = rows.get(counts, entry.subject, data.ballot, data.count)
     signed = [*((row and row["signed_by"]) or []), data.member]
     rows.upsert(counts, entry.subject, data.ballot, data.count, signed_by=signed)
 
 
 @BALLOTS.on(b.CountDisputed)
-def _on_count_disputed(entry: ProjectedEntry, data: b.CountDisputed, rows: BufferedRows) -> None:
+def _on_vote_count_disputed(
+    entry: ProjectedEntry, data: b.CountDisputed, rows: BufferedRows
+) -> None:
     row = rows.get(counts, entry.subject, data.ballot, data.count)
     dispute = {"member": data.member, "reason": data.reason}
     earlier = (row and row["disputed_by"]) or []
@@ -399,17 +403,23 @@ def _on_ballot_papers_withdrawn(
 
 
 @BALLOTS.on_withdrawn(b.BoxSealed)
-def _on_box_sealing_withdrawn(entry: ProjectedEntry, item: b.BoxSealed, rows: BufferedRows) -> None:
+def _on_ballot_box_sealing_withdrawn(
+    entry: ProjectedEntry, item: b.BoxSealed, rows: BufferedRows
+) -> None:
     rows.upsert(ballots, entry.subject, item.ballot, box=None, seal_set=None)
 
 
 @BALLOTS.on_withdrawn(b.BoxOpened)
-def _on_box_opening_withdrawn(entry: ProjectedEntry, item: b.BoxOpened, rows: BufferedRows) -> None:
+def _on_ballot_box_opening_withdrawn(
+    entry: ProjectedEntry, item: b.BoxOpened, rows: BufferedRows
+) -> None:
     rows.upsert(ballots, entry.subject, item.ballot, box="sealed", seal_broken=None)
 
 
 @BALLOTS.on_withdrawn(b.CountRecorded)
-def _on_count_withdrawn(entry: ProjectedEntry, item: b.CountRecorded, rows: BufferedRows) -> None:
+def _on_vote_count_withdrawn(
+    entry: ProjectedEntry, item: b.CountRecorded, rows: BufferedRows
+) -> None:
     """
     Delete a withdrawn paper ballot count and the earlier counts that it replaced.
 
@@ -422,14 +432,18 @@ def _on_count_withdrawn(entry: ProjectedEntry, item: b.CountRecorded, rows: Buff
 
 
 @BALLOTS.on_withdrawn(b.CountSigned)
-def _on_signature_withdrawn(entry: ProjectedEntry, item: b.CountSigned, rows: BufferedRows) -> None:
+def _on_vote_count_signature_withdrawn(
+    entry: ProjectedEntry, item: b.CountSigned, rows: BufferedRows
+) -> None:
     if row := rows.get(counts, entry.subject, item.ballot, item.count):
         signed = [member for member in row["signed_by"] if member != item.member]
         rows.upsert(counts, entry.subject, item.ballot, item.count, signed_by=signed)
 
 
 @BALLOTS.on_withdrawn(b.CountDisputed)
-def _on_dispute_withdrawn(entry: ProjectedEntry, item: b.CountDisputed, rows: BufferedRows) -> None:
+def _on_vote_count_dispute_withdrawn(
+    entry: ProjectedEntry, item: b.CountDisputed, rows: BufferedRows
+) -> None:
     if row := rows.get(counts, entry.subject, item.ballot, item.count):
         disputed = [other for other in row["disputed_by"] if other["member"] != item.member]
         rows.upsert(counts, entry.subject, item.ballot, item.count, disputed_by=disputed)

@@ -54,7 +54,9 @@ CLASSES = Projection("classes", "Xếp loại đơn vị", "Classes of units", 2
 
 
 @CLASSES.on(c.ClassesAdopted)
-def _on_classes_adopted(entry: ProjectedEntry, data: c.ClassesAdopted, rows: BufferedRows) -> None:
+def _on_performance_classes_adopted(
+    entry: ProjectedEntry, data: c.ClassesAdopted, rows: BufferedRows
+) -> None:
     fields = data.model_dump(mode="json")
     rows.put(
         class_lists, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
@@ -62,7 +64,9 @@ def _on_classes_adopted(entry: ProjectedEntry, data: c.ClassesAdopted, rows: Buf
 
 
 @CLASSES.on(c.UnitClassed)
-def _on_unit_classified(entry: ProjectedEntry, data: c.UnitClassed, rows: BufferedRows) -> None:
+def _on_unit_performance_classified(
+    entry: ProjectedEntry, data: c.UnitClassed, rows: BufferedRows
+) -> None:
     fields = data.model_dump(mode="json")
     rows.put(
         unit_classes,
@@ -74,12 +78,14 @@ def _on_unit_classified(entry: ProjectedEntry, data: c.UnitClassed, rows: Buffer
 
 
 @CLASSES.on_withdrawn(c.ClassesAdopted)
-def _on_classes_withdrawn(entry: ProjectedEntry, _: c.ClassesAdopted, rows: BufferedRows) -> None:
+def _on_performance_classes_withdrawn(
+    entry: ProjectedEntry, _: c.ClassesAdopted, rows: BufferedRows
+) -> None:
     rows.delete(class_lists, entry.subject)
 
 
 @CLASSES.on_withdrawn(c.UnitClassed)
-def _on_unit_class_withdrawn(
+def _on_unit_classification_withdrawn(
     entry: ProjectedEntry, item: c.UnitClassed, rows: BufferedRows
 ) -> None:
     rows.delete(unit_classes, entry.subject, item.unit)

@@ -79,7 +79,7 @@ def _on_proceedings_recorded(
 
 
 @CONFERENCE_RECORDS.on_withdrawn(b.ConferenceOpened)
-def _on_opening_withdrawn(
+def _on_conference_opening_withdrawn(
     entry: ProjectedEntry, item: b.ConferenceOpened, rows: BufferedRows
 ) -> None:
     rows.delete(proceedings, entry.subject, item.conference)

@@ -276,7 +276,7 @@ def _on_conference_withdrawn(
 
 
 @CONFERENCES.on_withdrawn(b.RankingApproved)
-def _on_approval_withdrawn(
+def _on_ranking_approval_withdrawn(
     entry: ProjectedEntry, item: b.RankingApproved, rows: BufferedRows
 ) -> None:
     for row in rows.where(conferences, cycle=entry.subject, ranking_approved=item.ranking):
@@ -335,7 +335,7 @@ def list_conferences(read: ReadSnapshot, cycle: str) -> list[Conference]:
     presides = presiding_units(read, cycle)
     for row in read.rows(conferences, cycle=cycle):
         fields: dict[str, Any] = {name: row[name] for name in Conference.__slots__ if name in row}
-        fields["recorded_afterwards"] = _is_recorded_afterwards(row)
+        fields["recorded_afterwards"] = _was_entered_after_conference(row)
         if notes := read.first(proceedings, cycle=cycle, conference=row["conference"]):
             fields["discussion"], fields["conclusions"] = notes["discussion"], notes["conclusions"]
         if row["conference"] in presides:
@@ -346,7 +346,7 @@ def list_conferences(read: ReadSnapshot, cycle: str) -> list[Conference]:
     return results
 
 
-def _is_recorded_afterwards(row: Row) -> bool:
+def _was_entered_after_conference(row: Row) -> bool:
     if (row["starts"] or "") < (row["convened"] or ""):
         return True
     # An opening that was recorded on the chair's behalf has only a date, which is stored as its first moment.

@@ -141,7 +141,9 @@ def _on_cycle_closed(entry: ProjectedEntry, data: u.CycleClosed, rows: BufferedR
 
 
 @CYCLES.on_withdrawn(u.CycleOpened)
-def _on_opening_withdrawn(entry: ProjectedEntry, _: u.CycleOpened, rows: BufferedRows) -> None:
+def _on_cycle_opening_withdrawn(
+    entry: ProjectedEntry, _: u.CycleOpened, rows: BufferedRows
+) -> None:
     if rows.where(officer_steps, cycle=entry.subject):
         rows.upsert(cycles, entry.subject, opened=None, opened_at=None)
     else:
@@ -189,7 +191,7 @@ def _on_suspension_withdrawn(
 
 
 @CYCLES.on_withdrawn(u.SuspensionLifted)
-def _on_suspension_lift_withdrawn(
+def _on_lifting_of_suspension_withdrawn(
     entry: ProjectedEntry, item: u.SuspensionLifted, rows: BufferedRows
 ) -> None:
     reason = cast("u.CycleEventWithdrawn", entry.data).reason
@@ -219,7 +221,7 @@ def _on_milestone_withdrawn(entry: ProjectedEntry, item: EventData, rows: Buffer
 
 
 @CYCLES.on(p.PledgeContinued)
-def _on_pledge_continued(
+def _on_pledge_carried_over(
     entry: ProjectedEntry, data: p.PledgeContinued, rows: BufferedRows
 ) -> None:
     """Mark units as having signed this year's pledge if they signed it in its first year as a multi-year pledge."""
@@ -272,7 +274,9 @@ def _on_pledge_drafted(entry: ProjectedEntry, _: p.PledgeDraftedV2, rows: Buffer
 
 
 @CYCLES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
-def _on_pledge_answer_withdrawn(entry: ProjectedEntry, item: EventData, rows: BufferedRows) -> None:
+def _on_pledge_signature_or_decline_withdrawn(
+    entry: ProjectedEntry, item: EventData, rows: BufferedRows
+) -> None:
     rows.delete(steps, entry.subject, identifying_fields(item)["unit"], "pledge")
 
 
@@ -341,7 +345,7 @@ def _on_dossier_withdrawn(
 
 
 @CYCLES.on_withdrawn(b.DossierReceived)
-def _on_receipt_withdrawn(
+def _on_dossier_receipt_withdrawn(
     entry: ProjectedEntry, item: b.DossierReceived, rows: BufferedRows
 ) -> None:
     rows.upsert(steps, entry.subject, item.unit, "dossier", sent_on=None)

@@ -74,7 +74,7 @@ EXAMPLES = Projection(
 
 
 @EXAMPLES.on(p.ExampleReported)
-def _on_example_reported(
+def _on_good_practice_reported(
     entry: ProjectedEntry, data: p.ExampleReported, rows: BufferedRows
 ) -> None:
     fields = data.model_dump(mode="json", exclude={"person"})
@@ -84,11 +84,11 @@ def _on_example_reported(
 
 
 @EXAMPLES.on(p.ExampleFollowed)
-def _on_example_follow_up(
+def _on_good_practice_follow_up(
     entry: ProjectedEntry, data: p.ExampleFollowed, rows: BufferedRows
 ) -> None:
     if entry.correction is not None:
-        _delete_notes(rows, entry.subject, example=data.example, stage=data.stage)
+        _delete_follow_up_notes(rows, entry.subject, example=data.example, stage=data.stage)
     rows.put(
         followings,
         cycle=entry.subject,
@@ -102,7 +102,9 @@ def _on_example_follow_up(
 
 
 @EXAMPLES.on(p.ExampleAdopted)
-def _on_example_adopted(entry: ProjectedEntry, data: p.ExampleAdopted, rows: BufferedRows) -> None:
+def _on_good_practice_adopted(
+    entry: ProjectedEntry, data: p.ExampleAdopted, rows: BufferedRows
+) -> None:
     fields = data.model_dump(mode="json")
     rows.put(
         adoptions, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
@@ -110,28 +112,28 @@ def _on_example_adopted(entry: ProjectedEntry, data: p.ExampleAdopted, rows: Buf
 
 
 @EXAMPLES.on_withdrawn(p.ExampleReported)
-def _on_example_withdrawn(
+def _on_good_practice_withdrawn(
     entry: ProjectedEntry, item: p.ExampleReported, rows: BufferedRows
 ) -> None:
     rows.delete(examples, entry.subject, item.example)
-    _delete_notes(rows, entry.subject, example=item.example)
+    _delete_follow_up_notes(rows, entry.subject, example=item.example)
 
 
 @EXAMPLES.on_withdrawn(p.ExampleFollowed)
-def _on_follow_up_withdrawn(
+def _on_good_practice_follow_up_withdrawn(
     entry: ProjectedEntry, item: p.ExampleFollowed, rows: BufferedRows
 ) -> None:
-    _delete_notes(rows, entry.subject, example=item.example, stage=item.stage)
+    _delete_follow_up_notes(rows, entry.subject, example=item.example, stage=item.stage)
 
 
 @EXAMPLES.on_withdrawn(p.ExampleAdopted)
-def _on_adoption_withdrawn(
+def _on_good_practice_adoption_withdrawn(
     entry: ProjectedEntry, item: p.ExampleAdopted, rows: BufferedRows
 ) -> None:
     rows.delete(adoptions, entry.subject, item.example, item.unit)
 
 
-def _delete_notes(rows: BufferedRows, cycle: str, **equals: str) -> None:
+def _delete_follow_up_notes(rows: BufferedRows, cycle: str, **equals: str) -> None:
     for row in rows.where(followings, cycle=cycle, **equals):
         rows.delete(followings, cycle, row["example"], row["position"])
 
@@ -172,7 +174,7 @@ def list_good_practice_examples(read: ReadSnapshot, cycle: str) -> list[GoodExam
     return sorted(results, key=lambda example: (-len(example.adopted), example.position))
 
 
-def filter_examples(
+def filter_good_practices(
     candidates: Iterable[GoodExample], field: str | None, place: str | None
 ) -> list[GoodExample]:
     """Filter good-practice examples by field of activity and by place. An empty filter matches every example."""

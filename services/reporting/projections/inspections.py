@@ -88,14 +88,14 @@ def _on_shortcoming_fixed(
 
 
 @INSPECTIONS.on_withdrawn(p.InspectionPlanned)
-def _on_plan_withdrawn(
+def _on_inspection_plan_withdrawn(
     entry: ProjectedEntry, item: p.InspectionPlanned, rows: BufferedRows
 ) -> None:
     rows.delete(inspections, entry.subject, item.inspection)
 
 
 @INSPECTIONS.on_withdrawn(p.InspectionRecorded)
-def _on_result_withdrawn(
+def _on_inspection_result_withdrawn(
     entry: ProjectedEntry, item: p.InspectionRecorded, rows: BufferedRows
 ) -> None:
     cleared = dict.fromkeys(("held_on", "result", "shortcomings", "document", "recorded_at"))
@@ -103,7 +103,9 @@ def _on_result_withdrawn(
 
 
 @INSPECTIONS.on_withdrawn(p.ShortcomingMended)
-def _on_fix_withdrawn(entry: ProjectedEntry, item: p.ShortcomingMended, rows: BufferedRows) -> None:
+def _on_shortcoming_fix_withdrawn(
+    entry: ProjectedEntry, item: p.ShortcomingMended, rows: BufferedRows
+) -> None:
     rows.delete(remedies, entry.subject, item.inspection, item.shortcoming)
 
 

@@ -59,7 +59,9 @@ Status = Literal["open", "pending", "used", "revoked", "expired"]
 
 
 @INVITATIONS.on(u.InvitationIssued)
-def _on_issued(entry: ProjectedEntry, data: u.InvitationIssued, rows: BufferedRows) -> None:
+def _on_invitation_issued(
+    entry: ProjectedEntry, data: u.InvitationIssued, rows: BufferedRows
+) -> None:
     rows.put(
         invitations,
         kid=data.kid,
@@ -78,7 +80,9 @@ def _on_issued(entry: ProjectedEntry, data: u.InvitationIssued, rows: BufferedRo
 
 
 @INVITATIONS.on(u.InvitationAccepted)
-def _on_accepted(entry: ProjectedEntry, data: u.InvitationAccepted, rows: BufferedRows) -> None:
+def _on_invitation_accepted(
+    entry: ProjectedEntry, data: u.InvitationAccepted, rows: BufferedRows
+) -> None:
     rows.upsert(
         invitations,
         data.invitation,
@@ -90,7 +94,9 @@ def _on_accepted(entry: ProjectedEntry, data: u.InvitationAccepted, rows: Buffer
 
 
 @INVITATIONS.on(u.InvitationRevoked)
-def _on_revoked(_entry: ProjectedEntry, data: u.InvitationRevoked, rows: BufferedRows) -> None:
+def _on_invitation_revoked(
+    _entry: ProjectedEntry, data: u.InvitationRevoked, rows: BufferedRows
+) -> None:
     rows.upsert(invitations, data.invitation, status="revoked")
 
 

@@ -83,7 +83,7 @@ def _on_presiding_unit_changed(
 
 
 @LEADING.on_withdrawn(b.ConferenceOpened)
-def _on_opening_withdrawn(
+def _on_conference_opening_withdrawn(
     entry: ProjectedEntry, item: b.ConferenceOpened, rows: BufferedRows
 ) -> None:
     rows.delete(presiding, entry.subject, item.conference)

@@ -57,7 +57,7 @@ def _on_incumbent_officer_registered(
     entry: ProjectedEntry, data: b.OfficerCarriedOver, rows: BufferedRows
 ) -> None:
     on, basis = format_log_time(data.elected_on), data.basis
-    _put_officer_step(
+    _put_officer_status_change(
         entry, rows, entry.subject, data.office, data.unit, "carried-over", on=on, basis=basis
     )
 
@@ -67,7 +67,7 @@ def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: BufferedRo
     office = "chair" if isinstance(data, b.ChairElected) else "deputy"
     cycle = next_year(entry.subject, data.for_year)
     columns = {"ballot": data.ballot, "votes": data.votes, "elected_in": entry.subject}
-    _put_officer_step(
+    _put_officer_status_change(
         entry,
         rows,
         cycle,
@@ -84,7 +84,7 @@ def _on_officer_recognised(
     entry: ProjectedEntry, data: b.OfficerRecognised, rows: BufferedRows
 ) -> None:
     on, basis = format_log_time(data.decided_on), data.decision
-    _put_officer_step(
+    _put_officer_status_change(
         entry, rows, entry.subject, data.office, data.unit, "recognised", on=on, basis=basis
     )
 
@@ -94,7 +94,7 @@ def _on_recognition_refused(
     entry: ProjectedEntry, data: b.RecognitionRefused, rows: BufferedRows
 ) -> None:
     on, basis = format_log_time(data.decided_on), data.reason
-    _put_officer_step(
+    _put_officer_status_change(
         entry, rows, entry.subject, data.office, data.unit, "refused", on=on, basis=basis
     )
 
@@ -103,28 +103,30 @@ def _on_recognition_refused(
 def _on_election_annulled(
     entry: ProjectedEntry, data: b.OfficerElectionAnnulled, rows: BufferedRows
 ) -> None:
-    _delete_steps(rows, next_year(entry.subject, data.for_year), data.office, data.unit, "elected")
+    _delete_officer_status_changes(
+        rows, next_year(entry.subject, data.for_year), data.office, data.unit, "elected"
+    )
 
 
 @OFFICERS.on_withdrawn(b.OfficerCarriedOver)
 def _on_appointment_withdrawn(
     entry: ProjectedEntry, item: b.OfficerCarriedOver, rows: BufferedRows
 ) -> None:
-    _delete_steps(rows, entry.subject, item.office, item.unit, "carried-over")
+    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "carried-over")
 
 
 @OFFICERS.on_withdrawn(b.OfficerRecognised)
 def _on_recognition_withdrawn(
     entry: ProjectedEntry, item: b.OfficerRecognised, rows: BufferedRows
 ) -> None:
-    _delete_steps(rows, entry.subject, item.office, item.unit, "recognised")
+    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "recognised")
 
 
 @OFFICERS.on_withdrawn(b.RecognitionRefused)
-def _on_refusal_withdrawn(
+def _on_recognition_refusal_withdrawn(
     entry: ProjectedEntry, item: b.RecognitionRefused, rows: BufferedRows
 ) -> None:
-    _delete_steps(rows, entry.subject, item.office, item.unit, "refused")
+    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "refused")
 
 
 def _status_change_positions_since(
@@ -144,12 +146,14 @@ def _status_change_positions_since(
     )
 
 
-def _delete_steps(rows: BufferedRows, cycle: str, office: str, unit: str, status: str) -> None:
+def _delete_officer_status_changes(
+    rows: BufferedRows, cycle: str, office: str, unit: str, status: str
+) -> None:
     for step in _status_change_positions_since(rows, cycle, office, unit, status):
         rows.delete(officer_steps, cycle, office, step)
 
 
-def _put_officer_step(
+def _put_officer_status_change(
     entry: ProjectedEntry,
     rows: BufferedRows,
     cycle: str,
@@ -216,7 +220,7 @@ def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
     organised = find_cluster_organisation(read, cluster, int(year), authority) or UNSAID
     history = [
         _with_display_status(step, organised.leadership)
-        for step in _read_officer_steps(read, cycle)
+        for step in _read_officer_status_changes(read, cycle)
     ]
     chair, deputy = (
         next((s for s in reversed(history) if s.office == office), None)
@@ -234,7 +238,7 @@ def read_officers_as_cycle_state(
 ) -> Frame:
     """Return a year's chair and deputies, optionally on an earlier day, in the form that the decision rules use."""
     frame = Frame(cycle)
-    for step in _read_officer_steps(read, cycle):
+    for step in _read_officer_status_changes(read, cycle):
         if until is not None and (step.on or "") > until.isoformat():
             continue
         status: Any = step.status  # this read model uses the same status codes as the judges
@@ -242,7 +246,7 @@ def read_officers_as_cycle_state(
     return frame
 
 
-def _read_officer_steps(read: ReadSnapshot, cycle: str) -> list[OfficerStep]:
+def _read_officer_status_changes(read: ReadSnapshot, cycle: str) -> list[OfficerStep]:
     steps = [
         OfficerStep(**{name: row[name] for name in OfficerStep.__slots__})
         for row in read.rows(officer_steps, cycle=cycle)

@@ -40,7 +40,7 @@ ORGANISATIONS = Projection("organisations", "Cách tổ chức", "Organisation",
 
 
 @ORGANISATIONS.on(u.ClusterOrganised)
-def _on_cluster_organised(
+def _on_cluster_settings_changed(
     entry: ProjectedEntry, data: u.ClusterOrganised, rows: BufferedRows
 ) -> None:
     rows.put(
@@ -55,7 +55,7 @@ def _on_cluster_organised(
 
 
 @ORGANISATIONS.on_withdrawn(u.ClusterOrganised)
-def _on_organisation_withdrawn(
+def _on_cluster_settings_withdrawn(
     entry: ProjectedEntry, item: u.ClusterOrganised, rows: BufferedRows
 ) -> None:
     rows.delete(organisations, entry.subject, item.cluster, item.year)
@@ -65,12 +65,12 @@ def find_cluster_organisation(
     read: ReadSnapshot, cluster: str, year: int | None, authority: str
 ) -> Organisation | None:
     """Return the organisation of *cluster* in *year* (the latest if ``None``), or ``None`` if its authority has set none."""
-    history = read.memoise(_organisation_histories).get((authority, cluster), ())
+    history = read.memoise(_cluster_settings_histories).get((authority, cluster), ())
     in_effect = [body for since, body in history if year is None or since <= year]
-    return _parse_organisation(in_effect[-1]) if in_effect else None
+    return _parse_cluster_settings(in_effect[-1]) if in_effect else None
 
 
-def _organisation_histories(read: ReadSnapshot) -> dict[tuple[str, str], list[tuple[int, str]]]:
+def _cluster_settings_histories(read: ReadSnapshot) -> dict[tuple[str, str], list[tuple[int, str]]]:
     """
     Return each cluster's organisational settings, keyed by the year from which they apply.
 
@@ -89,7 +89,7 @@ def _cluster_names(read: ReadSnapshot) -> dict[tuple[str, str], str]:
 
 
 @lru_cache(maxsize=256)
-def _parse_organisation(body: str) -> Organisation:
+def _parse_cluster_settings(body: str) -> Organisation:
     return Organisation.model_validate_json(body)
 
 
@@ -99,9 +99,9 @@ def read_shared_terminology(read: ReadSnapshot) -> Terms:
 
 
 def _compute_shared_terminology(read: ReadSnapshot) -> Terms:
-    histories = read.memoise(_organisation_histories)
+    histories = read.memoise(_cluster_settings_histories)
     latest = {history[-1][1] for history in histories.values()}
-    distinct_terms = {_parse_organisation(body).terms for body in latest} | {
+    distinct_terms = {_parse_cluster_settings(body).terms for body in latest} | {
         by_name(name) for key, name in read.memoise(_cluster_names).items() if key not in histories
     }
     return distinct_terms.pop() if len(distinct_terms) == 1 else CLUSTER

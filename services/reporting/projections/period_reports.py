@@ -42,7 +42,7 @@ PERIOD_REPORTS = Projection(
 
 
 @PERIOD_REPORTS.on(u.PeriodReportedV2)
-def _on_period_reported(
+def _on_periodic_report_submitted(
     entry: ProjectedEntry, data: u.PeriodReportedV2, rows: BufferedRows
 ) -> None:
     original = rows.get(period_reports, entry.subject, data.unit, data.period)
@@ -60,7 +60,7 @@ def _on_period_reported(
 
 
 @PERIOD_REPORTS.on_withdrawn(u.PeriodReportedV2)
-def _on_period_report_withdrawn(
+def _on_periodic_report_withdrawn(
     entry: ProjectedEntry, item: u.PeriodReportedV2, rows: BufferedRows
 ) -> None:
     rows.delete(period_reports, entry.subject, item.unit, item.period)

@@ -50,7 +50,7 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Buf
 
 
 @PLEDGE_TERMS.on(p.PledgeContinued)
-def _on_pledge_continued(
+def _on_pledge_carried_over(
     entry: ProjectedEntry, data: p.PledgeContinued, rows: BufferedRows
 ) -> None:
     _put_year_range(entry, data.version, data.first, data.until, rows)

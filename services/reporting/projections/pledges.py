@@ -118,7 +118,7 @@ PLEDGES = Projection(
 
 
 @PLEDGES.on(p.MovementLaunched)
-def _on_movement_launched(
+def _on_campaign_launched(
     entry: ProjectedEntry, data: p.MovementLaunched, rows: BufferedRows
 ) -> None:
     rows.put(
@@ -156,7 +156,9 @@ def _on_pledge_drafted(entry: ProjectedEntry, data: p.PledgeDraftedV2, rows: Buf
 
 
 @PLEDGES.on(p.PledgeOpened)
-def _on_pledge_opened(entry: ProjectedEntry, data: p.PledgeOpened, rows: BufferedRows) -> None:
+def _on_pledge_opened_for_signing(
+    entry: ProjectedEntry, data: p.PledgeOpened, rows: BufferedRows
+) -> None:
     rows.upsert(
         pledges,
         entry.subject,
@@ -180,7 +182,7 @@ def _serialise_target(target: p.TargetV2) -> dict[str, Any]:
 
 
 @PLEDGES.on(p.PledgeContinued)
-def _on_pledge_continued(
+def _on_pledge_carried_over(
     entry: ProjectedEntry, data: p.PledgeContinued, rows: BufferedRows
 ) -> None:
     """Copy the previous year's pledge text and still-valid signatures into this year's cycle."""
@@ -296,14 +298,16 @@ def _on_target_result_reported(
 
 
 @PLEDGES.on_withdrawn(p.MovementLaunched)
-def _on_launch_withdrawn(
+def _on_campaign_launch_withdrawn(
     entry: ProjectedEntry, _item: p.MovementLaunched, rows: BufferedRows
 ) -> None:
     rows.delete(launches, entry.subject)
 
 
 @PLEDGES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
-def _on_response_withdrawn(entry: ProjectedEntry, item: EventData, rows: BufferedRows) -> None:
+def _on_signature_or_decline_withdrawn(
+    entry: ProjectedEntry, item: EventData, rows: BufferedRows
+) -> None:
     for row in rows.where(pledges, cycle=entry.subject):
         rows.delete(signatures, entry.subject, row["version"], identifying_fields(item)["unit"])
 
@@ -318,14 +322,14 @@ def _on_submission_withdrawn(
 
 
 @PLEDGES.on_withdrawn(p.TargetResultReportedV2)
-def _on_result_withdrawn(
+def _on_target_result_withdrawn(
     entry: ProjectedEntry, item: p.TargetResultReportedV2, rows: BufferedRows
 ) -> None:
     rows.delete(results, entry.subject, item.target, item.unit)
 
 
 @PLEDGES.on_withdrawn(p.TargetRevisedV2)
-def _on_revision_withdrawn(
+def _on_target_revision_withdrawn(
     entry: ProjectedEntry, item: p.TargetRevisedV2, rows: BufferedRows
 ) -> None:
     _delete_latest_revision(entry, item, rows)

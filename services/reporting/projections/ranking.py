@@ -117,7 +117,7 @@ def _on_points_changed(entry: ProjectedEntry, data: _Decision, rows: BufferedRow
 
 
 @RANKING.on_withdrawn(s.ScoreReviewed, s.PointsDeducted)
-def _on_review_withdrawn(entry: ProjectedEntry, _: EventData, rows: BufferedRows) -> None:
+def _on_score_review_withdrawn(entry: ProjectedEntry, _: EventData, rows: BufferedRows) -> None:
     _store_change_reason(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason)
 
 
@@ -144,14 +144,14 @@ def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: Buf
 
 
 @RANKING.on_withdrawn(b.ScoresAccepted)
-def _on_acceptance_withdrawn(
+def _on_score_acceptance_withdrawn(
     entry: ProjectedEntry, item: b.ScoresAccepted, rows: BufferedRows
 ) -> None:
     rows.upsert(rankings, entry.subject, item.ranking, accepted=None, accepted_at=None)
 
 
 @RANKING.on_withdrawn(b.RankingApproved)
-def _on_approval_withdrawn(
+def _on_ranking_approval_withdrawn(
     entry: ProjectedEntry, item: b.RankingApproved, rows: BufferedRows
 ) -> None:
     rows.upsert(rankings, entry.subject, item.ranking, approved=None, approved_at=None)

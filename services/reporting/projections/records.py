@@ -20,7 +20,7 @@ from services.reporting.projection import Projection
 from services.reporting.projections.corrections import recorded_item_key
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
-from thidua.deciding._recording import is_about_unit, is_file_hash
+from thidua.deciding._recording import is_event_about_unit, is_file_hash
 from thidua.deciding._recording_state import REPLACES_RECORD, SUBMITTED_ONCE, signer_code
 
 if TYPE_CHECKING:
@@ -81,7 +81,7 @@ _PLEDGE_ANSWERS: Final = (p.PledgeSigned.word(), p.PledgeDeclined.word())
 
 
 @RECORDS.register_entry_adjuster(*SUBMITTED_ONCE)
-def _as_correction_of_record(
+def _treat_as_correction_of_paper_record(
     entry: ProjectedEntry, data: EventData, rows: BufferedRows
 ) -> ProjectedEntry:
     """Treat a unit's own submission as a correction of the event entered earlier on its behalf, as the decision rules do."""
@@ -93,7 +93,9 @@ def _as_correction_of_record(
 
 
 @RECORDS.on_all
-def _on_entry(entry: ProjectedEntry, data: EventData | None, rows: BufferedRows) -> None:
+def _store_paper_record_details(
+    entry: ProjectedEntry, data: EventData | None, rows: BufferedRows
+) -> None:
     if entry.document is None or data is None or entry.outcome != "recorded":
         return
     recorder = signer_code(entry.source)
@@ -105,7 +107,7 @@ def _on_entry(entry: ProjectedEntry, data: EventData | None, rows: BufferedRows)
         unit=entry.onbehalfof,
         document=entry.document,
         stated=entry.effective_date.isoformat(),
-        own_unit=entry.source.startswith("/units/") and is_about_unit(data, recorder),
+        own_unit=entry.source.startswith("/units/") and is_event_about_unit(data, recorder),
         rx=entry.rx,
         hash=entry.hash,
     )

@@ -239,7 +239,7 @@ def _on_rulebook_adopted(
 
 
 @RULES.on(u.ExceptionGranted)
-def _on_exception_granted(
+def _on_rule_exemption_granted(
     entry: ProjectedEntry, data: u.ExceptionGranted, rows: BufferedRows
 ) -> None:
     rows.put(
@@ -259,7 +259,7 @@ def _on_quota_withdrawn(entry: ProjectedEntry, item: b.QuotaSet, rows: BufferedR
 
 
 @RULES.on_withdrawn(u.ExceptionGranted)
-def _on_exception_withdrawn(
+def _on_rule_exemption_withdrawn(
     entry: ProjectedEntry, item: u.ExceptionGranted, rows: BufferedRows
 ) -> None:
     rows.delete(exceptions, entry.subject, item.unit, item.rule)
@@ -278,7 +278,7 @@ def _on_quota_set(entry: ProjectedEntry, data: b.QuotaSet, rows: BufferedRows) -
 
 
 @RULES.on(p.MovementApproved)
-def _on_movement_approved(
+def _on_campaign_approved(
     entry: ProjectedEntry, data: p.MovementApproved, rows: BufferedRows
 ) -> None:
     rows.put(

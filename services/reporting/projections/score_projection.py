@@ -149,11 +149,13 @@ def _on_score_sheet_withdrawn(
 
 
 @SCORES.on_withdrawn(u.CrossCheckPlanned)
-def _on_plan_withdrawn(entry: ProjectedEntry, _: u.CrossCheckPlanned, rows: BufferedRows) -> None:
-    _delete_teams(entry, rows)
+def _on_cross_check_plan_withdrawn(
+    entry: ProjectedEntry, _: u.CrossCheckPlanned, rows: BufferedRows
+) -> None:
+    _delete_cross_check_teams(entry, rows)
 
 
-def _delete_teams(entry: ProjectedEntry, rows: BufferedRows) -> None:
+def _delete_cross_check_teams(entry: ProjectedEntry, rows: BufferedRows) -> None:
     for old in rows.where(teams, cycle=entry.subject):
         rows.delete(teams, entry.subject, old["team"])
 
@@ -162,7 +164,7 @@ def _delete_teams(entry: ProjectedEntry, rows: BufferedRows) -> None:
 def _on_cross_check_planned(
     entry: ProjectedEntry, data: u.CrossCheckPlanned, rows: BufferedRows
 ) -> None:
-    _delete_teams(entry, rows)
+    _delete_cross_check_teams(entry, rows)
     for team in data.teams:
         rows.put(
             teams,
@@ -230,7 +232,7 @@ def _on_bonus_approved(entry: ProjectedEntry, data: s.BonusApproved, rows: Buffe
 
 
 @SCORES.on_withdrawn(s.BonusApproved)
-def _on_approval_withdrawn(
+def _on_bonus_approval_withdrawn(
     entry: ProjectedEntry, item: s.BonusApproved, rows: BufferedRows
 ) -> None:
     rows.upsert(adjustments, entry.subject, item.unit, item.adjustment, approved_at=None)
@@ -260,7 +262,9 @@ def _on_score_reviewed(entry: ProjectedEntry, data: s.ScoreReviewed, rows: Buffe
 
 
 @SCORES.on_withdrawn(s.ScoreReviewed)
-def _on_review_withdrawn(entry: ProjectedEntry, item: s.ScoreReviewed, rows: BufferedRows) -> None:
+def _on_score_review_withdrawn(
+    entry: ProjectedEntry, item: s.ScoreReviewed, rows: BufferedRows
+) -> None:
     delete_points_changes(entry, rows, item.unit, ground="review", name=item.criterion)
 
 

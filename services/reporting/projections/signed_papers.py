@@ -46,7 +46,9 @@ SIGNED_PAPERS = Projection("signed-papers", "Bản đã ký", "Signed documents"
 
 
 @SIGNED_PAPERS.on(u.PaperAttached)
-def _on_paper_attached(entry: ProjectedEntry, data: u.PaperAttached, rows: BufferedRows) -> None:
+def _on_signed_document_attached(
+    entry: ProjectedEntry, data: u.PaperAttached, rows: BufferedRows
+) -> None:
     rows.put(
         signed_papers,
         cycle=entry.subject,
@@ -60,7 +62,9 @@ def _on_paper_attached(entry: ProjectedEntry, data: u.PaperAttached, rows: Buffe
 
 
 @SIGNED_PAPERS.on_withdrawn(u.PaperAttached)
-def _on_paper_withdrawn(entry: ProjectedEntry, item: u.PaperAttached, rows: BufferedRows) -> None:
+def _on_signed_document_withdrawn(
+    entry: ProjectedEntry, item: u.PaperAttached, rows: BufferedRows
+) -> None:
     rows.delete(signed_papers, entry.subject, item.event, item.document)
 
 

@@ -43,7 +43,7 @@ TIES = Projection("ties", "Trường hợp bằng phiếu", "Ties", 2, ties)
 
 
 @TIES.on(b.TieLeftOpen)
-def _on_tie_left_open(entry: ProjectedEntry, data: b.TieLeftOpen, rows: BufferedRows) -> None:
+def _on_tie_left_unresolved(entry: ProjectedEntry, data: b.TieLeftOpen, rows: BufferedRows) -> None:
     rows.put(
         ties,
         cycle=entry.subject,

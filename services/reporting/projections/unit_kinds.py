@@ -70,7 +70,9 @@ def _on_unit_withdrawn(
 
 
 @UNIT_KINDS.on_withdrawn(u.UnitRenamedV2)
-def _on_name_withdrawn(_entry: ProjectedEntry, item: u.UnitRenamedV2, rows: BufferedRows) -> None:
+def _on_unit_rename_withdrawn(
+    _entry: ProjectedEntry, item: u.UnitRenamedV2, rows: BufferedRows
+) -> None:
     rows.delete(unit_kinds, item.unit, format_log_time(item.valid_from))
 
 

@@ -128,7 +128,7 @@ class UnitNameLookup:
         for row in sorted(self._read.values(unit_names, *columns), key=itemgetter(1)):
             self._units.setdefault(row[0], []).append(dict(zip(columns, row, strict=True)))
 
-    def _load_around(self, code: str) -> None:
+    def _load_names_of_related_units(self, code: str) -> None:
         self._loads += 1
         if self._loads > _MAX_PARTIAL_LOADS:
             self._load_all()
@@ -145,7 +145,7 @@ class UnitNameLookup:
             if code in self._authority_and_cluster_names:
                 self.load(other for other in self._authority_and_cluster_names if "/" not in other)
             else:
-                self._load_around(code)
+                self._load_names_of_related_units(code)
         names = self._units.get(code)
         if not names:
             return None

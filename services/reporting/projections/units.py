@@ -250,7 +250,7 @@ def _on_membership_ended(
 
 
 @UNITS.on(u.UnitReferenceEnded, fills=False)
-def _on_shared_unit_reference_ended(
+def _on_unit_sharing_ended(
     entry: ProjectedEntry, data: u.UnitReferenceEnded, rows: BufferedRows
 ) -> None:
     last_day = data.last_day.isoformat()

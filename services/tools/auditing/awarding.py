@@ -34,7 +34,7 @@ def explain_award(facts: CycleEvents, chain: Explanation, unit: str, title: str)
         b.ProposalRecorded, lambda data: (data.unit, data.title) == (unit, title)
     )
     decision = _latest_decision(facts, unit, title)
-    if decision is None and (proposal is None or facts.has_lapsed(proposal)):
+    if decision is None and (proposal is None or facts.is_proposal_basis_withdrawn(proposal)):
         explain_no_award(facts, chain, unit, title)
         return
     if proposal is not None:
@@ -48,7 +48,7 @@ def explain_award(facts: CycleEvents, chain: Explanation, unit: str, title: str)
             f"{unit}, {title}: {words.vi}", f"{unit}, {title}: {words.en}"
         )
         return
-    council = facts.before_position(decision.position).last_of_type(
+    council = facts.events_before_position(decision.position).last_of_type(
         b.CouncilVoted, lambda data: data.title == title and unit in data.votes
     )
     if council is not None:
@@ -89,7 +89,7 @@ def explain_eligibility(facts: CycleEvents, chain: Explanation, unit: str, title
             determination, f"{verdict[0]} {rule[0]}: {finding.fact}", f"{rule[1]}: {verdict[1]}"
         )
         if finding.event is not None:
-            basis = facts.before_position(determination.position).find_by_hash(finding.event)
+            basis = facts.events_before_position(determination.position).find_by_hash(finding.event)
             chain.add_required_event(
                 basis,
                 f"căn cứ của điều kiện “{rule[0]}”",
@@ -104,7 +104,7 @@ def explain_eligibility(facts: CycleEvents, chain: Explanation, unit: str, title
 def _explain_proposal(
     facts: CycleEvents, chain: Explanation, proposal: RecordedEvent[b.ProposalRecorded]
 ) -> None:
-    data, earlier = proposal.data, facts.before_position(proposal.position)
+    data, earlier = proposal.data, facts.events_before_position(proposal.position)
     chain.add_event(proposal, "hội nghị đề nghị", "the cluster proposes")
     add_triggering_event(chain, proposal, facts.find_by_hash(proposal.event.cause))
     explain_eligibility(earlier, chain, data.unit, data.title)
@@ -179,7 +179,7 @@ def _check_reward_amount(
 ) -> None:
     rules = facts.regulation()
     day = decision.data.decided_on
-    salaries = facts.before_position(decision.position).events_in_force(u.BaseSalarySet)
+    salaries = facts.events_before_position(decision.position).events_in_force(u.BaseSalarySet)
     salary = [event for event in salaries if event.data.valid_from <= day]
     if not chain.add_required_event(rules, "quy định của năm", "the year's regulation"):
         return

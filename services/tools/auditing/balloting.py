@@ -39,7 +39,9 @@ def explain_ballot(
         roll, "danh sách được biểu quyết, chốt khi mở", "the roll, frozen at opening"
     )
     if opened.data.conference is not None:
-        _explain_conference(facts.before_position(opened.position), chain, opened.data.conference)
+        _explain_conference(
+            facts.events_before_position(opened.position), chain, opened.data.conference
+        )
     void = facts.last_of_type(b.BallotVoided, lambda data: data.ballot == ballot)
     closed = facts.last_of_type(b.BallotClosed, lambda data: data.ballot == ballot)
     if closed is None:
@@ -65,7 +67,7 @@ def explain_ballot(
     if opened.data.mode == "secret":
         explain_secret_ballot(facts, chain, ballot, tally)
     else:
-        _check_tally(facts.before_position(closed.position), chain, opened.data, tally)
+        _check_tally(facts.events_before_position(closed.position), chain, opened.data, tally)
     if void is not None:
         chain.add_event(void, "phiếu bị hủy: không có kết quả", "the ballot is void: no outcome")
         return None
@@ -150,7 +152,7 @@ def _written_opinions(
 ) -> dict[str, b.Marks]:
     """Return the votes that units submitted in writing before the ballot box was opened, keyed by unit."""
     box = earlier.last_of_type(b.BoxOpened, lambda data: data.ballot == opened.ballot)
-    in_time = earlier if box is None else earlier.before_position(box.position)
+    in_time = earlier if box is None else earlier.events_before_position(box.position)
     rules = earlier.last_of_type(u.RulebookAdoptedV3)
     if rules is None or not rules.data.voting.written_opinions:
         return {}
@@ -272,7 +274,7 @@ def _check_outcome(
     data = outcome.data
     chain.add_event(outcome, "kết quả theo quy tắc đã chốt", "the outcome under the frozen rules")
     add_triggering_event(chain, outcome, facts.find_by_hash(outcome.event.cause))
-    rules = facts.before_position(outcome.position).last_of_type(
+    rules = facts.events_before_position(outcome.position).last_of_type(
         u.RulebookAdoptedV3, lambda item: item.version == data.rulebook
     )
     if chain.add_required_event(
@@ -290,7 +292,7 @@ def _check_outcome(
         members = BilingualText("số được biểu quyết", "on the roll")
         chain.check_equal(outcome, members, len(roll.data.roll), data.members)
         chain.check_equal(outcome, BilingualText("túc số", "quorum"), roll.data.quorum, data.quorum)
-        closed = facts.before_position(tally.position)
+        closed = facts.events_before_position(tally.position)
         opened = closed.last_of_type(b.BallotOpened, lambda item: item.ballot == data.ballot)
         present = (
             _count_participants(closed, opened.data, roll.data, chain) if opened is not None else 0

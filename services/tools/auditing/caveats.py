@@ -40,10 +40,12 @@ def find_caveats(archive: HeldFolder, chain: Explanation, until: int) -> list[Ca
         position = rejudging.authentic.position
         return [Caveat("replay-stopped", "V13", position, vi, en, (), Severity.INCONCLUSIVE)]
     review.finish()
-    return [caveat for caveat in review.caveats.finish() if _concerns(caveat, chain)]
+    return [
+        caveat for caveat in review.caveats.finish() if _caveat_applies_to_result(caveat, chain)
+    ]
 
 
-def _concerns(caveat: Caveat, chain: Explanation) -> bool:
+def _caveat_applies_to_result(caveat: Caveat, chain: Explanation) -> bool:
     if caveat.kid is not None:
         return any(link.signer == caveat.kid for link in chain.links.values())
     # A caveat that affects nothing is about the whole log, or stands for others that are not listed.

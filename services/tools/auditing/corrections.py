@@ -85,7 +85,7 @@ def explain_corrections(
         )
 
 
-def flag_outdated(read: ReadSnapshot, facts: CycleEvents, chain: Explanation) -> None:
+def flag_outdated_results(read: ReadSnapshot, facts: CycleEvents, chain: Explanation) -> None:
     """
     Mark the outdated results in an explanation.
 

@@ -12,7 +12,7 @@ from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.caveats import find_caveats
 from services.tools.auditing.chain import BilingualText, Explanation
 from services.tools.auditing.classing import explain_performance_classes
-from services.tools.auditing.corrections import explain_corrections, flag_outdated
+from services.tools.auditing.corrections import explain_corrections, flag_outdated_results
 from services.tools.auditing.facts import CycleEvents, collect_cycle_events
 from services.tools.auditing.pledging import explain_pledge, explain_unit
 from services.tools.auditing.replaying import replay_read_models
@@ -101,7 +101,9 @@ def _set_ranking_conclusion(
 def _set_ballot_conclusion(facts: CycleEvents, chain: Explanation, ballot: str) -> None:
     annulment = facts.find_ballot_annulment(ballot)
     outcome = explain_ballot(
-        facts if annulment is None else facts.before_position(annulment.position), chain, ballot
+        facts if annulment is None else facts.events_before_position(annulment.position),
+        chain,
+        ballot,
     )
     if annulment is not None:
         chain.conclusion = BilingualText(
@@ -119,7 +121,7 @@ def _annotate_entries(
     by_position = {recorded.position: recorded for recorded in facts.history}
     keys = keys_of(archive.folder, archive.size)
     with replay_read_models(archive.pages, until) as read:
-        flag_outdated(read, facts, chain)
+        flag_outdated_results(read, facts, chain)
         for record in open_disputes(read, facts.cycle):
             chain.add_outdated_result(
                 record.position,

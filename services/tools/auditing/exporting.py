@@ -65,7 +65,7 @@ class EmptyLogError(RejectError):
         super().__init__("chưa có mục nào đến lúc đó / no entry had arrived by then")
 
 
-class EmptyModelError(StopError):
+class EmptyReadModelError(StopError):
     """An error raised instead of exporting a read model that is empty although the log has events that should fill it."""
 
     def __init__(self, model: str, kinds: list[str]) -> None:
@@ -88,7 +88,7 @@ def export(archive: HeldFolder, position: int, to: Path, formats: list[str]) -> 
     Export the log's entries up to the given position, and the read models built from them, to an empty folder.
 
     The output is deterministic. Raises :class:`FormatError`, :class:`EmptyLogError`,
-    :class:`FolderInUseError` or :class:`EmptyModelError`.
+    :class:`FolderInUseError` or :class:`EmptyReadModelError`.
     """
     for file_format in formats:
         if file_format not in FORMATS or (
@@ -174,12 +174,12 @@ def _entry_to_json(entry: Entry) -> dict[str, Any]:
 
 
 def _check_empty_tables(read: ReadSnapshot, kinds: set[str], exported: ExportResult) -> None:
-    """Record why each empty table is empty; raise :class:`EmptyModelError` for a read model that should have rows."""
+    """Record why each empty table is empty; raise :class:`EmptyReadModelError` for a read model that should have rows."""
     for model in ALL:
         empty = [table.name for table in model.tables if not read.count(table)]
         wanted = sorted(kind.TYPE for kind in model.populating_types if kind.TYPE in kinds)
         if len(empty) == len(model.tables) and wanted:
-            raise EmptyModelError(model.name, wanted)
+            raise EmptyReadModelError(model.name, wanted)
         why = "không sự kiện nào đến vị trí này để lại dòng ở đây / no event up to this position adds a row"
         exported.empty |= dict.fromkeys(empty, why)
 

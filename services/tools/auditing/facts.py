@@ -141,7 +141,7 @@ class CycleEvents:
         )
         return next(withdrawals, None)
 
-    def has_lapsed(self, proposal: RecordedEvent[b.ProposalRecorded]) -> bool:
+    def is_proposal_basis_withdrawn(self, proposal: RecordedEvent[b.ProposalRecorded]) -> bool:
         """
         Return whether an award proposal has lost its basis.
 
@@ -158,7 +158,7 @@ class CycleEvents:
             for original, remedy in self.replacements
         )
 
-    def before_position(self, position: int) -> CycleEvents:
+    def events_before_position(self, position: int) -> CycleEvents:
         """Return the events that precede *position* in the log."""
         return CycleEvents(
             self.cycle, [recorded for recorded in self.history if recorded.position < position]

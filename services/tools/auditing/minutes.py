@@ -35,14 +35,14 @@ class NoMinutesError(RejectError):
         )
 
 
-class PaperNotWrittenError(RejectError):
+class DocumentNotWrittenError(RejectError):
     """The error raised if a document file cannot be written; no existing file is overwritten."""
 
     def __init__(self, path: Path, why: str) -> None:
         super().__init__(f"{path}: {why}")
 
     @classmethod
-    def already_exists(cls, path: Path) -> PaperNotWrittenError:
+    def already_exists(cls, path: Path) -> DocumentNotWrittenError:
         """Return the error for a file that already exists, which may be a copy that someone has filled in."""
         why = "đã có, không ghi đè; hãy chọn tên khác / exists and is not overwritten: choose another name"
         return cls(path, why)
@@ -76,18 +76,18 @@ def generate_minutes(
 
 
 def write_document(path: Path, paper: bytes) -> None:
-    """Write a document to a new file; raise :class:`PaperNotWrittenError` instead of overwriting one."""
+    """Write a document to a new file; raise :class:`DocumentNotWrittenError` instead of overwriting one."""
     try:
         with path.open("xb") as file:
             file.write(paper)
     except FileExistsError:
-        raise PaperNotWrittenError.already_exists(path) from None
+        raise DocumentNotWrittenError.already_exists(path) from None
     except OSError as error:
         # Remove the partial file that a full disk may have left.
         with suppress(OSError):
             path.unlink(missing_ok=True)
         why = f"không ghi được / cannot be written: {error.strerror}"
-        raise PaperNotWrittenError(path, why) from None
+        raise DocumentNotWrittenError(path, why) from None
 
 
 def minutes_to_json_dict(minutes: CountingMinutes) -> dict[str, Any]:

@@ -106,7 +106,7 @@ def _ineligibility_reason(
         chain.add_event(determination, "xác định điều kiện xét", "the determination of eligibility")
         unmet = [item for item in row.findings if not item.holds]
         for finding in unmet:
-            basis = facts.before_position(determination.position).find_by_hash(finding.event)
+            basis = facts.events_before_position(determination.position).find_by_hash(finding.event)
             if basis is not None:
                 chain.add_event(basis, "căn cứ của điều kiện", "basis of the condition")
         if row.eligible:
@@ -128,12 +128,12 @@ def _exclusion_reason(
     Otherwise return ``None``.
     """
     ballot = facts.last_of_type(b.BallotOpened, lambda data: data.about == title.code)
-    earlier = facts if ballot is None else facts.before_position(ballot.position)
+    earlier = facts if ballot is None else facts.events_before_position(ballot.position)
     for proposal in earlier.all_of_type(b.ProposalRecorded, lambda data: data.unit == unit):
         other = titles.get(proposal.data.title)
         if (
             other
-            and not facts.has_lapsed(proposal)
+            and not facts.is_proposal_basis_withdrawn(proposal)
             and (other.code in title.excludes or title.code in other.excludes)
         ):
             chain.add_event(proposal, "được đề nghị hình thức khác", "proposed for another title")

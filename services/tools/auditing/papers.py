@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from thidua.audit.verified_archive import HeldFolder
 
 
-class NoPaperError(RejectError):
+class NoSuchDocumentError(RejectError):
     """The error raised if the cycle or document kind is unknown, or the log lacks the data for it at that position."""
 
     def __init__(self, requested: str, position: int) -> None:
@@ -36,7 +36,7 @@ class NoPaperError(RejectError):
 def write_documents(
     archive: HeldFolder, cycle: str, kind: str | None, position: int, into: Path
 ) -> list[Path]:
-    """Write all documents of *cycle*, or those of one *kind*, as new files; raise :class:`NoPaperError` if there are none."""
+    """Write all documents of *cycle*, or those of one *kind*, as new files; raise :class:`NoSuchDocumentError` if there are none."""
     boxes = BallotArchiveCache(lambda: archive.size, archive.entries)
     origin = archive.checkpoint.origin
     footer = provenance_at_position(
@@ -50,5 +50,5 @@ def write_documents(
             write_document(into / file.name, file.content)
             written.append(into / file.name)
     if not written:
-        raise NoPaperError(" ".join(filter(None, (cycle, kind))), position)
+        raise NoSuchDocumentError(" ".join(filter(None, (cycle, kind))), position)
     return written

@@ -30,7 +30,7 @@ def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
     if not chain.add_required_event(opened, "mở ký giao ước", "the pledge was opened"):
         return
     add_triggering_event(chain, opened, facts.find_by_hash(opened.event.cause))
-    draft = facts.before_position(opened.position).find_by_hash(opened.data.draft)
+    draft = facts.events_before_position(opened.position).find_by_hash(opened.data.draft)
     chain.add_required_event(
         draft, "dự thảo được mở ký, theo mã băm", "the draft that was opened, by its hash"
     )
@@ -54,7 +54,7 @@ def explain_pledge(facts: CycleEvents, chain: Explanation) -> None:
         return
     chain.add_event(concluded, "giao ước được ký kết", "the pledge was concluded")
     add_triggering_event(chain, concluded, facts.find_by_hash(concluded.event.cause))
-    earlier, version = facts.before_position(concluded.position), opened.data.version
+    earlier, version = facts.events_before_position(concluded.position), opened.data.version
     for words, computed, recorded in (
         (
             BilingualText("đã ký", "signed"),

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 Rows = dict[tuple[Any, ...], Mapping[str, Any]]
 
 
-class NoSuchModelError(RejectError):
+class NoSuchReadModelError(RejectError):
     """The error raised if no read model has the given name."""
 
     def __init__(self, given: str) -> None:
@@ -75,10 +75,10 @@ def replay_read_models(pages: PageReader, position: int) -> Iterator[ReadSnapsho
 
 
 def find_read_model(name: str) -> Projection:
-    """Return the read model called *name*; raise :class:`NoSuchModelError` if there is none."""
+    """Return the read model called *name*; raise :class:`NoSuchReadModelError` if there is none."""
     model = next((projection for projection in ALL if projection.name == name), None)
     if model is None:
-        raise NoSuchModelError(name)
+        raise NoSuchReadModelError(name)
     return model
 
 

@@ -43,7 +43,7 @@ def explain_ranking(
         f"bảng xếp hạng, bản {ranking.data.version}",
         f"ranking, version {ranking.data.version}",
     )
-    earlier = facts.before_position(ranking.position)
+    earlier = facts.events_before_position(ranking.position)
     add_triggering_event(chain, ranking, facts.find_by_hash(ranking.event.cause))
     rules = earlier.last_of_type(
         u.RulebookAdoptedV3, lambda data: data.version == ranking.data.rulebook

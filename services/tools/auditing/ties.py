@@ -22,11 +22,11 @@ def explain_tie(
     """
     data = outcome.data
     if data.tie_by == "ranking":
-        _explain_tie_break_by_rank(facts.before_position(outcome.position), chain, outcome)
+        _explain_tie_break_by_rank(facts.events_before_position(outcome.position), chain, outcome)
     open_tie = facts.last_of_type(b.TieLeftOpen, lambda event: event.ballot == data.ballot)
     if open_tie is None:
         return
-    ranks = _ranks_by_unit(facts.before_position(open_tie.position))
+    ranks = _ranks_by_unit(facts.events_before_position(open_tie.position))
     chain.add_event(
         open_tie, "bằng phiếu và đồng hạng, chưa phân định", "equal in votes and rank, undecided"
     )

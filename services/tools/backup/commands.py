@@ -196,7 +196,9 @@ async def back_up_from_settings(
             configuration=configuration,
             notifications=settings.notifications_dir,
         )
-        manifest, sha256 = await create_backup(sources, folder, WallClock().now(), _report_waiting)
+        manifest, sha256 = await create_backup(
+            sources, folder, WallClock().now(), _print_waiting_message
+        )
         try:
             await sources.log.note_backup(manifest.log.checkpoint)
         except (NoPermissionError, ReadOnlyError):
@@ -206,7 +208,7 @@ async def back_up_from_settings(
         await client.aclose()
 
 
-def _report_waiting(archive: Path) -> None:
+def _print_waiting_message(archive: Path) -> None:
     typer.echo(f"{archive}: chờ mã xác nhận đầu tiên / waiting for the first checkpoint", err=True)
 
 

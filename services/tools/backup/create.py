@@ -34,7 +34,7 @@ from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
 from services.tools.backup.atomic_folder import AtomicFolderWriter
-from services.tools.backup.evidence_copy import EvidenceCopy, file_size
+from services.tools.backup.evidence_copy import EvidenceBackupCopier, file_size
 from services.tools.backup.manifest import (
     MANIFEST,
     SUM,
@@ -81,7 +81,7 @@ class LogMismatchError(StopError):
         super().__init__(f"Redis: cần / expected {expected}, có / found {actual or '–'}")
 
 
-class NotSealedError(StopError):
+class NotArchivedYetError(StopError):
     """The archive has no checkpoint, and none appeared before the timeout."""
 
     remedy = (
@@ -153,7 +153,7 @@ async def create_backup(
 
     A newly initialised log has no checkpoint yet, so *on_wait* is called before waiting for the first one.
     Raises ``TargetExistsError``, ``FolderBeingWrittenError``, ``DiskSpaceError``, ``ArchiveFaultError`` or
-    :class:`NotSealedError`, in which case nothing is written.
+    :class:`NotArchivedYetError`, in which case nothing is written.
     """
     for path in sources.configuration:
         if redact_secrets(text := path.read_text(encoding="utf-8")) != text:
@@ -163,7 +163,7 @@ async def create_backup(
         raise LogMismatchError(sources.policy.log.name, origin)
     await _wait_for_checkpoint(sources.archive, on_wait)
     with AtomicFolderWriter(target) as draft:
-        evidence = EvidenceCopy(draft, sources.evidence)
+        evidence = EvidenceBackupCopier(draft, sources.evidence)
         await asyncio.to_thread(evidence.copy_contents)
         # Before the checkpoint, so that no webhook's cursor is ahead of the log in the backup.
         if sources.notifications and (saved := export_subscriptions(sources.notifications)):
@@ -184,7 +184,7 @@ async def _wait_for_checkpoint(archive: Path, on_wait: Callable[[Path], None]) -
     deadline, reported = time.monotonic() + SEAL_SECONDS, False
     while not (archive_folder(archive) / CHECKPOINT).exists():
         if time.monotonic() > deadline:
-            raise NotSealedError(archive)
+            raise NotArchivedYetError(archive)
         if not reported:
             on_wait(archive)
             reported = True
@@ -197,7 +197,7 @@ def _write_backup(
     sealed: tuple[Checkpoint, bool],
     figures: ManifestFingerprints | None,
     beyond: RedisSnapshot,
-    evidence: EvidenceCopy,
+    evidence: EvidenceBackupCopier,
     now: datetime,
 ) -> tuple[Manifest, str]:
     checkpoint, final = sealed

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
 EVIDENCE: Final = "evidence"
 
 
-class EvidenceCopy:
+class EvidenceBackupCopier:
     """
     A copy of the evidence store in *folder*, made in two passes so that deletions wait only for the second.
 
@@ -44,7 +44,11 @@ class EvidenceCopy:
 
     def copy_contents(self) -> None:
         """Copy the stored files that are not in the backup yet, skipping any that are deleted meanwhile."""
-        new = {name: path for name, path in self._list("files").items() if name not in self._copied}
+        new = {
+            name: path
+            for name, path in self._list_store_files("files").items()
+            if name not in self._copied
+        }
         self._draft.check_space(sum(map(file_size, new.values())))
         self._damaged.clear()
         for name, path in new.items():
@@ -68,14 +72,14 @@ class EvidenceCopy:
     def finish(self) -> None:
         """Complete the copy: add the upload records and the files uploaded since the first pass, and drop the files deleted since."""
         # Records come first, so that each one's content is included even if uploads continue.
-        for name, path in self._list("uses").items():
+        for name, path in self._list_store_files("uses").items():
             self._draft.copy(path, name)
-        for name in self._copied - self._list("files").keys():
+        for name in self._copied - self._list_store_files("files").keys():
             self._draft.remove_file(name)
             self._copied.remove(name)
         self.copy_contents()
 
-    def _list(self, kind: str) -> dict[str, Path]:
+    def _list_store_files(self, kind: str) -> dict[str, Path]:
         """Return the files in one of the store's folders, by their path in the backup."""
         if self._folder is None:
             return {}

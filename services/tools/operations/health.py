@@ -162,7 +162,7 @@ def assess_health(
         *_public_url_problems(now),
         *_write_gate_problems(gate, archive),
         *_describe_stuck_processes(before, now),
-        *_parked_entry_problems(now.parked),
+        *_skipped_entry_problems(now.parked),
         *_store_problems(now, memory),
         *_delivery_problems(now.figures.get(NOTIFICATIONS, {})),
         *_backup_problems(now),
@@ -258,7 +258,7 @@ def _write_gate_problems(gate: str | None, archive: Mapping[str, Any]) -> list[s
     ]
 
 
-def _parked_entry_problems(parked: int | None) -> list[str]:
+def _skipped_entry_problems(parked: int | None) -> list[str]:
     if not parked:
         return []
     return [f"{parked} mục để riêng / entries parked: `thidua parked list`"]

@@ -232,7 +232,7 @@ class LogNameMismatchError(RejectError):
         )
 
 
-class ExampleNameError(RejectError):
+class PlaceholderLogNameError(RejectError):
     """A production log would be initialised under a name that is reserved for examples."""
 
     remedy = (
@@ -251,7 +251,7 @@ def check_log_name(folder: Path, origin: str) -> None:
     """
     Check the configured log name against the genesis record in *folder*, or validate it if the log is new.
 
-    Raises :class:`LogNameMismatchError` or :class:`ExampleNameError`.
+    Raises :class:`LogNameMismatchError` or :class:`PlaceholderLogNameError`.
     """
     home = folder / FOUNDING
     if (home / RECORD).exists():
@@ -259,7 +259,7 @@ def check_log_name(folder: Path, origin: str) -> None:
         if recorded and recorded != origin:
             raise LogNameMismatchError(recorded, origin)
     elif has_example_domain(origin) and not origin.startswith("sandbox/"):
-        raise ExampleNameError(origin)
+        raise PlaceholderLogNameError(origin)
 
 
 @dataclass(frozen=True, slots=True)

@@ -29,7 +29,7 @@ class StoredReceipt(NamedTuple):
 
 
 @dataclass(slots=True)
-class DerivedState:
+class RedisBookkeeping:
     """
     The bookkeeping data that Redis holds besides the log entries, recomputed by replaying the log.
 
@@ -88,7 +88,7 @@ class DerivedState:
         receipts = self.receipts.setdefault(publisher, deque(maxlen=MOST_RECEIPTS))
         receipts.append(StoredReceipt(event_hash, entry.position, outcome, code))
 
-    def describe_unexplained_state(
+    def describe_mismatch_with_log(
         self, heads: dict[str, int], chains: dict[str, str], ids: dict[str, int]
     ) -> str | None:
         """Describe the first value in Redis that is inconsistent with the replayed log, or return ``None`` if there is none."""

@@ -8,7 +8,7 @@ from typing import Annotated, Final
 
 import typer
 
-from services.door.evidence.recheck import RecheckRequest
+from services.door.evidence.recheck import PdfRecheckRequest
 from thidua.cli.answers import Exit
 
 _POLL_SECONDS: Final = 0.5
@@ -32,7 +32,7 @@ def recheck(
 
     Exit 0: finished; 3: the log needs judge version 3; 7: not finished yet, or some files were skipped.
     """
-    request, deadline = RecheckRequest(evidence), time.monotonic() + wait
+    request, deadline = PdfRecheckRequest(evidence), time.monotonic() + wait
     request.submit()
     while request.is_pending():
         if time.monotonic() >= deadline:

@@ -16,7 +16,7 @@ from services.archive.subscribers import (
     SUBSCRIBER,
     subscribers_with_redis_user,
 )
-from services.door.recent_events import RecentEvents
+from services.door.recent_events import RecentEventCache
 from services.tools.operations.provision import (
     PUBLISHER,
     new_password,
@@ -103,7 +103,7 @@ class RedisAccessManager:
 
     async def granted_publishers(self) -> frozenset[str]:
         """Return the units that the log currently grants direct access to Redis."""
-        event_log, receipts = await open_full_log_reader(self.client), RecentEvents()
+        event_log, receipts = await open_full_log_reader(self.client), RecentEventCache()
         while page := await event_log.read(receipts.position, PAGE):
             for entry in page:
                 receipts.apply_entry(entry)
@@ -166,8 +166,10 @@ class RedisAccessManager:
             stream, read, written = self.names.events(subscriber), [], 0
             if await self.client.exists(stream):
                 groups = await self.client.xinfo_groups(stream)
-                read = [_position_in(group["last-delivered-id"]) for group in groups]
-                written = _position_in(
+                read = [
+                    _log_position_from_stream_id(group["last-delivered-id"]) for group in groups
+                ]
+                written = _log_position_from_stream_id(
                     (await self.client.xinfo_stream(stream))["last-generated-id"]
                 )
             positions[subscriber] = min(read, default=0), written
@@ -214,7 +216,7 @@ class RedisAccessManager:
             raise AclNotSavedError(f"{path}: {error.strerror}") from None
 
 
-def _position_in(stream_id: bytes) -> int:
+def _log_position_from_stream_id(stream_id: bytes) -> int:
     return order(stream_id.decode())[1]
 
 
@@ -275,7 +277,7 @@ def grant(
             write_private_file(path, new_password())
         await access.grant(publisher, password_digest(path.read_text(encoding="utf-8").strip()))
 
-    _run_with_access(redis_url_file, access_list, grant_access)
+    _run_with_access_manager(redis_url_file, access_list, grant_access)
     names = Names()
     typer.echo(
         f"{publisher}: được ghi vào {names.incoming(publisher)}, đọc {names.receipts(publisher)} / may append to the "
@@ -297,7 +299,7 @@ def revoke(
                 err=True,
             )
 
-    _run_with_access(redis_url_file, access_list, revoke_access)
+    _run_with_access_manager(redis_url_file, access_list, revoke_access)
     typer.echo(f"{publisher}: đã cắt quyền / access revoked")
 
 
@@ -329,7 +331,7 @@ def subscribe(
         digest = password_digest(path.read_text(encoding="utf-8").strip())
         await access.subscribe(subscriber, digest)
 
-    _run_with_access(redis_url_file, access_list, create_user)
+    _run_with_access_manager(redis_url_file, access_list, create_user)
     typer.echo(
         f"Luồng / stream: {Names().events(subscriber)}; nhóm / group: {subscriber}; "
         f"người dùng / user: {SUBSCRIBER}{subscriber}; mật khẩu / password: {path}"
@@ -342,7 +344,9 @@ def unsubscribe(
 ) -> None:
     """Cắt quyền nhận và xóa luồng của một hệ thống. / Delete a subscriber's Redis user and its stream."""
     check_subscriber_name(subscriber)
-    _run_with_access(redis_url_file, access_list, lambda access: access.unsubscribe(subscriber))
+    _run_with_access_manager(
+        redis_url_file, access_list, lambda access: access.unsubscribe(subscriber)
+    )
     typer.echo(f"{subscriber}: đã cắt quyền / access revoked")
 
 
@@ -362,10 +366,10 @@ def list_access(redis_url_file: _UrlFile) -> None:
         for subscriber, (read, written) in (await access.subscriber_positions()).items():
             typer.echo(f"{SUBSCRIBER}{subscriber}: đã đọc đến / has read to {read} / {written}")
 
-    _run_with_access(redis_url_file, None, print_access)
+    _run_with_access_manager(redis_url_file, None, print_access)
 
 
-def _run_with_access(
+def _run_with_access_manager(
     url_file: Path, access_list: Path | None, work: Callable[[RedisAccessManager], Awaitable[None]]
 ) -> None:
     run_with_redis(url_file, lambda client: work(RedisAccessManager(client, access_list)))

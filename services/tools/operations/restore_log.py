@@ -17,7 +17,7 @@ from pydantic import TypeAdapter, ValidationError
 
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
-from services.tools.operations.rebuild_redis import DerivedState
+from services.tools.operations.rebuild_redis import RedisBookkeeping
 from services.units.domain import JUDGE as UNITS
 from thidua.audit.rejudging import Rejudging
 from thidua.client.door_client import Publisher
@@ -113,7 +113,7 @@ class LogToRestore:
 
     files: TileFolder
     origin: str
-    kept: DerivedState
+    kept: RedisBookkeeping
     rejudging: Rejudging
     added: list[bytes] = field(default_factory=list)
     _root: tuple[str, str] = ("", "")
@@ -208,7 +208,7 @@ def verify_for_restore(folder: Path, policy: Policy) -> LogToRestore:
     origin = checkpoint.origin
     rejudging = Rejudging((UNITS, BALLOTS, PLEDGES), origin=origin, root_spki=policy.root_spki)
     restoration = LogToRestore(
-        files, origin, DerivedState(sandbox=origin.startswith("sandbox/")), rejudging
+        files, origin, RedisBookkeeping(sandbox=origin.startswith("sandbox/")), rejudging
     )
     for position, raw in files.entries():
         restoration.verify_next_entry(read_entry(position, raw))
@@ -245,7 +245,7 @@ async def inspect_redis(log: RedisLog, restoration: LogToRestore) -> RedisConten
         raise NotRestoredError(f"hãy dừng các tiến trình: {names}", f"stop these first: {names}")
     if (await log.gate()).is_open:
         raise NotRestoredError("sổ đang mở để ghi", "the log is open for writing")
-    if beyond := restoration.kept.describe_unexplained_state(
+    if beyond := restoration.kept.describe_mismatch_with_log(
         await log.heads(), await log.chains(), await _read_event_ids(log)
     ):
         raise NotRestoredError(
@@ -328,7 +328,7 @@ async def restore(
     async with client.pipeline(transaction=True) as pipe:
         for position, raw in missing:
             pipe.xadd(names.log, {"e": raw}, id=f"{position}-0")
-        await _write_derived_state(pipe, log, restoration)
+        await _write_redis_bookkeeping(pipe, log, restoration)
         # The last positions may have contained other entries, so delete the indexes to have them rebuilt.
         pipe.delete(*index_keys)
         for service in SERVICES:
@@ -343,7 +343,7 @@ async def restore(
     return restoration.kept.position - found.ends
 
 
-async def _write_derived_state(pipe: Any, log: RedisLog, restoration: LogToRestore) -> None:
+async def _write_redis_bookkeeping(pipe: Any, log: RedisLog, restoration: LogToRestore) -> None:
     names, kept = log.names, restoration.kept
     sandbox = str(int(kept.sandbox))
     pipe.hset(names.meta, mapping={"origin": restoration.origin, "sandbox": sandbox})

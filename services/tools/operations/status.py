@@ -115,7 +115,9 @@ class HealthPoller:
             door=status.result(),
             archive=archive.result(),
             entries=(entries.result() or {}).get("data"),
-            parked=_parked_count(figures) if parked_page is None else len(parked_page["data"]),
+            parked=_count_skipped_entries(figures)
+            if parked_page is None
+            else len(parked_page["data"]),
             now=now,
             backup_hours=_backup_age_hours(self.marker, last, now),
             backup_asked=self.marker is not None,
@@ -301,7 +303,7 @@ def parked_list(
     raise typer.Exit(Exit.FAILED if entries else Exit.GOOD)
 
 
-def _parked_count(figures: Mapping[str, Figures]) -> int | None:
+def _count_skipped_entries(figures: Mapping[str, Figures]) -> int | None:
     """
     Return the number of log entries that the read models had to skip.
 

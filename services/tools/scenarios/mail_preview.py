@@ -46,14 +46,14 @@ def start_preview(box: Sandbox) -> None:
     engine = open_engine(system.environment["THIDUA_DATABASE_URL"])
     try:
         source = EventSource(SealedLog(system.folder / "archive"), engine)
-        write_mails_of_log(source, system.folder / NOTIFICATIONS)
+        queue_mails_for_logged_events(source, system.folder / NOTIFICATIONS)
     finally:
         engine.dispose()
     system.environment |= {"THIDUA_PUBLIC_URL": box.site, "THIDUA_MAIL_QUIET_SECONDS": "2"}
     system.start(NOTIFICATIONS)
 
 
-def write_mails_of_log(source: EventSource, folder: Path) -> None:
+def queue_mails_for_logged_events(source: EventSource, folder: Path) -> None:
     """Give every unit and authority an example address, and queue the log's mails in a new store in *folder*."""
     events: list[FeedEvent[object]] = list(GapFiller(source).catch_up())
     engine, now = open_engine("sqlite://"), events[0].recordedtime
@@ -63,9 +63,9 @@ def write_mails_of_log(source: EventSource, folder: Path) -> None:
         mailer = Mailer(store, EventSource(source.archive, engine), timedelta(0), is_sandbox=True)
         intake = Intake(store, source, lambda: now)
         intake.begin(after=0)
-        for batch in _bursts(events):
+        for batch in _split_events_at_quiet_periods(events):
             arrival = batch[-1].recordedtime
-            if mornings := list(_mornings(now, arrival)):
+            if mornings := list(_daily_digest_times_between(now, arrival)):
                 with mailer.reading() as read:
                     for morning in mornings:
                         write_digests(store, read, morning, morning)
@@ -74,7 +74,7 @@ def write_mails_of_log(source: EventSource, folder: Path) -> None:
             projected = last
             with mailer.reading() as read:
                 for event in batch:
-                    if code := _new_code(event):
+                    if code := _newly_registered_unit_or_authority(event):
                         register_address(mailer, read, code, f"{code.lower()}@{DOMAIN}", code, now)
                     intake.queue_notices(event)
                 for subject in ready_subjects(store, now, mailer.quiet):
@@ -82,7 +82,9 @@ def write_mails_of_log(source: EventSource, folder: Path) -> None:
     engine.dispose()
 
 
-def _bursts(events: list[FeedEvent[object]]) -> list[list[FeedEvent[object]]]:
+def _split_events_at_quiet_periods(
+    events: list[FeedEvent[object]],
+) -> list[list[FeedEvent[object]]]:
     """Split events wherever the log was quiet for long enough that the service would have written its mails."""
     bursts = [events[:1]]
     for previous, event in pairwise(events):
@@ -92,7 +94,7 @@ def _bursts(events: list[FeedEvent[object]]) -> list[list[FeedEvent[object]]]:
     return bursts
 
 
-def _new_code(event: FeedEvent[object]) -> str | None:
+def _newly_registered_unit_or_authority(event: FeedEvent[object]) -> str | None:
     match event.data:
         case UnitRegisteredV2(unit=code) | AuthorityEstablished(authority=code):
             return code
@@ -100,7 +102,7 @@ def _new_code(event: FeedEvent[object]) -> str | None:
             return None
 
 
-def _mornings(after: datetime, until: datetime) -> Iterator[datetime]:
+def _daily_digest_times_between(after: datetime, until: datetime) -> Iterator[datetime]:
     morning = datetime.combine(local_day(after), time(DIGEST_HOUR), LOCAL)
     while morning <= until:
         if morning > after:

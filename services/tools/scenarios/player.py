@@ -29,7 +29,7 @@ PATIENCE_SECONDS: Final = 180.0
 EVERYBODY: Final = (*SERVICES, "projector", "archive")
 
 
-class UnexpectedAnswerError(StopError):
+class UnexpectedResponseError(StopError):
     """A scenario line received a different response from the one it expects."""
 
     remedy = "Sửa dòng đó của kịch bản, hoặc `expect` của nó. / Fix that line of the scenario, or its `expect`."
@@ -91,7 +91,7 @@ class ScenarioPlayer:
     _publishers: dict[str, Publisher] = field(default_factory=dict)
 
     def play(self) -> PlayedLineCounts:
-        """Play every line; raise :class:`UnexpectedAnswerError` at the first unexpected response."""
+        """Play every line; raise :class:`UnexpectedResponseError` at the first unexpected response."""
         setup = self.scenario.setup
         authority = setup.authority.code
         self._publishers[authority] = self._create_publisher(
@@ -104,7 +104,7 @@ class ScenarioPlayer:
             reply = self._publish_line(line)
             outcome = reply.document.get("code") if reply.outcome != "recorded" else None
             if outcome != line.expect:
-                raise UnexpectedAnswerError(number, line, reply)
+                raise UnexpectedResponseError(number, line, reply)
             if outcome is None:
                 self.played.recorded += 1
             else:
@@ -211,7 +211,7 @@ class ScenarioPlayer:
         )
         reply = self._publish_line(registration)
         if reply.outcome != "recorded":
-            raise UnexpectedAnswerError(0, registration, reply)
+            raise UnexpectedResponseError(0, registration, reply)
 
     def _signing_key_for(self, code: str) -> PrivateKey:
         algorithm = Algorithm(self.scenario.setup.publishers[code])

@@ -27,7 +27,7 @@ _WRITE_PID_AND_RUN: Final = ("/bin/sh", "-c", 'echo $$ >"$0" && exec "$@"')
 """The child writes its id itself, because the parent may be killed right after starting it."""
 
 
-class OrphanError(RetryError):
+class OrphanProcessError(RetryError):
     """An error raised when a process left over from an earlier run cannot be stopped."""
 
     def __init__(self, pid_file: Path) -> None:
@@ -66,7 +66,7 @@ def kill_pid_file_holder(pid_file: Path) -> None:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
             except BlockingIOError:
                 if time.monotonic() > deadline:
-                    raise OrphanError(pid_file) from None
+                    raise OrphanProcessError(pid_file) from None
                 # The whole group: Redis forks to rewrite its file. Acknowledged data is on disk already.
                 with suppress(ValueError, ProcessLookupError, PermissionError):
                     os.killpg(int(pid_file.read_bytes()), signal.SIGKILL)

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final, get_args
 import typer
 from pydantic import ValidationError
 
-from services.door.recent_events import RecentEvents
+from services.door.recent_events import RecentEventCache
 from services.tools.operations.provision import write_private_file
 from services.tools.operations.redis_connection import open_full_log_reader, run_with_redis
 from services.tools.vault import backup as backup_commands
@@ -80,20 +80,20 @@ class RefusedEventNotFoundError(RejectError):
 
 
 @dataclass(frozen=True, slots=True)
-class LogAccess:
+class VaultLogClient:
     """The vault's access to the log in Redis: registered keys, and the stored bytes of events that failed schema validation."""
 
     client: Any
     names: Names
 
-    async def replay_log(self) -> RecentEvents:
+    async def replay_log(self) -> RecentEventCache:
         """Replay the whole log and return the resulting index of keys and events."""
-        receipts = RecentEvents()
+        receipts = RecentEventCache()
         async for entry in self._read_entries():
             receipts.apply_entry(entry)
         return receipts
 
-    async def erase_refused_bytes(self, event_hash: str) -> tuple[int, bool]:
+    async def erase_refused_event_payload(self, event_hash: str) -> tuple[int, bool]:
         """
         Erase the stored bytes of an event that failed schema validation; return its position and whether they existed.
 
@@ -113,7 +113,7 @@ class LogAccess:
             after = page[-1].position
 
 
-def read_verified_disclosure(path: Path, receipts: RecentEvents, origin: str) -> Disclosure:
+def read_verified_disclosure(path: Path, receipts: RecentEventCache, origin: str) -> Disclosure:
     """
     Read a file of personal data, and check that the data's owner signed the file with an active key.
 
@@ -139,7 +139,7 @@ def read_verified_disclosure(path: Path, receipts: RecentEvents, origin: str) ->
 
 
 def _verify_signer(
-    path: Path, disclosure: Disclosure, parsed: ParsedJws, receipts: RecentEvents
+    path: Path, disclosure: Disclosure, parsed: ParsedJws, receipts: RecentEventCache
 ) -> None:
     key = receipts.find_key(parsed.kid)
     if key is None or key.status != "active" or key.owner != disclosure.by:
@@ -206,7 +206,7 @@ def put(
 ) -> None:
     """Nhận tệp do đơn vị ký. / Store the rows of a disclosure file signed by the unit. Repeating this changes nothing."""
     receipts = run_with_redis(
-        redis_url_file, lambda client: LogAccess(client, Names()).replay_log()
+        redis_url_file, lambda client: VaultLogClient(client, Names()).replay_log()
     )
     disclosure = read_verified_disclosure(file, receipts, identity(origin=origin).need("origin"))
     with _open_vault(vault) as store:
@@ -322,7 +322,8 @@ def erase(
         if redis_url_file is None:
             raise typer.BadParameter("--redis-url-file")
         position, existed = run_with_redis(
-            redis_url_file, lambda client: LogAccess(client, Names()).erase_refused_bytes(said)
+            redis_url_file,
+            lambda client: VaultLogClient(client, Names()).erase_refused_event_payload(said),
         )
         status = "đã xóa / erased" if existed else "đã xóa từ trước / erased before"
         typer.echo(f"mục / entry {position}: {status}")

@@ -28,7 +28,9 @@ if TYPE_CHECKING:
 _DECIDING_ROLES: Final = {"cluster": (Role.CHAIR, Role.DEPUTY), "authority": (Role.AUTHORITY,)}
 
 
-def judge_performance_classes_adopted(data: c.ClassesAdopted, context: CycleContext) -> Judgement:
+def validate_performance_classes_adopted_event(
+    data: c.ClassesAdopted, context: CycleContext
+) -> Judgement:
     """
     Validate the adoption of a year's performance classes (the rating categories for units).
 
@@ -82,7 +84,7 @@ def check_classes_can_be_withdrawn(context: CycleContext) -> Refused | None:
     return check_scoring_open(context) if _point_thresholds(context.cycle.classes) else None
 
 
-def judge_unit_classification(data: c.UnitClassed, context: CycleContext) -> Judgement:
+def validate_unit_classification(data: c.UnitClassed, context: CycleContext) -> Judgement:
     """Validate a unit's assignment to one of the year's performance classes; no unit may classify itself."""
     if (
         refusal := check_publisher(context, data, data.unit)

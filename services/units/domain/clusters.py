@@ -15,14 +15,14 @@ MAX_MEMBERS: Final = 64
 """Maximum members per cluster: the ranking of all members, with its details, must fit in one log entry."""
 
 
-def judge_cluster_formed(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
+def validate_cluster_formed_event(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
     """Validate a new cluster: its code must be unique under its authority."""
     if data.cluster in context.registry.clusters:
         return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_NAMED(data.cluster)})
     return Recorded()
 
 
-def judge_cluster_organisation_settings(
+def validate_cluster_organisation_settings(
     data: u.ClusterOrganised, context: RegistryContext
 ) -> Judgement:
     """Validate a cluster's organisational settings for a year; a later event for the same year replaces them."""
@@ -33,7 +33,9 @@ def judge_cluster_organisation_settings(
     return Recorded()
 
 
-def judge_membership_started(data: u.MembershipStarted, context: RegistryContext) -> Judgement:
+def validate_membership_started_event(
+    data: u.MembershipStarted, context: RegistryContext
+) -> Judgement:
     """Validate a new membership: the unit must exist on the start date and not already belong to the cluster."""
     if data.cluster not in context.registry.clusters:
         return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CLUSTER, "given": data.cluster})
@@ -54,7 +56,7 @@ def judge_membership_started(data: u.MembershipStarted, context: RegistryContext
     return Recorded()
 
 
-def judge_membership_ended(data: u.MembershipEnded, context: RegistryContext) -> Judgement:
+def validate_membership_ended_event(data: u.MembershipEnded, context: RegistryContext) -> Judgement:
     """Validate the end of an open-ended membership: it cannot end before it started."""
     open_ended = [
         membership

@@ -27,7 +27,9 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_cross_check_planned(data: u.CrossCheckPlanned, context: CycleContext) -> Judgement:
+def validate_cross_check_planned_event(
+    data: u.CrossCheckPlanned, context: CycleContext
+) -> Judgement:
     """
     Validate the plan that assigns teams to verify the units' self-assessed scores.
 
@@ -80,7 +82,9 @@ def _check_team(team: u.Team, context: CycleContext) -> Refused | None:
     return None
 
 
-def judge_cross_check_recorded(data: u.CrossCheckRecordedV3, context: CycleContext) -> Judgement:
+def validate_cross_check_recorded_event(
+    data: u.CrossCheckRecordedV3, context: CycleContext
+) -> Judgement:
     """
     Validate the results of a cross-check, in which a team verifies another unit's self-assessed scores.
 

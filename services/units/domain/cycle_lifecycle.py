@@ -26,7 +26,7 @@ from thidua.refusals.fact_steps import Fact
 _FULL_PERCENT: Final = Decimal(100)
 
 
-def judge_cycle_opened(context: CycleContext) -> Judgement:
+def validate_cycle_opened_event(context: CycleContext) -> Judgement:
     """Validate the opening of a cycle: the authority opens it once, for an existing cluster."""
     if context.shared_cycle_state.opened and context.event.correction is None:
         return Refused(
@@ -43,7 +43,7 @@ def judge_cycle_opened(context: CycleContext) -> Judgement:
     )
 
 
-def judge_cycle_closed(context: CycleContext) -> Judgement:
+def validate_cycle_closed_event(context: CycleContext) -> Judgement:
     """Validate the closing of a cycle: the authority closes it once."""
     if context.shared_cycle_state.closed:
         return Refused(Code.ALREADY_DONE, {"what": Fact.END_OF(context.shared_cycle_state.subject)})
@@ -54,7 +54,7 @@ def judge_cycle_closed(context: CycleContext) -> Judgement:
     )
 
 
-def judge_participation_registered(
+def validate_participation_registered_event(
     data: u.ParticipationRegistered, context: CycleContext
 ) -> Judgement:
     """
@@ -104,7 +104,9 @@ def judge_participation_registered(
     return Recorded()
 
 
-def judge_exception_granted(data: u.ExceptionGranted, context: CycleContext) -> Judgement:
+def validate_rule_exemption_granted_event(
+    data: u.ExceptionGranted, context: CycleContext
+) -> Judgement:
     """Validate an exception that exempts one member from one rule; it can be granted only once."""
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
@@ -113,7 +115,7 @@ def judge_exception_granted(data: u.ExceptionGranted, context: CycleContext) -> 
     return Recorded()
 
 
-def judge_unit_suspended(data: u.UnitSuspended, context: CycleContext) -> Judgement:
+def validate_unit_suspended_event(data: u.UnitSuspended, context: CycleContext) -> Judgement:
     """Validate a suspension: the unit must be a member and not already suspended."""
     if refusal := check_publisher(context, data, data.unit) or check_membership(context, data.unit):
         return refusal
@@ -122,7 +124,7 @@ def judge_unit_suspended(data: u.UnitSuspended, context: CycleContext) -> Judgem
     return Recorded()
 
 
-def judge_suspension_lifted(data: u.SuspensionLifted, context: CycleContext) -> Judgement:
+def validate_suspension_lifted_event(data: u.SuspensionLifted, context: CycleContext) -> Judgement:
     """Validate the lifting of a suspension: the unit must currently be suspended."""
     if refusal := check_publisher(context, data):
         return refusal
@@ -131,7 +133,9 @@ def judge_suspension_lifted(data: u.SuspensionLifted, context: CycleContext) -> 
     return Recorded()
 
 
-def judge_mid_year_review_held(data: u.MidYearReviewHeld, context: CycleContext) -> Judgement:
+def validate_mid_year_review_held_event(
+    data: u.MidYearReviewHeld, context: CycleContext
+) -> Judgement:
     """
     Validate the record of the mid-year review meeting.
 

@@ -12,7 +12,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_unit_registered(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
+def validate_unit_registered_event(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
     """Validate a new unit: its code identifies a signer, so it must be unique in the whole log."""
     if any(
         data.unit in registry.units and data.unit not in registry.referenced
@@ -22,7 +22,7 @@ def judge_unit_registered(data: u.UnitRegisteredV2, context: RegistryContext) ->
     return Recorded()
 
 
-def judge_unit_renamed(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
+def validate_unit_renamed_event(data: u.UnitRenamedV2, context: RegistryContext) -> Judgement:
     """Validate a unit's new name: the unit must exist on the date the name takes effect."""
     if refusal := check_unit_changeable(context.registry, data.unit, data.valid_from):
         return refusal
@@ -35,7 +35,7 @@ def judge_unit_renamed(data: u.UnitRenamedV2, context: RegistryContext) -> Judge
     return Recorded()
 
 
-def judge_letterhead_change(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
+def validate_letterhead_change(data: u.LetterheadSet, context: RegistryContext) -> Judgement:
     """Validate a letterhead: the unit must exist, and only the unit itself or the authority may set it."""
     if refusal := check_unit_exists(context.registry, data.unit, context.day):
         return refusal
@@ -45,7 +45,7 @@ def judge_letterhead_change(data: u.LetterheadSet, context: RegistryContext) -> 
     return Recorded()
 
 
-def judge_award_imported(data: u.AwardImported, context: RegistryContext) -> Judgement:
+def validate_award_imported_event(data: u.AwardImported, context: RegistryContext) -> Judgement:
     """
     Validate an award from before the log existed, which the authority enters from its own files.
 
@@ -62,12 +62,12 @@ def judge_award_imported(data: u.AwardImported, context: RegistryContext) -> Jud
     return Recorded()
 
 
-def judge_unit_merged(data: u.UnitMerged, context: RegistryContext) -> Judgement:
+def validate_unit_merged_event(data: u.UnitMerged, context: RegistryContext) -> Judgement:
     """Validate a merger: the merged units end on the given date, and the receiving unit must exist then."""
     return _check_restructuring(context.registry, data.units, (data.into,), data.on) or Recorded()
 
 
-def judge_unit_split(data: u.UnitSplit, context: RegistryContext) -> Judgement:
+def validate_unit_split_event(data: u.UnitSplit, context: RegistryContext) -> Judgement:
     """Validate a split: the resulting units must already be registered and exist on the given date."""
     ending = () if data.continues else (data.unit,)
     return (
@@ -76,7 +76,7 @@ def judge_unit_split(data: u.UnitSplit, context: RegistryContext) -> Judgement:
     )
 
 
-def judge_unit_dissolved(data: u.UnitDissolved, context: RegistryContext) -> Judgement:
+def validate_unit_dissolved_event(data: u.UnitDissolved, context: RegistryContext) -> Judgement:
     """
     Validate the dissolution of a unit.
 

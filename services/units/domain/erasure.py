@@ -10,7 +10,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_personal_data_erased(
+def validate_personal_data_erased_event(
     data: u.PersonalDataErased, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     """

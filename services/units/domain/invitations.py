@@ -37,7 +37,9 @@ def needs_confirmation(owner: str, registries: Iterable[Registry]) -> bool:
     return False
 
 
-def judge_invitation_issued(data: u.InvitationIssued, context: RegistryContext) -> Judgement:
+def validate_invitation_issued_event(
+    data: u.InvitationIssued, context: RegistryContext
+) -> Judgement:
     """
     Validate an invitation to register a signing key.
 
@@ -58,7 +60,9 @@ def judge_invitation_issued(data: u.InvitationIssued, context: RegistryContext) 
     )
 
 
-def judge_invitation_accepted(data: u.InvitationAccepted, context: RegistryContext) -> Judgement:
+def validate_invitation_accepted_event(
+    data: u.InvitationAccepted, context: RegistryContext
+) -> Judgement:
     """
     Validate the acceptance of an invitation to register a signing key.
 
@@ -87,7 +91,9 @@ def judge_invitation_accepted(data: u.InvitationAccepted, context: RegistryConte
     )
 
 
-def judge_invitation_revoked(data: u.InvitationRevoked, context: RegistryContext) -> Judgement:
+def validate_invitation_revoked_event(
+    data: u.InvitationRevoked, context: RegistryContext
+) -> Judgement:
     """Validate the revocation of an invitation: it must be unused, or the key registered with it must still await confirmation."""
     invitation = context.registry.invitations.get(data.invitation)
     if invitation is None:

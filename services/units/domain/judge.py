@@ -79,7 +79,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         decision = (
             check_registry_publisher(context)
             or shared_units.check_other_authorities_units(context)
-            or _judge_registry_change(data, context, view)
+            or _validate_registry_change(data, context, view)
         )
         if isinstance(decision, Refused):
             return decision
@@ -90,7 +90,9 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         if event.correction is None
         else remedies.correction_context(data, year_context)
     )
-    judgement = checked if isinstance(checked, Refused) else _judge_cycle_event(data, checked, view)
+    judgement = (
+        checked if isinstance(checked, Refused) else _validate_cycle_event(data, checked, view)
+    )
     if isinstance(judgement, Recorded):
         return judgement
     return naming_officers(
@@ -103,7 +105,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     )
 
 
-def _judge_registry_change(
+def _validate_registry_change(
     data: u.UnitsRegistryEvent, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     """
@@ -112,9 +114,9 @@ def _judge_registry_change(
     An amended regulation or cluster organisation is refused if it would contradict a published ranking.
     """
     if context.event.correction is not None:
-        rule = partial(_judge_registry_event, data, view=view)
+        rule = partial(_validate_registry_event, data, view=view)
         return registry_remedies.judge_correction(data, context, view, rule)
-    judgement = _judge_registry_event(data, context, view)
+    judgement = _validate_registry_event(data, context, view)
     is_amendment = type(data) in {u.RegulationIssuedV3, u.ClusterOrganised}
     if is_amendment and isinstance(judgement, Recorded) and context.version >= Withdrawal.SINCE:
         return (
@@ -123,164 +125,164 @@ def _judge_registry_change(
     return judgement
 
 
-def _judge_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
+def _validate_registry_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
     data: u.UnitsRegistryEvent, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     match data:
         case u.LogOpened():
-            return log_administration.judge_log_opened(data, context)
+            return log_administration.validate_log_opened_event(data, context)
         case u.LogRestored():
-            return log_administration.judge_log_restored(data, context)
+            return log_administration.validate_log_restored_event(data, context)
         case u.JudgeActivatedV2():
-            return log_administration.judge_version_activated(data, context)
+            return log_administration.validate_rules_version_activated_event(data, context)
         case u.ClockAdvanced():
-            return log_administration.judge_clock_advanced(data, context)
+            return log_administration.validate_clock_advanced_event(data, context)
         case u.ClockCorrected():
-            return log_administration.judge_clock_corrected(context)
+            return log_administration.validate_clock_corrected_event(context)
         case u.AuthorityEstablished():
-            return log_administration.judge_authority_established(data, context)
+            return log_administration.validate_authority_established_event(data, context)
         case u.CalendarPublishedV2():
-            return regulation.judge_calendar_published(data, context)
+            return regulation.validate_calendar_published_event(data, context)
         case u.BaseSalarySet():
-            return regulation.judge_base_salary_change(data, context)
+            return regulation.validate_base_salary_change(data, context)
         case u.RegulationIssuedV3():
-            return regulation.judge_regulation_issued(data, context, view)
+            return regulation.validate_regulation_issued_event(data, context, view)
         case u.DossierRequirementsSet():
-            return regulation.judge_dossier_requirements_change(data, context)
+            return regulation.validate_dossier_requirements_change(data, context)
         case u.UnitRegisteredV2():
-            return departments.judge_unit_registered(data, context)
+            return departments.validate_unit_registered_event(data, context)
         case u.UnitRenamedV2():
-            return departments.judge_unit_renamed(data, context)
+            return departments.validate_unit_renamed_event(data, context)
         case u.AwardImported():
-            return departments.judge_award_imported(data, context)
+            return departments.validate_award_imported_event(data, context)
         case u.LetterheadSet():
-            return departments.judge_letterhead_change(data, context)
+            return departments.validate_letterhead_change(data, context)
         case u.UnitMerged():
-            return departments.judge_unit_merged(data, context)
+            return departments.validate_unit_merged_event(data, context)
         case u.UnitSplit():
-            return departments.judge_unit_split(data, context)
+            return departments.validate_unit_split_event(data, context)
         case u.UnitDissolved():
-            return departments.judge_unit_dissolved(data, context)
+            return departments.validate_unit_dissolved_event(data, context)
         case u.KeyRegisteredV2():
-            return keys.judge_key_registered(data, context)
+            return keys.validate_key_registered_event(data, context)
         case u.KeyRotated():
-            return keys.judge_key_rotated(data, context)
+            return keys.validate_key_rotated_event(data, context)
         case u.KeyRevoked():
-            return keys.judge_key_revoked(data, context)
+            return keys.validate_key_revoked_event(data, context)
         case u.InvitationIssued():
-            return invitations.judge_invitation_issued(data, context)
+            return invitations.validate_invitation_issued_event(data, context)
         case u.InvitationAccepted():
-            return invitations.judge_invitation_accepted(data, context)
+            return invitations.validate_invitation_accepted_event(data, context)
         case u.InvitationRevoked():
-            return invitations.judge_invitation_revoked(data, context)
+            return invitations.validate_invitation_revoked_event(data, context)
         case u.ReadTokenIssued():
-            return keys.judge_read_token_issued(data, context)
+            return keys.validate_read_token_issued_event(data, context)
         case u.ReadTokenRevoked():
-            return keys.judge_read_token_revoked(data, context)
+            return keys.validate_read_token_revoked_event(data, context)
         case u.DelegateAppointed():
-            return keys.judge_delegate_appointed(data, context)
+            return keys.validate_delegate_appointed_event(data, context)
         case u.PersonalDataErased():
-            return erasure.judge_personal_data_erased(data, context, view)
+            return erasure.validate_personal_data_erased_event(data, context, view)
         case u.TextWithheld():
-            return takedowns.judge_text_takedown(data, context)
+            return takedowns.validate_text_takedown(data, context)
         case u.FileTakenDown():
-            return takedowns.judge_file_taken_down(data, context)
+            return takedowns.validate_file_taken_down_event(data, context)
         case u.AccessGranted():
-            return keys.judge_access_granted(data, context)
+            return keys.validate_access_granted_event(data, context)
         case u.AccessRevoked():
-            return keys.judge_access_revoked(data, context)
+            return keys.validate_access_revoked_event(data, context)
         case u.ClusterFormed():
-            return clusters.judge_cluster_formed(data, context)
+            return clusters.validate_cluster_formed_event(data, context)
         case u.ClusterOrganised():
-            return clusters.judge_cluster_organisation_settings(data, context)
+            return clusters.validate_cluster_organisation_settings(data, context)
         case u.UnitShared():
-            return shared_units.judge_unit_shared_with_authority(data, context)
+            return shared_units.validate_unit_shared_with_authority_event(data, context)
         case u.UnitReferenced() | u.UnitReferenceEnded():
             return role_required(data.ROLES, frozenset())
         case u.MembershipStarted():
-            return clusters.judge_membership_started(data, context)
+            return clusters.validate_membership_started_event(data, context)
         case u.MembershipEnded():
-            return clusters.judge_membership_ended(data, context)
+            return clusters.validate_membership_ended_event(data, context)
         case u.RegistryEventWithdrawn():
             return registry_remedies.judge_withdrawal(data, context, view)
         case _:
             assert_never(data)
 
 
-def _judge_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
+def _validate_cycle_event(  # noqa: C901, PLR0911, PLR0912 - one line per event
     data: u.UnitsCycleEvent, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     match data:
         case u.CycleOpened():
-            return cycle_lifecycle.judge_cycle_opened(context)
+            return cycle_lifecycle.validate_cycle_opened_event(context)
         case u.CycleClosed():
-            return cycle_lifecycle.judge_cycle_closed(context)
+            return cycle_lifecycle.validate_cycle_closed_event(context)
         case u.RulebookAdoptedV3():
-            return rulebook.judge_rulebook_adopted(data, context)
+            return rulebook.validate_rulebook_adopted_event(data, context)
         case u.DeadlineExtended():
-            return regulation.judge_deadline_extended(data, context)
+            return regulation.validate_deadline_extended_event(data, context)
         case u.ExceptionGranted():
-            return cycle_lifecycle.judge_exception_granted(data, context)
+            return cycle_lifecycle.validate_rule_exemption_granted_event(data, context)
         case u.UnitSuspended():
-            return cycle_lifecycle.judge_unit_suspended(data, context)
+            return cycle_lifecycle.validate_unit_suspended_event(data, context)
         case u.SuspensionLifted():
-            return cycle_lifecycle.judge_suspension_lifted(data, context)
+            return cycle_lifecycle.validate_suspension_lifted_event(data, context)
         case u.ParticipationRegistered():
-            return cycle_lifecycle.judge_participation_registered(data, context)
+            return cycle_lifecycle.validate_participation_registered_event(data, context)
         case u.ReportSubmittedV3():
-            return reports.judge_report_submitted(data, context)
+            return reports.validate_report_submitted_event(data, context)
         case u.ReportWithdrawn():
-            return reports.judge_report_withdrawn(data, context)
+            return reports.validate_report_withdrawn_event(data, context)
         case u.PeriodReportedV2():
-            return periods.judge_periodic_report(data, context)
+            return periods.validate_periodic_report(data, context)
         case u.EvidenceStoredV2():
-            return reports.judge_evidence_stored(data, context)
+            return reports.validate_evidence_stored_event(data, context)
         case u.EvidenceChecked():
-            return reports.judge_evidence_checked(data, context)
+            return reports.validate_evidence_checked_event(data, context)
         case u.EvidenceDeleted():
-            return takedowns.judge_evidence_deleted(data, context)
+            return takedowns.validate_evidence_deleted_event(data, context)
         case u.ScoreSheetSubmittedV3():
-            return score_sheets.judge_score_sheet_submitted(data, context)
+            return score_sheets.validate_score_sheet_submitted_event(data, context)
         case u.CrossCheckPlanned():
-            return crosscheck.judge_cross_check_planned(data, context)
+            return crosscheck.validate_cross_check_planned_event(data, context)
         case u.CrossCheckRecordedV3():
-            return crosscheck.judge_cross_check_recorded(data, context)
+            return crosscheck.validate_cross_check_recorded_event(data, context)
         case u.PointsAdjusted():
-            return score_sheets.judge_points_adjusted(data, context)
+            return score_sheets.validate_points_adjusted_event(data, context)
         case u.ScoreProtestedV3():
-            return protests.judge_score_protest(data, context)
+            return protests.validate_score_protest(data, context)
         case s.AdjustmentProtested():
-            return protests.judge_adjustment_protest(data, context)
+            return protests.validate_adjustment_protest(data, context)
         case s.BonusApproved():
-            return reviews.judge_bonus_approved(data, context)
+            return reviews.validate_bonus_approved_event(data, context)
         case s.ScoreReviewed():
-            return reviews.judge_score_reviewed(data, context, view)
+            return reviews.validate_score_reviewed_event(data, context, view)
         case s.PointsDeducted():
-            return reviews.judge_points_deducted(data, context, view)
+            return reviews.validate_points_deducted_event(data, context, view)
         case u.ProtestResolved():
-            return protests.judge_protest_resolved(data, context)
+            return protests.validate_protest_resolved_event(data, context)
         case u.ScoringClosed():
-            return ranking.judge_scoring_closed(data, context, view)
+            return ranking.validate_scoring_closed_event(data, context, view)
         case OwnEvent():
             return role_required(data.ROLES, frozenset())
         case u.ScoreCorrectedV3():
-            return ranking.judge_score_corrected(data, context, view)
+            return ranking.validate_score_corrected_event(data, context, view)
         case u.MidYearReviewHeld():
-            return cycle_lifecycle.judge_mid_year_review_held(data, context)
+            return cycle_lifecycle.validate_mid_year_review_held_event(data, context)
         case u.PaperAttached():
-            return signed_documents.judge_signed_document_attached(data, context)
+            return signed_documents.validate_signed_document_attached_event(data, context)
         case c.ClassesAdopted():
-            return classes.judge_performance_classes_adopted(data, context)
+            return classes.validate_performance_classes_adopted_event(data, context)
         case c.UnitClassed():
-            return classes.judge_unit_classification(data, context)
+            return classes.validate_unit_classification(data, context)
         case r.RecordingGranted():
-            return recording.judge_recording_permission_granted(data, context)
+            return recording.validate_recording_permission_granted_event(data, context)
         case r.RecordingEnded():
-            return recording.judge_recording_permission_ended(data, context)
+            return recording.validate_recording_permission_ended_event(data, context)
         case r.RecordConfirmed() | r.RecordDisputed():
-            return recording.judge_record_response(data, context)
+            return recording.validate_paper_record_response(data, context)
         case r.DisputeAnswered():
-            return recording.judge_dispute_answered(data, context)
+            return recording.validate_dispute_answered_event(data, context)
         case u.CycleEventWithdrawn():
             return remedies.judge_withdrawal(data, context, view)
         case _:

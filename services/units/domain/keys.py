@@ -22,7 +22,7 @@ from thidua.signing.keys import VerifyingKey
 _SERVICES_WITH_KEYS: Final = (*SERVICES, "reporting", "door")
 
 
-def judge_key_registered(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgement:
+def validate_key_registered_event(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgement:
     """
     Validate a new key: its owner must exist, and the event must prove possession of the private key.
 
@@ -34,7 +34,7 @@ def judge_key_registered(data: u.KeyRegisteredV2, context: RegistryContext) -> J
     return check_new_key(context, data.kid, data.alg, data.spki, data.proof) or Recorded()
 
 
-def judge_key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement:
+def validate_key_rotated_event(data: u.KeyRotated, context: RegistryContext) -> Judgement:
     """Validate a key rotation: the event must be signed with the active key that is being replaced."""
     key = context.registry.keys.get(data.kid)
     if key is None:
@@ -49,7 +49,7 @@ def judge_key_rotated(data: u.KeyRotated, context: RegistryContext) -> Judgement
     return check_new_key(context, data.new_kid, data.alg, data.spki, data.proof) or Recorded()
 
 
-def judge_key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
+def validate_key_revoked_event(data: u.KeyRevoked, context: RegistryContext) -> Judgement:
     """Validate a key revocation by the owner or the authority; an authority must keep one active signing key."""
     key = context.registry.keys.get(data.kid)
     if key is None:
@@ -77,7 +77,9 @@ def judge_key_revoked(data: u.KeyRevoked, context: RegistryContext) -> Judgement
     return Recorded()
 
 
-def judge_read_token_issued(data: u.ReadTokenIssued, context: RegistryContext) -> Judgement:
+def validate_read_token_issued_event(
+    data: u.ReadTokenIssued, context: RegistryContext
+) -> Judgement:
     """Validate the issue of a read-only access token: no authority may have issued it before, and it must not have expired."""
     if any(data.digest in registry.read_tokens for registry in context.all):
         return Refused(Code.ALREADY_DONE, {"what": Fact.READ_TOKEN})
@@ -87,7 +89,9 @@ def judge_read_token_issued(data: u.ReadTokenIssued, context: RegistryContext) -
     return Recorded()
 
 
-def judge_read_token_revoked(data: u.ReadTokenRevoked, context: RegistryContext) -> Judgement:
+def validate_read_token_revoked_event(
+    data: u.ReadTokenRevoked, context: RegistryContext
+) -> Judgement:
     """Validate the revocation of a read token by the authority that issued it."""
     token = context.registry.read_tokens.get(data.digest)
     if token is None:
@@ -97,7 +101,9 @@ def judge_read_token_revoked(data: u.ReadTokenRevoked, context: RegistryContext)
     return Recorded()
 
 
-def judge_delegate_appointed(data: u.DelegateAppointed, context: RegistryContext) -> Judgement:
+def validate_delegate_appointed_event(
+    data: u.DelegateAppointed, context: RegistryContext
+) -> Judgement:
     """Validate a delegate's appointment: a unit appoints only its own delegates, each under a unique name."""
     if context.event.unit != data.unit:
         return Refused(
@@ -114,7 +120,7 @@ def judge_delegate_appointed(data: u.DelegateAppointed, context: RegistryContext
     return Recorded()
 
 
-def judge_access_granted(data: u.AccessGranted, context: RegistryContext) -> Judgement:
+def validate_access_granted_event(data: u.AccessGranted, context: RegistryContext) -> Judgement:
     """Validate a grant of direct Redis access: the unit must exist and not have access yet."""
     if refusal := check_unit_exists(context.registry, data.unit, context.day):
         return refusal
@@ -123,7 +129,7 @@ def judge_access_granted(data: u.AccessGranted, context: RegistryContext) -> Jud
     return Recorded()
 
 
-def judge_access_revoked(data: u.AccessRevoked, context: RegistryContext) -> Judgement:
+def validate_access_revoked_event(data: u.AccessRevoked, context: RegistryContext) -> Judgement:
     """
     Validate the revocation of a unit's direct access to Redis.
 

@@ -18,17 +18,19 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_log_opened(_data: u.LogOpened, context: RegistryContext) -> Judgement:
+def validate_log_opened_event(_data: u.LogOpened, context: RegistryContext) -> Judgement:
     """Refuse an event that opens the log again; only the log's first entry opens it."""
     return Refused(Code.ALREADY_DONE, {"what": Fact.LOG_NAMED(context.root.origin)})
 
 
-def judge_log_restored(_data: u.LogRestored, context: RegistryContext) -> Judgement:
+def validate_log_restored_event(_data: u.LogRestored, context: RegistryContext) -> Judgement:
     """Record a log restore if the authority that initialised the log reports it."""
     return check_root_authority(context) or Recorded()
 
 
-def judge_version_activated(data: u.JudgeActivatedV2, context: RegistryContext) -> Judgement:
+def validate_rules_version_activated_event(
+    data: u.JudgeActivatedV2, context: RegistryContext
+) -> Judgement:
     """Validate the activation of the next version of a service's decision rules; versions cannot be skipped."""
     if refusal := check_root_authority(context):
         return refusal
@@ -48,7 +50,7 @@ def judge_version_activated(data: u.JudgeActivatedV2, context: RegistryContext) 
     return Recorded()
 
 
-def judge_clock_advanced(data: u.ClockAdvanced, context: RegistryContext) -> Judgement:
+def validate_clock_advanced_event(data: u.ClockAdvanced, context: RegistryContext) -> Judgement:
     """Validate a move of the log's clock: only in a sandbox, and never backwards."""
     if not context.root.sandbox:
         return state_fault(Fact.REAL_LOG, Fact.SANDBOX)
@@ -62,7 +64,7 @@ def judge_clock_advanced(data: u.ClockAdvanced, context: RegistryContext) -> Jud
     return Recorded()
 
 
-def judge_clock_corrected(context: RegistryContext) -> Judgement:
+def validate_clock_corrected_event(context: RegistryContext) -> Judgement:
     """
     Validate a correction of a production log's clock.
 
@@ -83,7 +85,7 @@ def judge_clock_corrected(context: RegistryContext) -> Judgement:
     return Recorded()
 
 
-def judge_authority_established(
+def validate_authority_established_event(
     data: u.AuthorityEstablished, context: RegistryContext
 ) -> Judgement:
     """

@@ -68,7 +68,7 @@ def _available_report_actions(context: CycleContext, unit: str) -> Iterator[Offe
             context.shared_cycle_state.subject,
             frozenset({"summary", "figures", "evidence"}),
             deadline,
-            owed=_year_has_begun(context)
+            owed=_has_cycle_year_started(context)
             and not submitted
             and (kind == "yearly" or deadline is not None),
         )
@@ -91,7 +91,8 @@ def _available_period_report_actions(context: CycleContext, unit: str) -> Iterat
             context.shared_cycle_state.subject,
             frozenset({"summary", "figures", "evidence"}),
             organised.due(period, context.shared_cycle_state.year),
-            owed=_year_has_begun(context) and (unit, period.code) not in context.cycle.periods,
+            owed=_has_cycle_year_started(context)
+            and (unit, period.code) not in context.cycle.periods,
         )
 
 
@@ -116,11 +117,11 @@ def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator
         context.shared_cycle_state.subject,
         frozenset({"marks"}),
         report_deadline(context.registry, context.shared_cycle_state, "yearly"),
-        owed=_year_has_begun(context) and current_sheet is None,
+        owed=_has_cycle_year_started(context) and current_sheet is None,
     )
 
 
-def _year_has_begun(context: CycleContext) -> bool:
+def _has_cycle_year_started(context: CycleContext) -> bool:
     """Return whether the cycle's year has begun; a cycle may be opened in the year before."""
     return context.day.year >= context.shared_cycle_state.year
 

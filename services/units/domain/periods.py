@@ -9,7 +9,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_periodic_report(data: u.PeriodReportedV2, context: CycleContext) -> Judgement:
+def validate_periodic_report(data: u.PeriodReportedV2, context: CycleContext) -> Judgement:
     """Validate a report on a period that the cluster defines; a later report replaces it while the cycle is open."""
     if refusal := check_publisher(context, data, data.unit):
         return refusal

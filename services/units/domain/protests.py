@@ -22,7 +22,7 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
+def validate_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
     """
     Validate a unit's protest against the points that the cross-check gave it.
 
@@ -46,7 +46,7 @@ def judge_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> Judg
     )
 
 
-def judge_adjustment_protest(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
+def validate_adjustment_protest(data: s.AdjustmentProtested, context: CycleContext) -> Judgement:
     """
     Validate a unit's protest against bonus or penalty points.
 
@@ -134,7 +134,7 @@ def check_no_open_protest(context: CycleContext, unit: str, *, adjustment: str) 
     return None
 
 
-def judge_protest_resolved(data: u.ProtestResolved, context: CycleContext) -> Judgement:
+def validate_protest_resolved_event(data: u.ProtestResolved, context: CycleContext) -> Judgement:
     """
     Validate a protest's resolution by the chair, or by the deputy if the chair's unit protested.
 

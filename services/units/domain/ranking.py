@@ -33,7 +33,7 @@ _NO_PAST_CHAIRS: Final[Mapping[str, int]] = MappingProxyType({})
 _SortKey = tuple[Decimal, ...]
 
 
-def judge_scoring_closed(
+def validate_scoring_closed_event(
     data: u.ScoringClosed, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     """
@@ -119,7 +119,7 @@ def _units_to_rank(context: CycleContext) -> tuple[str, ...]:
     return tuple(unit for unit in context.scored_members if unit not in without_sheet)
 
 
-def judge_score_corrected(
+def validate_score_corrected_event(
     data: u.ScoreCorrectedV3, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     """

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle, RecordOnBehalfOfUnit
 
 
-def judge_recording_permission_granted(
+def validate_recording_permission_granted_event(
     data: r.RecordingGranted, context: CycleContext
 ) -> Judgement:
     """
@@ -35,7 +35,7 @@ def judge_recording_permission_granted(
     the year.
     """
     frame = context.shared_cycle_state
-    if refusal := check_cycle_open(context) or _check_role(context):
+    if refusal := check_cycle_open(context) or _check_publisher_role(context):
         return refusal
     if twice := first_duplicate(data.units):
         return Refused(Code.OVERLAP, {"what": Fact.GRANT_FOR(data.recorder), "given": twice})
@@ -50,7 +50,9 @@ def judge_recording_permission_granted(
     return Recorded()
 
 
-def judge_recording_permission_ended(data: r.RecordingEnded, context: CycleContext) -> Judgement:
+def validate_recording_permission_ended_event(
+    data: r.RecordingEnded, context: CycleContext
+) -> Judgement:
     """
     Validate the end of a permission to enter events on units' behalf.
 
@@ -65,7 +67,7 @@ def judge_recording_permission_ended(data: r.RecordingEnded, context: CycleConte
     return Recorded()
 
 
-def judge_record_response(
+def validate_paper_record_response(
     data: r.RecordConfirmed | r.RecordDisputed, context: CycleContext
 ) -> Judgement:
     """
@@ -85,14 +87,14 @@ def judge_record_response(
     return Recorded()
 
 
-def judge_dispute_answered(data: r.DisputeAnswered, context: CycleContext) -> Judgement:
+def validate_dispute_answered_event(data: r.DisputeAnswered, context: CycleContext) -> Judgement:
     """
     Validate the answer to a unit's dispute of an event that was entered on its behalf.
 
     Neither that unit nor the one that entered the event may answer; the authority always may. A dispute of a
     registration, report or score can be upheld only after the disputed event has been corrected or withdrawn.
     """
-    record = _check_role(context) or _find_record(data, context)
+    record = _check_publisher_role(context) or _find_record(data, context)
     if isinstance(record, Refused):
         return record
     officer = context.event.unit
@@ -116,7 +118,7 @@ def check_no_open_dispute(cycle: Cycle) -> Refused | None:
     return state_fault(Fact.OPEN_DISPUTES(", ".join(units)), Fact.ALL_PROTESTS_ANSWERED)
 
 
-def _check_role(context: CycleContext) -> Refused | None:
+def _check_publisher_role(context: CycleContext) -> Refused | None:
     return role_fault(context.event, publisher_roles(context), context.shared_cycle_state.year)
 
 

@@ -100,7 +100,11 @@ def check_published_rankings_unaffected(
             for cluster in _clusters_with_changed_membership(before, after)
             for year in _possible_cycle_years(context)
         )
-        ranked = (frame for frame in frames if _contradicts_ranking(after, frame, context, view))
+        ranked = (
+            frame
+            for frame in frames
+            if _membership_change_contradicts_ranking(after, frame, context, view)
+        )
     frame = next(ranked, None)
     if frame is None:
         return None
@@ -112,19 +116,23 @@ def _cycles_with_changed_rules(before: Registry, after: Registry, year: int) -> 
     groups = (*before.group_regulations.values(), *after.group_regulations.values())
     grouped = {cluster for rules in groups if rules.year == year for cluster in rules.clusters}
     # All other clusters have the general regulation, so one comparison serves for them.
-    is_general_changed = _rules_differ(before, after, _empty_cycle_state(before, "", year))
+    is_general_changed = _ranking_rules_differ(before, after, _empty_cycle_state(before, "", year))
     for cluster in sorted(before.clusters):
         frame = _empty_cycle_state(before, cluster, year)
-        if _rules_differ(before, after, frame) if cluster in grouped else is_general_changed:
+        if (
+            _ranking_rules_differ(before, after, frame)
+            if cluster in grouped
+            else is_general_changed
+        ):
             yield frame
 
 
-def _rules_differ(before: Registry, after: Registry, frame: Frame) -> bool:
+def _ranking_rules_differ(before: Registry, after: Registry, frame: Frame) -> bool:
     old, new = regulation_in_force(before, frame), regulation_in_force(after, frame)
     return (old and ranking_inputs(old)) != (new and ranking_inputs(new))
 
 
-def _contradicts_ranking(
+def _membership_change_contradicts_ranking(
     after: Registry, frame: Frame, context: RegistryContext, view: View[Cycle]
 ) -> bool:
     """

@@ -22,7 +22,9 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-def judge_calendar_published(data: u.CalendarPublishedV2, context: RegistryContext) -> Judgement:
+def validate_calendar_published_event(
+    data: u.CalendarPublishedV2, context: RegistryContext
+) -> Judgement:
     """Validate a year's holidays and working weekend days; a later calendar replaces the earlier one."""
     registry = context.registry
     current = registry.calendars.get(data.year), registry.worked.get(data.year)
@@ -50,14 +52,14 @@ def _check_working_weekends(data: u.CalendarPublishedV2) -> Refused | None:
     return None
 
 
-def judge_base_salary_change(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
+def validate_base_salary_change(data: u.BaseSalarySet, context: RegistryContext) -> Judgement:
     """Validate the base salary from a given date; a different amount for the same date is a correction."""
     if (data.valid_from, data.amount) in context.registry.salaries:
         return Refused(Code.ALREADY_DONE, {"what": Fact.BASE_SALARY_FROM(data.valid_from)})
     return Recorded()
 
 
-def judge_regulation_issued(
+def validate_regulation_issued_event(
     data: u.RegulationIssuedV3, context: RegistryContext, view: View[Cycle]
 ) -> Judgement:
     """
@@ -92,7 +94,7 @@ def judge_regulation_issued(
     return Recorded()
 
 
-def judge_deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> Judgement:
+def validate_deadline_extended_event(data: u.DeadlineExtended, context: CycleContext) -> Judgement:
     """
     Validate the extension of one deadline for one cycle.
 
@@ -118,7 +120,7 @@ def judge_deadline_extended(data: u.DeadlineExtended, context: CycleContext) -> 
     return Recorded()
 
 
-def judge_dossier_requirements_change(
+def validate_dossier_requirements_change(
     data: u.DossierRequirementsSet, context: RegistryContext
 ) -> Judgement:
     """

@@ -35,7 +35,7 @@ def correction_context(data: EventData, context: CycleContext) -> CycleContext |
     own = (identifying_fields(data)["unit"],) if data.ROLES == (Role.MEMBER,) else ()
     if refusal := check_publisher(context, data, *own):
         return refusal
-    if not _is_in_force(context.cycle, data):
+    if not _is_event_in_force(context.cycle, data):
         return unknown_item_refusal(data)
     if isinstance(data, _REPLACING_EVENTS):
         return context
@@ -70,13 +70,13 @@ def judge_withdrawal(
         (None if reopens_year else check_cycle_open(context))
         or (check_unit_exists(context.registry, publisher, context.day) if publisher else None)
         or check_publisher_may_withdraw(context.event, item, publisher_roles(context))
-        or (None if _is_in_force(context.cycle, item) else unknown_item_refusal(item))
+        or (None if _is_event_in_force(context.cycle, item) else unknown_item_refusal(item))
         or _check_withdrawable(item, context)
         or (record_and_recompute_ranking(context, view) if changes_ranking else Recorded())
     )
 
 
-def _is_in_force(cycle: Cycle, item: EventData) -> bool:  # noqa: C901, PLR0911, PLR0912 - one return per event
+def _is_event_in_force(cycle: Cycle, item: EventData) -> bool:  # noqa: C901, PLR0911, PLR0912 - one return per event
     """
     Return whether the event *item* was recorded and has been neither withdrawn nor superseded.
 
@@ -165,7 +165,7 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
             return (
                 check_scoring_open(context)
                 or check_not_own_unit(context, unit)
-                or _check_team_or_officer(context, cycle.checks[unit].team)
+                or _check_publisher_is_team_or_officer(context, cycle.checks[unit].team)
             )
         case u.PointsAdjusted(unit=unit, adjustment=name):
             return (
@@ -195,7 +195,7 @@ def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | Non
             return None
 
 
-def _check_team_or_officer(context: CycleContext, name: str) -> Refused | None:
+def _check_publisher_is_team_or_officer(context: CycleContext, name: str) -> Refused | None:
     """
     Check that the publisher is a cluster officer or belongs to the cross-check team called *name*.
 

@@ -26,7 +26,7 @@ EVIDENCE_STORE_SOURCE: Final = Fact.DOOR_SOURCE
 """The event source that publishes on behalf of the evidence store."""
 
 
-def judge_report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
+def validate_report_submitted_event(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
     """
     Validate a unit's report; it may replace the previous one until the unit is cross-checked.
 
@@ -50,7 +50,7 @@ def judge_report_submitted(data: u.ReportSubmittedV3, context: CycleContext) -> 
     return Recorded()
 
 
-def judge_report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
+def validate_report_withdrawn_event(data: u.ReportWithdrawn, context: CycleContext) -> Judgement:
     """Validate a report's withdrawal before the cross-check; the report that it had replaced becomes current again."""
     if refusal := check_publisher(context, data, data.unit) or check_reports_open(
         context, data.unit
@@ -63,7 +63,7 @@ def judge_report_withdrawn(data: u.ReportWithdrawn, context: CycleContext) -> Ju
     return Recorded()
 
 
-def judge_evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Judgement:
+def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleContext) -> Judgement:
     """
     Validate the record of a stored evidence file, once per file, owner and cycle.
 
@@ -86,7 +86,7 @@ def judge_evidence_stored(data: u.EvidenceStoredV2, context: CycleContext) -> Ju
     return _check_evidence_criterion(context, data.evidence) or Recorded()
 
 
-def judge_evidence_checked(data: u.EvidenceChecked, context: CycleContext) -> Judgement:
+def validate_evidence_checked_event(data: u.EvidenceChecked, context: CycleContext) -> Judgement:
     """Validate the result of checking the digital signatures in a stored file. It is accepted even after the year is closed."""
     if context.event.source != EVIDENCE_STORE_SOURCE:
         return Refused(

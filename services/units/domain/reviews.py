@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from services.units.domain.state import Cycle
 
 
-def judge_bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgement:
+def validate_bonus_approved_event(data: s.BonusApproved, context: CycleContext) -> Judgement:
     """
     Validate the approval of bonus points that an officer gave its own unit.
 
@@ -50,7 +50,7 @@ def judge_bonus_approved(data: s.BonusApproved, context: CycleContext) -> Judgem
     return Recorded()
 
 
-def judge_score_reviewed(
+def validate_score_reviewed_event(
     data: s.ScoreReviewed, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     """Validate the authority's points for one criterion of a cross-checked unit; a later review replaces them."""
@@ -76,7 +76,7 @@ def judge_score_reviewed(
     )
 
 
-def judge_points_deducted(
+def validate_points_deducted_event(
     data: s.PointsDeducted, context: CycleContext, view: View[Cycle]
 ) -> Judgement:
     """

@@ -43,7 +43,7 @@ MAX_GROUPS: Final = {1: 12, 2: 16, 3: 16}
 """Maximum criterion groups by judge version; with more, the largest cluster's ranking might not fit in a log entry."""
 
 
-def judge_rulebook_adopted(data: u.RulebookAdoptedV3, context: CycleContext) -> Judgement:
+def validate_rulebook_adopted_event(data: u.RulebookAdoptedV3, context: CycleContext) -> Judgement:
     """
     Validate a cluster's rulebook.
 
@@ -68,7 +68,7 @@ def judge_rulebook_adopted(data: u.RulebookAdoptedV3, context: CycleContext) -> 
         )
     if refusal := stale_fault(
         data.adopted_on, context.shared_cycle_state.year, context.version
-    ) or _check_sums(data.scoring):
+    ) or _check_criterion_point_sums(data.scoring):
         return refusal
     error = (
         _find_table_error(data.scoring, context.version)
@@ -103,7 +103,9 @@ def _check_existing_scores_remain_valid(
     if current.scoring.own_bonus_approval and not data.scoring.own_bonus_approval:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.APPROVAL_KEPT)
     if misfits := [
-        unit for unit in sorted(cycle.sheets) if not _scores_fit_table(context, data.scoring, unit)
+        unit
+        for unit in sorted(cycle.sheets)
+        if not _scores_match_scoring_table(context, data.scoring, unit)
     ]:
         return state_fault(Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(", ".join(misfits)))
     return None
@@ -113,7 +115,7 @@ def _tie_break_criteria(rulebook: u.RulebookAdoptedV3) -> list[tuple[str, str | 
     return [(rule.by, rule.group) for rule in rulebook.ties]
 
 
-def _scores_fit_table(context: CycleContext, table: ScoringTableV3, unit: str) -> bool:
+def _scores_match_scoring_table(context: CycleContext, table: ScoringTableV3, unit: str) -> bool:
     """Return whether the score sheet and the cross-check of *unit* would be accepted under *table*."""
     checked = context.cycle.checks.get(unit)
     if check_self_assessed_points(table, unit, context.cycle.sheets[unit].values()):
@@ -128,7 +130,7 @@ def _scores_fit_table(context: CycleContext, table: ScoringTableV3, unit: str) -
     )
 
 
-def _check_sums(table: ScoringTableV3) -> Refused | None:
+def _check_criterion_point_sums(table: ScoringTableV3) -> Refused | None:
     """Refuse a scoring table whose criteria do not add up to its total or to their parent headings."""
     scored = table.lines
     for criterion in table.criteria:

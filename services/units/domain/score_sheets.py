@@ -26,7 +26,9 @@ from thidua.refusals.fact_steps import Fact
 _MAX_POINTS: Final = Decimal(10_000)
 
 
-def judge_score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleContext) -> Judgement:
+def validate_score_sheet_submitted_event(
+    data: u.ScoreSheetSubmittedV3, context: CycleContext
+) -> Judgement:
     """
     Validate a score sheet: it must score every criterion once and cite the required evidence.
 
@@ -39,14 +41,14 @@ def judge_score_sheet_submitted(data: u.ScoreSheetSubmittedV3, context: CycleCon
     if refusal := check_not_cross_checked(context, data.unit):
         return refusal
     rulebook = context.shared_cycle_state.rulebook
-    if rulebook is None or not _has_current_table(context, data.rulebook):
+    if rulebook is None or not _uses_current_scoring_table(context, data.rulebook):
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.RULEBOOK_IN_FORCE, "given": str(data.rulebook)}
         )
     return check_self_assessed_points(rulebook.scoring, data.unit, data.marks) or Recorded()
 
 
-def _has_current_table(context: CycleContext, version: int) -> bool:
+def _uses_current_scoring_table(context: CycleContext, version: int) -> bool:
     """
     Return whether a score sheet made for rulebook *version* uses the current scoring table.
 
@@ -103,7 +105,7 @@ def _check_evidence(criterion: Criterion, mark: u.Mark) -> Refused | None:
     return Refused(Code.EVIDENCE_MISSING, {"criterion": criterion.code})
 
 
-def judge_points_adjusted(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
+def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
     """
     Validate bonus or penalty points for a unit.
 

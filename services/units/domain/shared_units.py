@@ -27,7 +27,9 @@ if TYPE_CHECKING:
     from thidua.deciding.registry import Unit
 
 
-def judge_unit_shared_with_authority(data: u.UnitShared, context: RegistryContext) -> Judgement:
+def validate_unit_shared_with_authority_event(
+    data: u.UnitShared, context: RegistryContext
+) -> Judgement:
     """
     Validate the consent that lets a unit join the clusters of a second authority.
 

@@ -10,7 +10,9 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 
-def judge_signed_document_attached(data: u.PaperAttached, context: CycleContext) -> Judgement:
+def validate_signed_document_attached_event(
+    data: u.PaperAttached, context: CycleContext
+) -> Judgement:
     """
     Validate the attachment of a signed document to the event from which it was generated.
 

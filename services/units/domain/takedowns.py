@@ -9,7 +9,7 @@ from thidua.deciding import Judgement, Recorded, Refused
 from thidua.refusals import Code
 
 
-def judge_text_takedown(data: u.TextWithheld, context: RegistryContext) -> Judgement:
+def validate_text_takedown(data: u.TextWithheld, context: RegistryContext) -> Judgement:
     """
     Validate an order to hide a log entry's text; it is refused if the text is already hidden.
 
@@ -21,14 +21,14 @@ def judge_text_takedown(data: u.TextWithheld, context: RegistryContext) -> Judge
     return Recorded()
 
 
-def judge_file_taken_down(data: u.FileTakenDown, context: RegistryContext) -> Judgement:
+def validate_file_taken_down_event(data: u.FileTakenDown, context: RegistryContext) -> Judgement:
     """Validate an order to remove an evidence file; it is refused if the file's removal was already ordered."""
     if data.file in context.registry.files_taken_down:
         return Refused(Code.ALREADY_DONE, {"what": data.word()})
     return Recorded()
 
 
-def judge_evidence_deleted(data: u.EvidenceDeleted, context: CycleContext) -> Judgement:
+def validate_evidence_deleted_event(data: u.EvidenceDeleted, context: CycleContext) -> Judgement:
     """
     Validate the event that records the deletion of an evidence file.
 

@@ -87,7 +87,7 @@ class RemoteArchive:
 
     def claimed_policy(self) -> Policy:
         """Return the public keys that the server states for its log. They must not be trusted until they match a known fingerprint."""
-        size = self._checkpoint().size
+        size = self._download_checkpoint().size
         log_key = self._download_if_exists(LOG_KEY, MOST_NOTE_BYTES)
         if log_key is None:
             raise NoLogKeyError
@@ -101,7 +101,7 @@ class RemoteArchive:
         copy. In that case the local checkpoint is left unchanged.
         """
         local_size = _count_local_entries(folder, policy)
-        newest = self._checkpoint()
+        newest = self._download_checkpoint()
         policy.check(newest)
         if newest.size < local_size:
             raise ArchiveFaultError(CHECKPOINT, f"at least {local_size} entries", f"{newest.size}")
@@ -145,7 +145,7 @@ class RemoteArchive:
         latest = max((path for path in paths if path.startswith(PRINTS)), default=None)
         written: set[Path] = set()
         for path in paths:
-            if path == latest or not self._is_current(folder, path):
+            if path == latest or not self._is_local_file_up_to_date(folder, path):
                 limit = _MAX_PACK_BYTES if path.endswith(PACK) else MOST_NOTE_BYTES
                 write_whole(folder / path, self._download(path, limit), folders=written)
         sync_folders(written)
@@ -158,7 +158,7 @@ class RemoteArchive:
                 write_whole(folder / path, note)
                 return
 
-    def _is_current(self, folder: Path, path: str) -> bool:
+    def _is_local_file_up_to_date(self, folder: Path, path: str) -> bool:
         """
         Return whether the local copy has an up-to-date version of an archive file.
 
@@ -173,7 +173,7 @@ class RemoteArchive:
             length = response.headers.get("content-length") if response else None
         return length == str((folder / path).stat().st_size)
 
-    def _checkpoint(self) -> Checkpoint:
+    def _download_checkpoint(self) -> Checkpoint:
         return read_checkpoint(self._download(CHECKPOINT, MOST_NOTE_BYTES))
 
     def _entries(self, after: int, size: int) -> list[bytes]:

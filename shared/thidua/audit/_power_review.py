@@ -67,7 +67,7 @@ class PowerReview:
         if event.kid in self._added_keys:
             self._count_event(self._added_keys[event.kid], entry, event)
         if event.kid in self._root_kids:
-            if entry.by != GENESIS and not self._is_handover(event):
+            if entry.by != GENESIS and not self._is_root_key_handover(event):
                 use = self._root_uses.setdefault(event.kid, _KeyUse(entry.position, event.source))
                 self._count_event(use, entry, event)
         elif event.source == self._root_owner:
@@ -102,7 +102,7 @@ class PowerReview:
         if result not in use.affects:
             use.affects[result if len(use.affects) < MAX_RESULTS else "…"] = None
 
-    def _is_handover(self, event: Event) -> bool:
+    def _is_root_key_handover(self, event: Event) -> bool:
         """Return whether an event signed with the root key only sets up the authority's first own keys or revokes the root key."""
         data = event.data
         if isinstance(data, u.KeyRegistered | u.InvitationIssued):
@@ -115,8 +115,12 @@ class PowerReview:
                 self._root_owner = event.source
                 self._root_kids.add(kid)
             case u.KeyRegistered(kid=kid, owner=owner):
-                self._add_key(entry, kid, owner, by_owner=self._is_owner(event, owner))
-            case u.InvitationIssued(kid=kid, owner=owner) if not self._is_owner(event, owner):
+                self._add_key(
+                    entry, kid, owner, by_owner=self._is_signed_by_trusted_owner_key(event, owner)
+                )
+            case u.InvitationIssued(kid=kid, owner=owner) if (
+                not self._is_signed_by_trusted_owner_key(event, owner)
+            ):
                 self._invitations_by_others[kid] = owner
             case u.InvitationAccepted(invitation=invitation, kid=kid, pending=pending):
                 by_owner = self._invitations_by_others.pop(invitation, None) is None
@@ -131,20 +135,22 @@ class PowerReview:
                 self.restores.append(Restore(entry.position, entry.rx_ms, kept))
                 vi = f"sổ được khôi phục về mục {kept}; các mục sau đó có thể đã mất"
                 en = f"the log was restored to entry {kept}; later entries may have been lost"
-                self._report(Caveat("restore", "V05", entry.position, vi, en, self._open_results()))
+                self._report(
+                    Caveat("restore", "V05", entry.position, vi, en, self._list_undecided_results())
+                )
             case u.ClockCorrected():
                 wrong, right = format_time(entry.rx_ms), format_time(to_ms(event.time))
                 vi = f"đồng hồ của sổ được lùi từ {wrong} về {right}"
                 en = f"the log's clock was set back from {wrong} to {right}"
-                affects = self._open_results()
+                affects = self._list_undecided_results()
                 self._report(Caveat("clock-corrected", "V10", entry.position, vi, en, affects))
             case _:
                 pass
 
-    def _is_owner(self, event: Event, owner: str) -> bool:
+    def _is_signed_by_trusted_owner_key(self, event: Event, owner: str) -> bool:
         """Return whether *owner* itself signed the event, with a key that nobody else registered for it."""
         if event.kid in self._root_kids:
-            return self._is_handover(event)
+            return self._is_root_key_handover(event)
         return event.source == owner and event.kid not in self._added_keys
 
     def _add_key(self, entry: Entry, kid: str, owner: str, *, by_owner: bool) -> None:
@@ -154,6 +160,6 @@ class PowerReview:
         if not owner.startswith("/services/"):
             self._owners_with_key.add(owner)
 
-    def _open_results(self) -> tuple[str, ...]:
+    def _list_undecided_results(self) -> tuple[str, ...]:
         results = [f"cycle {subject}" for subject in self._open_cycles]
         return (*results[:MAX_RESULTS], *("…" for _ in results[MAX_RESULTS : MAX_RESULTS + 1]))

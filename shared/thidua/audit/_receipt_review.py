@@ -48,7 +48,7 @@ if TYPE_CHECKING:
     from thidua.signing import ParsedJws
 
 
-class _Logged(NamedTuple):
+class _LoggedEventDetails(NamedTuple):
     """What the log says about an event that a receipt names."""
 
     position: int
@@ -114,7 +114,7 @@ class ReceiptReview:
             *(claims.hash for claims, _ in kept.receipts),
             *(claims.hash for claims, _ in kept.countersignatures),
         }
-        self._logged: dict[str, _Logged] = {}
+        self._logged: dict[str, _LoggedEventDetails] = {}
         self._matching: set[ReceiptClaims] = set()
 
     def is_confirmed(self, event: Event) -> bool:
@@ -146,7 +146,7 @@ class ReceiptReview:
         name = hash_in(entry) if event is None else event.hash
         if name not in self._wanted:
             return
-        self._logged[name] = _Logged(
+        self._logged[name] = _LoggedEventDetails(
             entry.position,
             entry.rx_ms,
             entry.is_recorded,
@@ -159,17 +159,17 @@ class ReceiptReview:
     def finish(self, restores: Sequence[Restore]) -> None:
         """Compare every receipt with the log."""
         for claims, jws in self._kept.receipts:
-            if self._is_door_signature(jws, claims.origin, claims.hash):
-                self._compare_receipt(claims, jws, restores)
+            if self._is_signed_by_gateway(jws, claims.origin, claims.hash):
+                self._compare_receipt_with_log(claims, jws, restores)
         for arrival in self._arrivals:
-            if self._is_door_signature(arrival.jws, arrival.origin, arrival.hash):
-                self._compare_arrival(arrival, restores)
+            if self._is_signed_by_gateway(arrival.jws, arrival.origin, arrival.hash):
+                self._compare_arrival_receipt_with_log(arrival, restores)
         for claims_of_publisher, _ in self._kept.countersignatures:
             logged = self._logged.get(claims_of_publisher.hash)
             if logged is not None and logged.is_confirmed:
                 self.passed += 1
             else:
-                self._add(
+                self._add_caveat(
                     "receipt-unproven",
                     Severity.INCONCLUSIVE,
                     claims_of_publisher.hash,
@@ -182,7 +182,7 @@ class ReceiptReview:
         }
         for name in self._kept.events:
             if name not in receipted and name not in self._logged:
-                self._add(
+                self._add_caveat(
                     "event-not-logged",
                     Severity.WARNING,
                     name,
@@ -213,12 +213,12 @@ class ReceiptReview:
             and not (contract is not None and contract.data in OF_THE_LOG)
         )
 
-    def _is_door_signature(self, jws: ParsedJws, origin: str, name: str) -> bool:
+    def _is_signed_by_gateway(self, jws: ParsedJws, origin: str, name: str) -> bool:
         key = self._authentic.key(jws.kid)
         is_door = key is not None and key.owner == own_source(DOOR)
         if origin == self._authentic.origin and is_door and _is_signed_by(jws, key):
             return True
-        self._add(
+        self._add_caveat(
             "receipt-invalid",
             Severity.INCONCLUSIVE,
             name,
@@ -227,7 +227,7 @@ class ReceiptReview:
         )
         return False
 
-    def _compare_receipt(
+    def _compare_receipt_with_log(
         self, claims: ReceiptClaims, jws: ParsedJws, restores: Sequence[Restore]
     ) -> None:
         if claims in self._matching:
@@ -243,20 +243,22 @@ class ReceiptReview:
         if logged is None and claims.position > self._authentic.position and not is_declared:
             vi += "; bản sao này ngắn hơn: bản sao đã cũ, hoặc sổ đã bị lùi"
             en += "; this copy is shorter: it is out of date, or the log was rolled back"
-            self._add("receipt-unproven", Severity.INCONCLUSIVE, claims.hash, vi, en)
+            self._add_caveat("receipt-unproven", Severity.INCONCLUSIVE, claims.hash, vi, en)
         elif logged is None:
             vi, en = f"{vi}; sổ không có sự kiện này", f"{en}; the log does not have the event"
-            self._contradict("event-dropped", claims.hash, jws, vi, en)
+            self._report_contradicted_receipt("event-dropped", claims.hash, jws, vi, en)
         else:
             vi += f"; sổ có một mục khác, nhận lúc {format_time(logged.rx_ms)}"
             en += f"; the log has a different entry, received at {format_time(logged.rx_ms)}"
             if is_declared and logged.is_recorded == (claims.outcome == "recorded"):
                 vi, en = f"{vi}, gửi lại sau khi khôi phục", f"{en}, resent after a restore"
-                self._add("event-resent", Severity.WARNING, claims.hash, vi, en)
+                self._add_caveat("event-resent", Severity.WARNING, claims.hash, vi, en)
             else:
-                self._contradict("entry-changed", claims.hash, jws, vi, en)
+                self._report_contradicted_receipt("entry-changed", claims.hash, jws, vi, en)
 
-    def _compare_arrival(self, arrival: _Arrival, restores: Sequence[Restore]) -> None:
+    def _compare_arrival_receipt_with_log(
+        self, arrival: _Arrival, restores: Sequence[Restore]
+    ) -> None:
         name, logged = arrival.hash, self._logged.get(arrival.hash)
         vi = f"cổng ký nhận lúc {format_time(arrival.rx_ms)}"
         en = f"the door signed for it at {format_time(arrival.rx_ms)}"
@@ -273,23 +275,23 @@ class ReceiptReview:
             earliest = (logged.signed_ms or 0) - CLOCK_TOLERANCE_MS
             if logged.rx_ms < earliest <= arrival.rx_ms and not logged.is_confirmed:
                 vi, en = f"{vi}, trước cả lúc ký", f"{en}, before it was signed"
-                self._contradict("event-redated", name, arrival.jws, vi, en)
+                self._report_contradicted_receipt("event-redated", name, arrival.jws, vi, en)
             else:
                 vi, en = (
                     f"{vi}; chỉ đúng nếu đã gửi hai lần",
                     f"{en}; correct only if it was sent twice",
                 )
-                self._add("event-resent", Severity.WARNING, name, vi, en)
+                self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
         elif logged and logged.is_recorded and any(r.rx_ms >= arrival.rx_ms for r in restores):
             vi, en = f"{vi}, gửi lại sau khi khôi phục", f"{en}, resent after a restore"
-            self._add("event-resent", Severity.WARNING, name, vi, en)
+            self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
         elif arrival.is_owed:
             kind = "event-dropped" if logged is None else "event-redated"
-            self._contradict(kind, name, arrival.jws, vi, en)
+            self._report_contradicted_receipt(kind, name, arrival.jws, vi, en)
         elif arrival.is_owed is not None:
             vi += "; khi đó sự kiện không nối tiếp chuỗi của một khóa còn hiệu lực"
             en += "; it did not continue the chain of an active key at that time"
-            self._add("event-not-logged", Severity.WARNING, name, vi, en)
+            self._add_caveat("event-not-logged", Severity.WARNING, name, vi, en)
         else:
             has_event = name in self._envelopes
             vi += "; dịch vụ chưa xét đến" if has_event else "; cần kèm sự kiện đã ký"
@@ -298,7 +300,7 @@ class ReceiptReview:
                 if has_event
                 else "; add the signed event to the receipts"
             )
-            self._add("receipt-unproven", Severity.INCONCLUSIVE, name, vi, en)
+            self._add_caveat("receipt-unproven", Severity.INCONCLUSIVE, name, vi, en)
 
     def _replay_schema_refusal(self, entry: Entry, jws: ParsedJws) -> None:
         """
@@ -329,11 +331,13 @@ class ReceiptReview:
             self.passed += 1
         elif is_malformed is None:
             vi, en = f"{vi}; chưa xét lại được", f"{en}; it could not be judged again here"
-            self._add("receipt-unproven", Severity.INCONCLUSIVE, jws.hash, vi, en)
+            self._add_caveat("receipt-unproven", Severity.INCONCLUSIVE, jws.hash, vi, en)
         else:
-            self._add("event-wrongly-refused", Severity.FAILURE, jws.hash, vi, en)
+            self._add_caveat("event-wrongly-refused", Severity.FAILURE, jws.hash, vi, en)
 
-    def _contradict(self, kind: str, name: str, receipt: ParsedJws, vi: str, en: str) -> None:
+    def _report_contradicted_receipt(
+        self, kind: str, name: str, receipt: ParsedJws, vi: str, en: str
+    ) -> None:
         """
         Report that the log contradicts a receipt.
 
@@ -343,11 +347,11 @@ class ReceiptReview:
         key = self._authentic.key(receipt.kid)
         if key is not None and key.status == "revoked":
             vi, en = f"{vi}; khóa của cổng đã bị thu hồi", f"{en}; the door's key has been revoked"
-            self._add(kind, Severity.INCONCLUSIVE, name, vi, en)
+            self._add_caveat(kind, Severity.INCONCLUSIVE, name, vi, en)
         else:
-            self._add(kind, Severity.FAILURE, name, vi, en)
+            self._add_caveat(kind, Severity.FAILURE, name, vi, en)
 
-    def _add(self, kind: str, severity: Severity, name: str, vi: str, en: str) -> None:
+    def _add_caveat(self, kind: str, severity: Severity, name: str, vi: str, en: str) -> None:
         label, envelope, logged = name, self._envelopes.get(name), self._logged.get(name)
         affects: tuple[str, ...] = ()
         if envelope is not None:

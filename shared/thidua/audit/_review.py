@@ -62,7 +62,11 @@ class Review:
         focus: str | None = None,
     ) -> None:
         self.caveats = CaveatList()
-        report = self.caveats.add if focus is None else _only_about(focus, self.caveats.add)
+        report = (
+            self.caveats.add
+            if focus is None
+            else _filter_reporter_by_result(focus, self.caveats.add)
+        )
         self._authentic = authentic
         self._tiles = tiles
         self._powers = PowerReview(report, focus)
@@ -156,7 +160,9 @@ class Review:
         )
 
 
-def _only_about(subject: str, report: Callable[[Caveat], None]) -> Callable[[Caveat], None]:
+def _filter_reporter_by_result(
+    subject: str, report: Callable[[Caveat], None]
+) -> Callable[[Caveat], None]:
     subjects = {subject, subject.partition("/")[0]}
 
     def report_if_relevant(caveat: Caveat) -> None:

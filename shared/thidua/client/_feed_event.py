@@ -113,12 +113,12 @@ def _parse_data(document: dict[str, Any]) -> Any:
         raise
 
 
-class _Message(Protocol):
+class _BrokerMessage(Protocol):
     @property
     def body(self) -> Any: ...
 
 
-def of_type(*contracts: type[EventData]) -> Callable[[_Message], bool]:
+def of_type(*contracts: type[EventData]) -> Callable[[_BrokerMessage], bool]:
     """Return a FastStream handler filter that accepts every version of the given event types."""
     names = wire_names(*contracts)
     return lambda message: json.loads(message.body).get("type") in names

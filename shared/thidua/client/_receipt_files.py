@@ -34,7 +34,7 @@ MAX_HASHES: Final = 100
 """The number of events that one arrival receipt covers at most."""
 
 
-def _check_instant(text: str) -> str:
+def _validate_timestamp(text: str) -> str:
     parse_ms(text)
     return text
 
@@ -42,7 +42,7 @@ def _check_instant(text: str) -> str:
 class _TimedClaims(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
     origin: Annotated[str, Field(min_length=3, max_length=128)]
-    rx: Annotated[str, Field(pattern=r"^[0-9TZ:.-]{24}$"), AfterValidator(_check_instant)]
+    rx: Annotated[str, Field(pattern=r"^[0-9TZ:.-]{24}$"), AfterValidator(_validate_timestamp)]
 
 
 class ArrivalClaims(_TimedClaims):
@@ -98,7 +98,7 @@ class KeptReceipts:
 
     def add(self, token: bytes) -> None:
         """Parse and add one line of a receipts file; raise ``MalformedError`` unless it is an event, a receipt or a countersignature."""
-        typ = _read_typ(token)
+        typ = _read_jws_type_header(token)
         if typ == RECEIPT_TYP:
             self.receipts.append(parse_receipt(token))
         elif typ == ARRIVAL_TYP:
@@ -152,7 +152,7 @@ def countersign(origin: str, event_hash: str, rx: str, key: SigningKey, kid: str
     return sign(claims.model_dump_json().encode(), key, kid, COUNTERSIGNATURE_TYP)
 
 
-def _read_typ(token: bytes) -> str:
+def _read_jws_type_header(token: bytes) -> str:
     """Return a token's ``typ``, or an empty string; the parser of that type validates the header."""
     try:
         return str(parse_payload(decode_base64url(token.partition(b".")[0])).get("typ"))

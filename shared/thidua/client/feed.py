@@ -64,7 +64,7 @@ class FeedRequestError(RejectError):
         self.remedy = f"{problem.get('fix_vi')} / {problem.get('fix_en')}"
 
 
-class _Filterable(Protocol):
+class _FilterableEvent(Protocol):
     @property
     def type(self) -> str: ...
     @property
@@ -86,16 +86,19 @@ class FeedFilter:
     clusters: Collection[str] = ()
     units: Collection[str] = ()
 
-    def matches(self, event: _Filterable) -> bool:
+    def matches(self, event: _FilterableEvent) -> bool:
         """Return whether *event* passes this filter."""
         return (
-            (not self.types or _short_name(event.type) in map(_short_name, self.types))
+            (
+                not self.types
+                or _short_event_type_name(event.type) in map(_short_event_type_name, self.types)
+            )
             and (not self.clusters or event.cluster in self.clusters)
             and (not self.units or any(unit in event.units for unit in self.units))
         )
 
 
-def _short_name(event_type: str) -> str:
+def _short_event_type_name(event_type: str) -> str:
     return event_type.split(".")[2] if event_type.count(".") > 1 else event_type
 
 
@@ -178,7 +181,7 @@ class Feed:
         try:
             return FeedPage.model_validate_json(response.content)
         except ValidationError:
-            raise FeedRequestError(_not_a_feed(self.url, status)) from None
+            raise FeedRequestError(_invalid_feed_response_error(self.url, status)) from None
 
     def follow(
         self,
@@ -230,7 +233,7 @@ class Feed:
                 return
 
 
-def _not_a_feed(url: str, status: int) -> dict[str, str]:
+def _invalid_feed_response_error(url: str, status: int) -> dict[str, str]:
     return {
         "code": f"HTTP {status}",
         "detail_vi": f"{url} không trả về dòng sự kiện.",
@@ -240,7 +243,7 @@ def _not_a_feed(url: str, status: int) -> dict[str, str]:
     }
 
 
-class _Pages(Protocol):
+class _FeedPageSource(Protocol):
     def page(self, after: str, /) -> FeedPage: ...
 
 
@@ -253,7 +256,7 @@ class GapFiller:
     with its effect, and pass it here after a restart.
     """
 
-    def __init__(self, feed: _Pages, cursor: str = "0") -> None:
+    def __init__(self, feed: _FeedPageSource, cursor: str = "0") -> None:
         self.cursor = feed.page(cursor).cursor if cursor == "latest" else cursor
         self._feed = feed
         self._last_repeat: str | None = None

@@ -263,10 +263,10 @@ class Identity:
         return ClientProof(
             None if token is None else read_token(token),
             None if certificate is None else read_certificate(certificate, key),
-            self._read_access,
+            self._load_read_credentials,
         )
 
-    def _read_access(self) -> str:
+    def _load_read_credentials(self) -> str:
         """Return the credential for reading a members-only site: the configured read token, or else a session signed with the key."""
         if "read_token_file" in self.values or "key_file" not in self.values:
             return read_token(Path(self.need("read_token_file")).expanduser())

@@ -111,7 +111,7 @@ def _random_fraction() -> float:
 
 
 @dataclass(slots=True)
-class _SendRound:
+class _SendAttemptResult:
     """The result of one attempt to send the outbox: the events logged, the services blocked and the requested retry delay."""
 
     held: dict[str, str] = field(default_factory=dict)
@@ -301,8 +301,8 @@ class PublisherClient:
                     return settled, progress.held
                 self.sleep(pause)
 
-    def _send_round(self, *, adopt: bool) -> _SendRound:
-        progress = _SendRound()
+    def _send_round(self, *, adopt: bool) -> _SendAttemptResult:
+        progress = _SendAttemptResult()
         synced: set[str] = set()
         while run := self.outbox.next_run(progress.held, self.batch, kid=self.publisher.kid):
             service = run[0].service
@@ -347,7 +347,7 @@ class PublisherClient:
         self.publisher.seen = Seen(size=named.size, root=encode_base64url(named.root))
 
     def _apply_replies(
-        self, progress: _SendRound, versions: list[Version], replies: list[Reply]
+        self, progress: _SendAttemptResult, versions: list[Version], replies: list[Reply]
     ) -> None:
         """Update the outbox from the server's replies: each event is logged, pending or permanently rejected."""
         entered = [
@@ -386,7 +386,9 @@ class PublisherClient:
             "signed_receipt": receipt.get("signed_receipt"),
         }
 
-    def _sync_chain_with_log(self, progress: _SendRound, service: str, *, adopt: bool) -> None:
+    def _sync_chain_with_log(
+        self, progress: _SendAttemptResult, service: str, *, adopt: bool
+    ) -> None:
         """
         Fetch the key's last logged event for a service and bring the outbox up to date with it.
 
@@ -419,7 +421,7 @@ class PublisherClient:
         else:
             raise ForkedError(kid, service, known, log_head)
 
-    def _store_receipt_if_logged(self, progress: _SendRound, item: Item) -> bool:
+    def _store_receipt_if_logged(self, progress: _SendAttemptResult, item: Item) -> bool:
         """Mark an event as logged if the log already contains it, so that it is not signed again; return whether it did."""
         version, kid = item.signed, self.publisher.kid
         if version is None:

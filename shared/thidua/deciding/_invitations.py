@@ -38,7 +38,7 @@ def with_invitation_revoked(registry: Registry, kid: str) -> Registry:
     return _with_invitation(registry, replace(invitation, key=key, requested=None))
 
 
-def without_issuer(registry: Registry, issuer_kid: str) -> Registry:
+def revoke_invitations_issued_by_key(registry: Registry, issuer_kid: str) -> Registry:
     """
     Return the registry with all unused invitations that the key *issuer_kid* issued revoked.
 

@@ -21,9 +21,9 @@ from thidua.contracts.remedies import REMEDIES, Remedy, withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding._recording_state import (
     REPLACES_RECORD,
-    affected_items,
+    affected_submission_keys,
+    record_submission_authors,
     signer_code,
-    with_authorship,
 )
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge import Recorded, Refused, merged_fault, stale_fault
@@ -52,8 +52,8 @@ def with_on_behalf_recording(judge: Judge[S]) -> Judge[S]:
     """
     return dataclasses.replace(
         judge,
-        judge=partial(_judge_with_recording_rules, judge),
-        evolve=partial(_evolve_with_recording_state, judge),
+        judge=partial(_validate_with_on_behalf_rules, judge),
+        evolve=partial(_apply_event_with_on_behalf_state, judge),
     )
 
 
@@ -79,7 +79,7 @@ def is_recordable(data: EventData) -> bool:
     return not is_secret and kind not in _PERSONAL_ACTS
 
 
-def is_about_unit(data: EventData, unit: str) -> bool:
+def is_event_about_unit(data: EventData, unit: str) -> bool:
     """Return whether the event concerns *unit*. For a withdrawal, the withdrawn event is examined."""
     item = (withdrawn_event_data(data) if isinstance(data, Withdrawal) else None) or data
     values = (getattr(item, name, None) for name in _SUBJECT_FIELDS)
@@ -88,7 +88,7 @@ def is_about_unit(data: EventData, unit: str) -> bool:
     )
 
 
-def _judge_with_recording_rules(
+def _validate_with_on_behalf_rules(
     inner: Judge[Any], event: Event, view: View[Any], rx: datetime
 ) -> Judgement:
     is_cycle = event.data.SCOPE is Scope.CYCLE
@@ -96,14 +96,14 @@ def _judge_with_recording_rules(
         if is_cycle and view.cycle(event.subject).frame.recording.replaces_record(event):
             event = event._replace(correction=REPLACES_RECORD)
         return inner.judge(event, view, rx)
-    if refusal := _check_attributes(event, view, rx):
+    if refusal := _check_paper_record_attributes(event, view, rx):
         return refusal
     if not is_cycle:
         # The registry's events carry their own dates, so the stated date is only a label there.
         return stale_fault(event.day, _FIRST_YEAR, view.version) or inner.judge(event, view, rx)
     frame = view.cycle(event.subject).frame
     if refusal := stale_fault(event.day, frame.year, view.version) or (
-        _check_record(event, event.onbehalfof, frame) if event.onbehalfof else None
+        _check_paper_record(event, event.onbehalfof, frame) if event.onbehalfof else None
     ):
         return refusal
     acted = event._replace(source=f"/units/{event.onbehalfof}") if event.onbehalfof else event
@@ -113,7 +113,7 @@ def _judge_with_recording_rules(
     return Recorded(tuple(replace(derived, stated=event.stated) for derived in judgement.follows))
 
 
-def _check_attributes(event: Event, view: View[Any], rx: datetime) -> Refused | None:
+def _check_paper_record_attributes(event: Event, view: View[Any], rx: datetime) -> Refused | None:
     """
     Check the attributes of an event that is entered from a paper document.
 
@@ -141,7 +141,7 @@ def _check_attributes(event: Event, view: View[Any], rx: datetime) -> Refused | 
     return None
 
 
-def _check_record(event: Event, unit: str, frame: Frame) -> Refused | None:
+def _check_paper_record(event: Event, unit: str, frame: Frame) -> Refused | None:
     """
     Check that the signer may enter this event on behalf of *unit*.
 
@@ -152,10 +152,10 @@ def _check_record(event: Event, unit: str, frame: Frame) -> Refused | None:
     recorder, data = signer_code(event.source), event.data
     if (recorder, unit) not in frame.recording.grants:
         return Refused(Code.GRANT_REQUIRED, {"recorder": recorder, "unit": unit})
-    is_interested = event.source.startswith("/units/") and is_about_unit(data, recorder)
+    is_interested = event.source.startswith("/units/") and is_event_about_unit(data, recorder)
     if is_interested and not is_file_hash(event.document):
         return Refused(Code.SOURCE_FILE_REQUIRED, {"unit": recorder})
-    authors = [frame.recording.authors.get(key) for key in affected_items(data)]
+    authors = [frame.recording.authors.get(key) for key in affected_submission_keys(data)]
     for author in authors:
         if author is not None and author.recorder is None:
             return Refused(Code.SUBMITTED_BY_UNIT, {"unit": author.unit})
@@ -167,7 +167,7 @@ def _check_record(event: Event, unit: str, frame: Frame) -> Refused | None:
     return None
 
 
-def _evolve_with_recording_state(inner: Judge[Any], cycle: Any, event: Event) -> Any:
+def _apply_event_with_on_behalf_state(inner: Judge[Any], cycle: Any, event: Event) -> Any:
     if (
         service_of(event.data.TYPE) != inner.service
         or event.subject != cycle.frame.subject
@@ -175,7 +175,7 @@ def _evolve_with_recording_state(inner: Judge[Any], cycle: Any, event: Event) ->
     ):
         return inner.evolve(cycle, event)
     recording = cycle.frame.recording
-    updated = with_authorship(recording, event)
+    updated = record_submission_authors(recording, event)
     if updated is recording:
         return inner.evolve(cycle, event)
     if recording.replaces_record(event):

@@ -36,7 +36,7 @@ REPLACES_RECORD: Final = "Đơn vị tự nộp thay cho bản nhập thay"
 """The reason of such an implied correction."""
 
 
-class ItemAuthor(NamedTuple):
+class SubmissionAuthor(NamedTuple):
     """
     The author of one piece of submitted data, such as a unit's report.
 
@@ -59,7 +59,7 @@ class RecordingPermissions:
     """
 
     grants: frozenset[tuple[str, str]] = frozenset()
-    authors: Mapping[ItemKey, ItemAuthor] = field(default_factory=dict, compare=False)
+    authors: Mapping[ItemKey, SubmissionAuthor] = field(default_factory=dict, compare=False)
 
     def units_granted_to(self, recorder: str) -> tuple[str, ...]:
         """Return the sorted codes of the units on whose behalf *recorder* may enter events."""
@@ -79,7 +79,7 @@ class RecordingPermissions:
         kind = type(event.data)
         if kind not in SUBMITTED_ONCE or event.onbehalfof or event.correction is not None:
             return False
-        author = self.authors.get(item_key(kind, event.data))
+        author = self.authors.get(submission_identity_key(kind, event.data))
         return author is not None and author.recorder is not None and author.unit == event.unit
 
 
@@ -88,23 +88,23 @@ def signer_code(source: str) -> str:
     return source.rpartition("/")[2]
 
 
-def item_key(kind: type[EventData], data: EventData) -> ItemKey:
+def submission_identity_key(kind: type[EventData], data: EventData) -> ItemKey:
     """Return the key that identifies what an event is about: the event type *kind* and the identifying fields of *data*."""
     remedy = REMEDIES.get(kind)
     names = remedy.key if isinstance(remedy, Remedy) else ()
     return kind, *(getattr(data, name, None) for name in names)
 
 
-def affected_items(data: EventData) -> tuple[ItemKey, ...]:
+def affected_submission_keys(data: EventData) -> tuple[ItemKey, ...]:
     """Return the keys of the submitted data that an event creates, supersedes or withdraws, starting with the event's own key."""
     if isinstance(data, Withdrawal):
         item = withdrawn_event_data(data)
-        return () if item is None else (item_key(type(item), item),)
-    return tuple(item_key(kind, data) for kind in _affected_types(type(data)))
+        return () if item is None else (submission_identity_key(type(item), item),)
+    return tuple(submission_identity_key(kind, data) for kind in _affected_event_types(type(data)))
 
 
 @cache
-def _affected_types(kind: type[EventData]) -> tuple[type[EventData], ...]:
+def _affected_event_types(kind: type[EventData]) -> tuple[type[EventData], ...]:
     remedy = REMEDIES.get(kind)
     if not isinstance(remedy, Remedy) or kind in {b.VoteCast, b.VoteCorrected}:
         return ()
@@ -119,7 +119,7 @@ def _affected_types(kind: type[EventData]) -> tuple[type[EventData], ...]:
     return kind, *superseded
 
 
-def with_grant_change(
+def apply_permission_change(
     recording: RecordingPermissions, data: r.RecordingGranted | r.RecordingEnded
 ) -> RecordingPermissions:
     """Return the permissions to enter events on units' behalf, updated with an event that grants or ends such a permission."""
@@ -130,10 +130,12 @@ def with_grant_change(
     )
 
 
-def with_authorship(recording: RecordingPermissions, event: Event) -> RecordingPermissions:
+def record_submission_authors(
+    recording: RecordingPermissions, event: Event
+) -> RecordingPermissions:
     """Return the state *recording* updated with who submitted each piece of data that the accepted *event* affects."""
     data, unit, authors = event.data, event.unit, recording.authors
-    keys = affected_items(data)
+    keys = affected_submission_keys(data)
     if not keys:
         return recording
     if isinstance(data, Withdrawal):
@@ -150,5 +152,5 @@ def with_authorship(recording: RecordingPermissions, event: Event) -> RecordingP
         answers = (p.PledgeSigned, p.PledgeDeclined)
         authors = {key: author for key, author in authors.items() if key[0] not in answers}
     recorder = None if event.onbehalfof is None else signer_code(event.source)
-    changes = dict.fromkeys(keys, ItemAuthor(unit, recorder, event.hash))
+    changes = dict.fromkeys(keys, SubmissionAuthor(unit, recorder, event.hash))
     return replace(recording, authors={**authors, **changes})

@@ -16,7 +16,7 @@ from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import _invitations
 from thidua.deciding._read_tokens import ReadToken
-from thidua.deciding._recording_state import with_grant_change
+from thidua.deciding._recording_state import apply_permission_change
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.registry import Frame, Key, Membership, Name, Officer, Registry, Unit
 from thidua.deciding.registry_items import (
@@ -72,7 +72,7 @@ def evolve_frame(frame: Frame, event: Event) -> Frame:  # noqa: C901, PLR0911, P
                 frame, rulebook=rulebook, rulebooks={**frame.rulebooks, rulebook.version: rulebook}
             )
         case r.RecordingGranted() | r.RecordingEnded() as change:
-            return replace(frame, recording=with_grant_change(frame.recording, change))
+            return replace(frame, recording=apply_permission_change(frame.recording, change))
         case u.DeadlineExtended(deadline=name, last_day=day):
             return replace(frame, extensions={**frame.extensions, name: day})
         case b.OfficerCarriedOver() | b.OfficerRecognised() | b.RecognitionRefused() if (
@@ -238,7 +238,9 @@ def _apply_registry_event(registry: Registry, event: Event) -> Registry:  # noqa
         case u.KeyRevoked():
             old = registry.keys[data.kid]
             keys = {**registry.keys, old.kid: replace(old, status="revoked")}
-            return _invitations.without_issuer(replace(registry, keys=keys), old.kid)
+            return _invitations.revoke_invitations_issued_by_key(
+                replace(registry, keys=keys), old.kid
+            )
         case u.InvitationIssued():
             return _invitations.with_invitation_issued(registry, data, event)
         case u.InvitationAccepted():

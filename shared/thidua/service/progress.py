@@ -46,16 +46,16 @@ class Telling:
         """Report each consumer's position if it differs from the one stored in Redis."""
         self._reported = await self._log.followed()
         self._polls_since_report.clear()
-        await self._report_changes()
+        await self._publish_changed_log_positions()
 
     async def keep(self) -> None:
         """Report the consumers' log positions periodically until cancelled."""
         for poll in count(1):
             await asyncio.sleep(LOOK_SECONDS)
             with suppress(RedisError, OSError):
-                await (self._report_changes() if poll % ASK_EVERY else self.tell())
+                await (self._publish_changed_log_positions() if poll % ASK_EVERY else self.tell())
 
-    async def _report_changes(self) -> None:
+    async def _publish_changed_log_positions(self) -> None:
         for name, position in self._positions.items():
             current, polls = position(), self._polls_since_report.get(name, TELL_EVERY)
             is_due = polls >= TELL_EVERY or self._last_seen.get(name) == current

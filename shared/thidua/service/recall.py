@@ -112,7 +112,7 @@ class Recall(Generic[S]):
             # A cycle may have been reopened while it was evicted; it then stays in memory.
             for subject in recalled:
                 if subject in fold.active() and self._judge.over(fold.cycle(subject)):
-                    fold.rest(subject, self._cache_size)
+                    fold.rest(subject, self._max_cycles_in_memory)
 
     async def look_up(self, items: Sequence[ReadItem]) -> None:
         """
@@ -137,7 +137,7 @@ class Recall(Generic[S]):
                     await self._load_arrival_times()
         if links:
             with _retry_if_archive_unreachable():
-                await self._load_chain_links(links)
+                await self._load_event_hashes_by_sequence(links)
         if ids:
             knowledge.ids |= await self._log.used(ids)
 
@@ -153,7 +153,7 @@ class Recall(Generic[S]):
         if finished:
             await self._index.close(self._judge_name, finished)
             for subject in finished:
-                fold.rest(subject, self._cache_size)
+                fold.rest(subject, self._max_cycles_in_memory)
 
     def forget(self) -> None:
         """Drop the cached ids and hashes of older events from memory."""
@@ -162,7 +162,7 @@ class Recall(Generic[S]):
             self._knowledge.forget()
 
     @property
-    def _cache_size(self) -> int:
+    def _max_cycles_in_memory(self) -> int:
         return len(tuple(self._knowledge.fold.active())) + SPARE
 
     async def _replay_cycle(self, subject: str) -> None:
@@ -175,7 +175,7 @@ class Recall(Generic[S]):
                 folded.refold(entry, (subject,))
         self._knowledge.fold.hold(subject, folded.fold.cycle(subject))
 
-    async def _load_chain_links(self, links: Sequence[tuple[str, int]]) -> None:
+    async def _load_event_hashes_by_sequence(self, links: Sequence[tuple[str, int]]) -> None:
         """Load the hash and position of the logged events with the given (key id, sequence number) pairs."""
         await complete(self._log, self._index)
         service = self._judge.service

@@ -8,7 +8,7 @@ from typing import Final
 import pytest
 
 from services.ballots.domain import JUDGE, Cycle
-from services.ballots.domain.conference import find_divergences
+from services.ballots.domain.conference import find_proposals_that_skip_ranking_order
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import (
     CONFERENCE,
@@ -205,7 +205,7 @@ def test_units_of_an_open_tie_are_still_in_the_running_and_nobody_has_passed_the
     story = voted()
     excluded = call("bang-khen-bo", "SLA")
     assert refusal(story, AT, excluded, CHAIR).code is Code.EXCLUSIVE_TITLE
-    assert find_divergences(story.state) == frozenset()
+    assert find_proposals_that_skip_ranking_order(story.state) == frozenset()
     accept(story, AT, decision("HGI"), CHAIR)
     accept(story, AT, excluded, CHAIR)
 

@@ -12,7 +12,7 @@ import pytest
 from pydantic import SecretStr
 
 from services.door.app import DoorSettings, create_app
-from services.door.evidence.store import FileUsage, FolderStore
+from services.door.evidence.store import FileUsageRecord, FolderStore
 from services.tools.scenarios.sandbox import JUDGES
 from tests.door.evidence.conftest import store_settings
 from tests.door.evidence.files import pdf
@@ -66,7 +66,7 @@ def kept(folder: Path, content: bytes, subject: str = CYCLE, unit: str = "SOA") 
     store = FolderStore(folder / "evidence")
     store.put(sha256, source)
     store.record_usage(
-        FileUsage(1_700_000_000_000, sha256, subject, unit, len(content), "pdf", "x.pdf")
+        FileUsageRecord(1_700_000_000_000, sha256, subject, unit, len(content), "pdf", "x.pdf")
     )
     return sha256
 

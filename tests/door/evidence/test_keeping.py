@@ -13,7 +13,7 @@ from services.door.evidence.scanning import (
     ScannerUnavailableError,
     TooLargeToScanError,
 )
-from services.door.evidence.spool import Spool, Upload
+from services.door.evidence.spool import Upload, UploadSpool
 from services.door.evidence.storage_worker import RELOAD_MS, StorageWorker
 from services.door.evidence.store import FolderStore, StoreFullError
 from tests.door.evidence.files import pdf
@@ -36,8 +36,8 @@ class FullStore(FolderStore):
 
 
 @pytest.fixture
-def spool(tmp_path: Path) -> Spool:
-    return Spool(tmp_path / "uploads", ("pdf",))
+def spool(tmp_path: Path) -> UploadSpool:
+    return UploadSpool(tmp_path / "uploads", ("pdf",))
 
 
 @pytest.fixture
@@ -45,7 +45,9 @@ def store(tmp_path: Path) -> FolderStore:
     return FolderStore(tmp_path)
 
 
-def begun(spool: Spool, content: bytes, come: int | None = None, until_ms: int = NOW + 1) -> Upload:
+def begun(
+    spool: UploadSpool, content: bytes, come: int | None = None, until_ms: int = NOW + 1
+) -> Upload:
     """An upload of which *come* bytes have come, all of them when it is not said."""
     statement = UploadStatement(
         aud="so.test/p0",
@@ -63,7 +65,7 @@ def begun(spool: Spool, content: bytes, come: int | None = None, until_ms: int =
 
 
 def test_what_was_killed_between_its_last_byte_and_its_hash_is_finished(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     upload = begun(spool, pdf(5000))
     keeping = StorageWorker(spool, store, None)
@@ -74,7 +76,7 @@ def test_what_was_killed_between_its_last_byte_and_its_hash_is_finished(
 
 
 def test_what_was_killed_between_the_store_and_its_end_is_kept_once_with_its_first_time(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     begun(spool, pdf(5000))
     StorageWorker(spool, store, None).process_uploads(NOW)
@@ -86,7 +88,7 @@ def test_what_was_killed_between_the_store_and_its_end_is_kept_once_with_its_fir
 
 
 def test_wrong_bytes_left_by_a_kill_are_refused_and_remembered_for_a_while(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     upload = begun(spool, pdf(5000))
     (spool.folder / f"{upload.id}.part").write_bytes(pdf(5000, "other"))
@@ -101,7 +103,7 @@ def test_wrong_bytes_left_by_a_kill_are_refused_and_remembered_for_a_while(
 
 
 def test_an_unfinished_upload_is_forgotten_after_its_time_and_not_before(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     upload = begun(spool, pdf(5000), come=10, until_ms=NOW)
     keeping = StorageWorker(spool, store, None)
@@ -112,7 +114,7 @@ def test_an_unfinished_upload_is_forgotten_after_its_time_and_not_before(
     assert list(spool.folder.iterdir()) == []
 
 
-def test_a_full_store_makes_a_file_wait_and_says_so(spool: Spool, tmp_path: Path) -> None:
+def test_a_full_store_makes_a_file_wait_and_says_so(spool: UploadSpool, tmp_path: Path) -> None:
     store = FullStore(tmp_path)
     begun(spool, pdf(5000))
     keeping = StorageWorker(spool, store, None)
@@ -124,7 +126,7 @@ def test_a_full_store_makes_a_file_wait_and_says_so(spool: Spool, tmp_path: Path
     assert len(keeping.uses) == 1
 
 
-def test_without_a_verdict_a_file_waits(spool: Spool, store: FolderStore) -> None:
+def test_without_a_verdict_a_file_waits(spool: UploadSpool, store: FolderStore) -> None:
     def away(_path: Path) -> bool:
         raise ScannerUnavailableError("stub")
 
@@ -136,7 +138,7 @@ def test_without_a_verdict_a_file_waits(spool: Spool, store: FolderStore) -> Non
 
 
 def test_a_file_without_a_verdict_keeps_no_other_from_being_stored(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     uploads = [begun(spool, pdf(5000, mark)) for mark in ("one", "two", "three")]
     first = min(uploads, key=lambda upload: upload.id)
@@ -157,7 +159,7 @@ def test_a_file_without_a_verdict_keeps_no_other_from_being_stored(
 
 
 def test_what_the_scanner_does_not_look_into_is_refused_and_its_sender_told(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     def scan(path: Path) -> bool:
         raise TooLargeToScanError(path)
@@ -172,7 +174,7 @@ def test_what_the_scanner_does_not_look_into_is_refused_and_its_sender_told(
 
 
 def test_one_damaged_file_keeps_no_other_from_being_stored(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     first, second = (begun(spool, pdf(5000, mark)) for mark in ("one", "two"))
     damaged, sound = sorted((first, second), key=lambda upload: upload.id)
@@ -186,7 +188,7 @@ def test_one_damaged_file_keeps_no_other_from_being_stored(
 
 
 def test_what_another_replica_stored_is_known_after_a_while(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     here = StorageWorker(spool, store, None)
     here.process_uploads(NOW)
@@ -198,7 +200,7 @@ def test_what_another_replica_stored_is_known_after_a_while(
 
 
 def test_room_counts_each_file_of_a_unit_once_with_what_is_on_its_way(
-    spool: Spool, store: FolderStore
+    spool: UploadSpool, store: FolderStore
 ) -> None:
     begun(spool, pdf(5000))
     keeping = StorageWorker(spool, store, None)
@@ -209,7 +211,9 @@ def test_room_counts_each_file_of_a_unit_once_with_what_is_on_its_way(
     assert keeping.bytes_used("HGI", "") == 0
 
 
-def test_a_second_writer_of_an_upload_is_refused_until_the_first_is_done(spool: Spool) -> None:
+def test_a_second_writer_of_an_upload_is_refused_until_the_first_is_done(
+    spool: UploadSpool,
+) -> None:
     upload = begun(spool, pdf(5000), come=1)
     with (
         spool.lock_upload(upload.id),

@@ -13,7 +13,7 @@ from pydantic import SecretStr
 
 from services.door.evidence import pdf_signatures, signatures
 from services.door.evidence.signatures import Signature, SignatureReader
-from services.door.evidence.store import FileUsage, FolderStore
+from services.door.evidence.store import FileUsageRecord, FolderStore
 from services.door.settings import DoorSettings
 from services.parser_runner import MEBIBYTE, ParserRunner
 from tests.door.evidence.sender import STORED, Sender
@@ -79,7 +79,9 @@ def found_in(
     sha256 = hashlib.sha256(content).hexdigest()
     store = FolderStore(folder / "store")
     store.put(sha256, source)
-    use = FileUsage(WallClock().now_ms(), sha256, "A/B/2020", "SOA", len(content), "pdf", "x.pdf")
+    use = FileUsageRecord(
+        WallClock().now_ms(), sha256, "A/B/2020", "SOA", len(content), "pdf", "x.pdf"
+    )
     return SignatureReader(store, folder, roots).read_signatures(use)
 
 

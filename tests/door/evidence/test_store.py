@@ -16,7 +16,7 @@ from moto.server import ThreadedMotoServer
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import (
     EvidenceStore,
-    FileUsage,
+    FileUsageRecord,
     FolderStore,
     StoreDamagedError,
     StoreFullError,
@@ -27,7 +27,9 @@ from thidua.service.embedded_redis import free_port
 
 FILE = pdf(3_000_000)
 SHA = hashlib.sha256(FILE).hexdigest()
-USE = FileUsage(1_600_000_000_000, SHA, "BVHTTDL/BGPB/2020", "LCA", len(FILE), "pdf", "Báo cáo.pdf")
+USE = FileUsageRecord(
+    1_600_000_000_000, SHA, "BVHTTDL/BGPB/2020", "LCA", len(FILE), "pdf", "Báo cáo.pdf"
+)
 
 
 @pytest.fixture(scope="module")
@@ -189,7 +191,8 @@ def test_a_bucket_that_does_not_answer_is_one_named_error(source: Path) -> None:
 
 def test_content_is_deleted_with_its_last_usage_record(store: EvidenceStore, source: Path) -> None:
     first, second = (
-        FileUsage(1, SHA, "BNV/KHOI-3/2023", unit, 1, "pdf", "x.pdf") for unit in ("SOA", "SOB")
+        FileUsageRecord(1, SHA, "BNV/KHOI-3/2023", unit, 1, "pdf", "x.pdf")
+        for unit in ("SOA", "SOB")
     )
     store.put(SHA, source)
     store.record_usage(first)

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.door.evidence.spool import Spool
+from services.door.evidence.spool import UploadSpool
 from services.door.evidence.store import StoreFullError
 from tests.door.evidence.files import EICAR, EXE, PNG, pdf
 from tests.door.evidence.sender import TUS, UPLOADS, Sender
@@ -316,14 +316,14 @@ async def test_a_full_disk_keeps_what_came_and_the_upload_goes_on_later(
 ) -> None:
     content = pdf(1_900_000, "full")
     place = (await sender.begin(content)).headers["location"]
-    write = Spool.write
+    write = UploadSpool.write
 
-    def full(self: Spool, part: BinaryIO, piece: bytes) -> None:
+    def full(self: UploadSpool, part: BinaryIO, piece: bytes) -> None:
         write(self, part, piece[:1000])
         raise StoreFullError(str(self.folder))
 
     with monkeypatch.context() as patched:
-        patched.setattr(Spool, "write", full)
+        patched.setattr(UploadSpool, "write", full)
         answer = await sender.part(place, content, 0)
         assert (answer.status_code, answer.json()["code"]) == (507, "EVIDENCE_STORE_FULL")
     have = await sender.offset(place, content)

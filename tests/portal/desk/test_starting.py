@@ -10,7 +10,11 @@ from typing import TYPE_CHECKING, cast
 import pytest
 
 from services.portal.desk.form_validation import validate_form
-from services.portal.desk.initial_rules import InitialRules, initial_rules, rule_templates_for_task
+from services.portal.desk.initial_rules import (
+    InitialRulesFormState,
+    initial_rules,
+    rule_templates_for_task,
+)
 from services.portal.desk.ledger import Ledger, empty_ledger, load_service_rules
 from services.portal.desk.next_year_setup import NextYearChecklist, next_year_checklist
 from services.portal.desk.tasks import available_tasks
@@ -72,7 +76,7 @@ def said(ledger: Ledger, *events: EventData, subject: str = MINISTRY) -> Ledger:
 
 def start_of(
     ledger: Ledger, event: type[EventData], source: str = "", **known: object
-) -> InitialRules:
+) -> InitialRulesFormState:
     """Where the form of that task starts."""
     found = available_tasks(ledger, source or f"/authorities/{MINISTRY}", NOW)
     task = next(

@@ -24,7 +24,7 @@ from services.portal.history_cache import (
     MAX_CACHED,
     InvalidAsOfError,
     ReadModelProvider,
-    capture_as_of,
+    capture_as_of_parameter,
 )
 from services.reporting.projections.timeline import timeline
 from tests.portal.pages.conftest import site_on
@@ -245,19 +245,19 @@ async def test_few_earlier_moments_are_kept_and_none_is_taken_from_its_reader(
     engine_2020: Engine, sealed: Path
 ) -> None:
     read_models = ReadModelProvider(engine_2020, SealedLog(sealed), most_entries=100)
-    await capture_as_of("50")
+    await capture_as_of_parameter("50")
     with read_models.open_snapshot() as read:
         for position in range(1, MAX_CACHED + 3):
-            await capture_as_of(str(position))
+            await capture_as_of_parameter(str(position))
             with read_models.open_snapshot() as other:
                 assert other.position == position
         assert len(read_models._cache) == MAX_CACHED
         assert read.position == 50
         assert len(read.rows(timeline)) == 50
-    await capture_as_of("101")
+    await capture_as_of_parameter("101")
     with pytest.raises(InvalidAsOfError, match="thidua replay"), read_models.open_snapshot():
         pass
-    await capture_as_of(None)
+    await capture_as_of_parameter(None)
     read_models.dispose()
 
 

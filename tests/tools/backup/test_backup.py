@@ -33,7 +33,7 @@ from services.tools.backup.atomic_folder import (
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.create import (
     BackupSources,
-    NotSealedError,
+    NotArchivedYetError,
     check_folders_separate,
     create_backup,
 )
@@ -110,7 +110,7 @@ async def test_a_log_that_is_not_sealed_yet_is_backed_up_once_it_has_a_checkpoin
     verify_backup(tmp_path / "new", played.house.policy)
     monkeypatch.setattr(create, "SEAL_SECONDS", 0)
     never = replace(sources, archive=tmp_path / "never")
-    with pytest.raises(NotSealedError, match="never"):
+    with pytest.raises(NotArchivedYetError, match="never"):
         await create_backup(never, tmp_path / "none", datetime.now(UTC))
     assert not (tmp_path / "none").exists()
     await client.aclose()

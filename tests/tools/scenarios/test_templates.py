@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 import httpx
 import pytest
 
-from services.door.recent_events import RecentEvents, UnloggedResponse
+from services.door.recent_events import RecentEventCache, UnloggedResponse
 from services.door.responses import dry_run_response
 from services.portal.desk.conference import conference_view
 from services.portal.documents import blocks as a
@@ -172,7 +172,7 @@ def test_a_conference_shows_who_was_proposed_without_a_ballot(
 def test_refusals_at_the_door_and_duties_speak_as_the_cluster_does(
     kind: str, log: list[tuple[int, bytes]], events: list[Event]
 ) -> None:
-    receipts = RecentEvents()
+    receipts = RecentEventCache()
     for position, raw in log:
         receipts.apply_entry(read_entry(position, raw))
     facts = {"required": ["chair", "deputy"], "held": ["member"]}

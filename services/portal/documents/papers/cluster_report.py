@@ -16,10 +16,10 @@ from services.portal.documents.papers.figures import (
     summary_table,
 )
 from services.portal.documents.papers.movement import (
+    bullet_list_or_placeholder,
     describe_commendations,
-    describe_examples,
+    describe_good_practices,
     describe_shortcomings,
-    list_or_blank,
 )
 from services.portal.documents.papers.scoring import ranking_table, tie_notes
 from services.reporting.projections import conferences
@@ -60,13 +60,13 @@ def build_cluster_report(facts: DocumentData) -> OfficialDocument:
         Subheading("2. Kết quả của từng đơn vị"),
         *_member_summaries(facts),
         Heading("III. Công tác thi đua, khen thưởng"),
-        *list_or_blank("1. Tổ chức phong trào thi đua", _activity_sentences(facts)),
-        *list_or_blank("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", _describe_all_units(facts, describe_examples)),
+        *bullet_list_or_placeholder("1. Tổ chức phong trào thi đua", _activity_sentences(facts)),
+        *bullet_list_or_placeholder("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", _describe_all_units(facts, describe_good_practices)),
         *list_with_introduction(Paragraph("3. Khen thưởng đột xuất, theo chuyên đề:"), _describe_all_units(facts, describe_commendations)),
         Heading("IV. Kết quả chấm điểm, bình xét"),
         *_result_blocks(facts),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
-        *list_or_blank("Qua kiểm tra phong trào thi đua", _describe_all_units(facts, describe_shortcomings), empty=DOTS),
+        *bullet_list_or_placeholder("Qua kiểm tra phong trào thi đua", _describe_all_units(facts, describe_shortcomings), empty=DOTS),
         Heading(f"VI. Phương hướng năm {facts.formatter.year(facts.year + 1)}"),
         *_next_year_section(facts),
         Heading("VII. Kiến nghị, đề xuất"),
@@ -152,7 +152,7 @@ def _result_blocks(facts: DocumentData) -> list[Block]:
         f"{facts.formatter.title_or_office_name(title)}: {facts.join_unit_names(award.unit for award in facts.proposed_awards if award.award == title)}"
         for title in dict.fromkeys(award.award for award in facts.proposed_awards)
     )
-    return [*blocks, *list_or_blank("2. Đề nghị khen thưởng", proposals)]
+    return [*blocks, *bullet_list_or_placeholder("2. Đề nghị khen thưởng", proposals)]
 
 
 def _next_year_section(facts: DocumentData) -> list[Block]:

@@ -56,7 +56,7 @@ def build_counting_minutes_document(facts: DocumentData) -> OfficialDocument | N
     return OfficialDocument(
         f"Biên bản kiểm phiếu {ballot.ballot}, {minutes.cycle}",
         parse_instant(ballot_time(ballot, minutes.conference)),
-        (*_opening_blocks(facts, minutes), *_MinutesBody(minutes, facts.formatter).blocks),
+        (*_opening_blocks(facts, minutes), *_MinutesBodyBuilder(minutes, facts.formatter).blocks),
         source,
     )
 
@@ -74,7 +74,7 @@ def _voting_procedure_name(minutes: CountingMinutes) -> str:
     return "Biểu quyết" if minutes.ballot.mode == "roll-call" else "Kiểm phiếu"
 
 
-class _MinutesBody:
+class _MinutesBodyBuilder:
     """A builder of the body of the counting minutes, section by section."""
 
     def __init__(self, minutes: CountingMinutes, formatter: Formatter) -> None:

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from services.portal.documents.papers.facts import DocumentData
 
 
-def describe_examples(facts: DocumentData, unit: str) -> tuple[str, ...]:
+def describe_good_practices(facts: DocumentData, unit: str) -> tuple[str, ...]:
     """Describe the good practices that a unit reported and who adopted them, then those that it adopted from others."""
     every = [
         replace(
@@ -77,7 +77,9 @@ def describe_commendations(facts: DocumentData, unit: str) -> tuple[str, ...]:
     )
 
 
-def list_or_blank(lead: str, lines: tuple[str, ...], *, empty: str = "") -> tuple[Block, ...]:
+def bullet_list_or_placeholder(
+    lead: str, lines: tuple[str, ...], *, empty: str = ""
+) -> tuple[Block, ...]:
     """Return *lines* as a list with an introductory line, or a blank to fill in if there are no lines."""
     return list_with_introduction(Paragraph(f"{lead}:"), lines) or (
         Paragraph(empty or f"{lead}: {DOTS}"),

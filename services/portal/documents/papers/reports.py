@@ -17,10 +17,10 @@ from services.portal.documents.blocks import (
 from services.portal.documents.papers.facts import signature_block, split_paragraphs
 from services.portal.documents.papers.figures import figure_name
 from services.portal.documents.papers.movement import (
+    bullet_list_or_placeholder,
     describe_commendations,
-    describe_examples,
+    describe_good_practices,
     describe_shortcomings,
-    list_or_blank,
 )
 from services.reporting.projections.pledge_queries import find_pledge, meets_target
 from services.reporting.projections.score_queries import list_reports
@@ -61,7 +61,7 @@ def _unit_report(facts: DocumentData, kind: str) -> OfficialDocument:
     # These items are not tracked per half-year, so only the yearly report lists them.
     examples, commended, lacking = (
         (
-            describe_examples(facts, facts.about),
+            describe_good_practices(facts, facts.about),
             describe_commendations(facts, facts.about),
             describe_shortcomings(facts, facts.about),
         )
@@ -94,10 +94,12 @@ def _unit_report(facts: DocumentData, kind: str) -> OfficialDocument:
         ),
         Heading("IV. Công tác thi đua, khen thưởng"),
         Paragraph(f"1. Tổ chức phong trào thi đua: {DOTS}"),
-        *list_or_blank("2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", examples),
-        *list_or_blank("3. Công tác khen thưởng", commended),
+        *bullet_list_or_placeholder(
+            "2. Phát hiện, bồi dưỡng, nhân rộng điển hình tiên tiến", examples
+        ),
+        *bullet_list_or_placeholder("3. Công tác khen thưởng", commended),
         Heading("V. Tồn tại, hạn chế và nguyên nhân"),
-        *list_or_blank("Qua kiểm tra phong trào thi đua", lacking, empty=DOTS),
+        *bullet_list_or_placeholder("Qua kiểm tra phong trào thi đua", lacking, empty=DOTS),
         Heading(f"VI. {ahead}"),
         Paragraph(DOTS),
         Heading("VII. Kiến nghị, đề xuất"),

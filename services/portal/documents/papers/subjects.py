@@ -26,7 +26,7 @@ YEAR: Final = "ca-nam"
 """The subject of a document that covers the whole year."""
 
 
-def _year_as_subject_if_true(condition: object) -> list[str]:
+def _year_subject_if_condition_holds(condition: object) -> list[str]:
     return [YEAR] if condition else []
 
 
@@ -40,7 +40,7 @@ def year_if_campaign_launched(facts: DocumentData) -> list[str]:
 
     The result is the whole year once the campaign is launched, and is empty before that.
     """
-    return _year_as_subject_if_true(facts.read.first(launches, cycle=facts.cycle))
+    return _year_subject_if_condition_holds(facts.read.first(launches, cycle=facts.cycle))
 
 
 def registered_units(facts: DocumentData) -> list[str]:
@@ -55,7 +55,7 @@ def year_if_pledge_exists(facts: DocumentData) -> list[str]:
 
     The result is the whole year once the pledge is drafted, and is empty before that.
     """
-    return _year_as_subject_if_true(facts.read.first(pledges, cycle=facts.cycle))
+    return _year_subject_if_condition_holds(facts.read.first(pledges, cycle=facts.cycle))
 
 
 def current_and_former_members(facts: DocumentData) -> list[str]:
@@ -75,7 +75,7 @@ def year_if_scores_exist(facts: DocumentData) -> list[str]:
 
     The result is the whole year if the cluster has member units and a scoring table, and is empty otherwise.
     """
-    return _year_as_subject_if_true(units_with_scoring_table(facts))
+    return _year_subject_if_condition_holds(units_with_scoring_table(facts))
 
 
 def year_if_cross_checks_planned(facts: DocumentData) -> list[str]:
@@ -84,7 +84,7 @@ def year_if_cross_checks_planned(facts: DocumentData) -> list[str]:
 
     The result is the whole year once that plan exists, and is empty before that.
     """
-    return _year_as_subject_if_true(facts.read.rows(teams, cycle=facts.cycle))
+    return _year_subject_if_condition_holds(facts.read.rows(teams, cycle=facts.cycle))
 
 
 def cross_checked_units(facts: DocumentData) -> list[str]:
@@ -100,7 +100,7 @@ def year_if_ranking_exists(facts: DocumentData) -> list[str]:
 
     The result is the whole year once there is a ranking, and is empty before that.
     """
-    return _year_as_subject_if_true(
+    return _year_subject_if_condition_holds(
         [row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]]
     )
 
@@ -134,7 +134,7 @@ def year_if_awards_proposed(facts: DocumentData) -> list[str]:
 
     The result is the whole year once the cluster has proposed an award, and is empty before that.
     """
-    return _year_as_subject_if_true(facts.proposed_awards)
+    return _year_subject_if_condition_holds(facts.proposed_awards)
 
 
 def proposed_units(facts: DocumentData) -> list[str]:
@@ -154,4 +154,6 @@ def year_if_awards_decided(facts: DocumentData) -> list[str]:
 
     The result is the whole year once the authority has decided on an award, and is empty before that.
     """
-    return _year_as_subject_if_true([award for award in facts.awards if award.state != "proposed"])
+    return _year_subject_if_condition_holds(
+        [award for award in facts.awards if award.state != "proposed"]
+    )
