@@ -178,11 +178,13 @@ class UnitNameLookup:
         """
         Return the name of an authority, or of a cluster given as ``<authority>/<cluster>``.
 
-        A cluster's code alone is understood only if no other authority uses it.
+        A cluster's code alone is understood only if no other authority uses it. Other text is returned whole,
+        because callers also pass free text, such as the decision number ``12/QĐ-BNV``.
         """
-        vietnamese, in_english = self._authority_and_cluster_names.get(
-            code, (code.rpartition("/")[2], None)
-        )
+        known = self._authority_and_cluster_names
+        authority, _, cluster = code.partition("/")
+        fallback = cluster if cluster and authority in known else code
+        vietnamese, in_english = known.get(code, (fallback, None))
         return (english and in_english) or vietnamese
 
 
