@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from pydantic import BaseModel
 
-from services.notifications.rules import DESK, RECIPIENT, Kind
+from services.notifications.rules import DESK, RECIPIENT, Kind, linked_action
 from services.notifications.smtp import single_line
 from thidua.text import display_date
 
@@ -34,6 +34,7 @@ _ADVICE: Final = {
     ),
     HEADINGS["recorded"]: "Đề nghị quý cơ quan đối chiếu, xác nhận hoặc kiến nghị nếu có sai sót.",
 }
+_OVERDUE_ADVICE: Final = "Việc nào đã quá hạn mà sổ không còn nhận, đề nghị liên hệ cơ quan chủ trì để được xem xét lùi hạn."
 
 
 class Item(BaseModel, frozen=True):
@@ -68,10 +69,14 @@ def news_letter(recipient: str, name: str, about: str, items: Sequence[Item]) ->
     order = list(HEADINGS.values())
     ordered = sorted(items, key=lambda item: order.index(item.heading))
     first, *others = dict.fromkeys(item.heading for item in ordered)
+    # A new key belongs to the recipient, whereas its registry is named after the authority.
+    topic = name if first == HEADINGS["key"] else about
+    if action := linked_action(ordered[0].link):
+        first = f"Đề nghị {action}"
     return Letter(
         recipient=recipient,
         recipient_name=name,
-        subject=f"{', '.join([first, *map(str.lower, others)])}: {about}",
+        subject=f"{', '.join([first, *map(str.lower, others)])}: {topic}",
         opening=f"{about} có các nội dung mới sau đây liên quan đến quý cơ quan.",
         items=tuple(ordered),
     )
@@ -83,11 +88,12 @@ def digest_letter(
     """Return the daily mail about deadlines; *overdue* is the number of its items whose deadline has passed."""
     counts = ((overdue, "quá hạn"), (len(items) - overdue, "sắp đến hạn"))
     summary = ", ".join(f"{count} việc {state}" for count, state in counts if count)
+    advice = f" {_OVERDUE_ADVICE}" if overdue else ""
     return Letter(
         recipient=recipient,
         recipient_name=name,
         subject=f"Nhắc việc ngày {display_date(today)}: {summary}",
-        opening=f"Tính đến ngày {display_date(today)}, quý cơ quan có {summary}.",
+        opening=f"Tính đến ngày {display_date(today)}, quý cơ quan có {summary}.{advice}",
         items=tuple(items),
     )
 
@@ -160,6 +166,9 @@ def _format_mail_items(letter: Letter, site: Site) -> Iterator[str]:
         yield from ("", heading.upper())
         for link, neighbours in groupby(items[:MAX_ITEMS], key=lambda item: item.link):
             yield from (f"- {item.text.removesuffix('.')}." for item in neighbours)
+            action = linked_action(link) if heading == HEADINGS["waiting"] else None
+            if action:
+                yield f"Đề nghị quý cơ quan {action} tại:"
             yield url(link)
         if len(items) > MAX_ITEMS:
             yield from (f"- Và {len(items) - MAX_ITEMS} nội dung khác.", url(DESK))

@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
 
 from thidua.clock import local_day
+from thidua.contracts import CONTRACTS
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import pledges as p
@@ -16,6 +17,7 @@ from thidua.contracts import secret_ballots as secret
 from thidua.contracts import units as u
 from thidua.contracts.classes import UnitClassed
 from thidua.contracts.withdrawal import Withdrawal
+from thidua.words.events import event_name
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -32,6 +34,7 @@ EARLIER_RECIPIENTS: Final = "@earlier"
 RECIPIENT: Final = "{recipient}"
 """The placeholder in a link for the code of the recipient."""
 DESK: Final = f"/ban-lam-viec/{RECIPIENT}"
+_TYPE_BY_SHORT_NAME: Final = {wire_type.split(".")[2]: wire_type for wire_type in CONTRACTS}
 NEWS_PERIOD: Final = timedelta(days=30)
 """A paper that is entered later than this after its stated date is history, not news."""
 
@@ -55,6 +58,12 @@ class Notice:
 def task_link(cycle: str, name: str) -> str:
     """Return the URL path that takes a mail's recipient to the form for an event type or for a step of the year."""
     return f"{DESK}/den-viec/{cycle}/{name}"
+
+
+def linked_action(link: str) -> str | None:
+    """Return the Vietnamese name of the action whose form a :func:`task_link` opens, or ``None`` for another link."""
+    wire_type = _TYPE_BY_SHORT_NAME.get(link.rpartition("/")[2]) if "/den-viec/" in link else None
+    return wire_type and event_name(wire_type, "vi")
 
 
 def code_of(source: str) -> str:

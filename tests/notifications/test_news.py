@@ -37,18 +37,27 @@ def test_each_event_reaches_those_it_concerns_in_one_mail_once_the_cycle_is_quie
 
     mails = service.mails(QUIET / 2)
     assert mails.keys() == set(UNITS)
-    assert mails["CBG"].subject.startswith("Việc chờ thực hiện, kết quả: Cụm thi đua các tỉnh")
+    assert mails["CBG"].subject.startswith("Đề nghị bổ sung hồ sơ, kết quả: Cụm thi đua các tỉnh")
     assert f"{SITE}/ban-lam-viec/CBG/den-viec/{CYCLE}/dossier-completed\n" in mails["CBG"].body
     assert {code for code, mail in mails.items() if "Có minh chứng" in mail.body} == {"LCH", "LCA"}
     assert all(f"{SITE}/nam/{CYCLE}/xep-hang" in mail.body for mail in mails.values())
     assert service.mails() == {}
 
 
+def test_a_number_with_a_slash_is_quoted_whole(log, service):
+    reason = "Theo Công văn số 12/BC-SVHTTDL ngày 18/03/2020"
+    log.add(unit("SLA"), u.ScoreProtested(unit="SLA", protest="p", criterion="I.1", claimed="57", reason=reason))  # fmt: skip
+    assert reason in service.mails()["LCH"].body
+
+
 def test_a_new_key_is_reported_at_once_and_a_busy_cycle_in_the_end(log, service):
     key = {"kid": "LCA/van-thu", "alg": "EdDSA", "spki": SPKI, "proof": "A" * 86}
     log.add(MINISTRY, u.KeyRegistered(owner=unit("LCA"), **key))
     [(code, mail)] = service.mails(timedelta(0)).items()
-    assert (code, mail.subject) == ("LCA", "Khóa ký mới: Bộ Văn hóa, Thể thao và Du lịch")
+    assert (code, mail.subject) == (
+        "LCA",
+        "Khóa ký mới: Sở Văn hóa, Thể thao và Du lịch Lào Cai",
+    )
     assert "khóa van-thu của Sở VHTTDL Lào Cai" in mail.body
 
     counts = []

@@ -99,6 +99,19 @@ async def test_an_unknown_parameter_or_value_is_an_error_that_names_it(get, quer
     assert (problem["code"], problem["path"]) == ("PARAMETER_INVALID", *query)
 
 
+@pytest.mark.parametrize(
+    ("query", "suggestion"),
+    [
+        ({"type": "chair-elect"}, "type=chair-elected"),
+        ({"unit": "lca"}, "unit=LCA"),
+        ({"cluster": "BGPB"}, "cluster=BVHTTDL/BGPB"),
+        ({"wait": "60"}, "wait=0–25"),
+    ],
+)
+async def test_a_mistyped_filter_is_answered_with_the_closest_value(get, query, suggestion):
+    assert (await get(400, **query))["expected"] == suggestion
+
+
 @pytest.mark.parametrize("cursor", ["9999", "5-0123456789abcdef"])
 async def test_a_cursor_from_another_history_is_gone(get, cursor):
     assert (await get(410, after=cursor, wait=5))["code"] == "HISTORY_LOST"

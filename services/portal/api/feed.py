@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from difflib import get_close_matches
 from http import HTTPStatus
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
@@ -20,7 +21,7 @@ from thidua.contracts import CONTRACTS
 from thidua.refusals import Code, problem
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Collection, Iterator
 
     from services.archive.event_source import EventSource
 
@@ -62,11 +63,12 @@ class FeedResponse(BaseModel):
 
 
 class _UnknownParameterError(Exception):
-    def __init__(self, name: str, given: object) -> None:
+    def __init__(self, name: str, given: object, expected: str) -> None:
         super().__init__(name)
         self.facts = {
             "path": _truncate_for_error_message(name),
             "given": _truncate_for_error_message(given),
+            "expected": expected,
         }
 
 
@@ -85,8 +87,8 @@ def add_feed(app: FastAPI, source: EventSource) -> None:
         nonlocal registered
         if any(_unknown_filter_values(wanted, registered)):
             registered = await asyncio.to_thread(source.registered)
-            for name, given in _unknown_filter_values(wanted, registered):
-                raise _UnknownParameterError(name, given)
+            for name, given, known in _unknown_filter_values(wanted, registered):
+                raise _UnknownParameterError(name, given, _suggest(name, given, known))
 
     @routes.get(
         "/v1/feed",
@@ -126,13 +128,33 @@ def _parse_query(request: Request) -> FeedQuery:
         return FeedQuery.model_validate(values)
     except ValidationError as error:
         first = error.errors()[0]
-        raise _UnknownParameterError(str(first["loc"][0]), first["input"]) from None
+        name = str(first["loc"][0])
+        raise _UnknownParameterError(name, first["input"], _describe_range(name)) from None
 
 
-def _unknown_filter_values(wanted: FeedFilter, registered: FeedFilter) -> Iterator[tuple[str, str]]:
-    yield from (("type", name) for name in wanted.types if name not in _TYPE_NAMES)
-    yield from (("cluster", name) for name in wanted.clusters if name not in registered.clusters)
-    yield from (("unit", name) for name in wanted.units if name not in registered.units)
+def _describe_range(name: str) -> str:
+    """Return the values that a single-valued parameter takes, or the names of all parameters if it is unknown."""
+    ranges = {"after": f"0, {LATEST}", "limit": f"1–{MAX_LIMIT}", "wait": f"0–{MAX_WAIT_SECONDS}"}
+    return f"{name}={ranges[name]}" if name in ranges else ", ".join(FeedQuery.model_fields)
+
+
+def _suggest(name: str, given: str, known: Collection[str]) -> str:
+    """Return the filter with the known value that is closest to *given*."""
+    spellings = {value.lower(): value for value in known}
+    closest = get_close_matches(_truncate_for_error_message(given).lower(), spellings, 1, cutoff=0)
+    return f"{name}={spellings[closest[0]]}" if closest else "–"
+
+
+def _unknown_filter_values(
+    wanted: FeedFilter, registered: FeedFilter
+) -> Iterator[tuple[str, str, Collection[str]]]:
+    """Yield the parameter, the value and the known values for each filter value that is not known."""
+    for name, values, known in (
+        ("type", wanted.types, _TYPE_NAMES),
+        ("cluster", wanted.clusters, registered.clusters),
+        ("unit", wanted.units, registered.units),
+    ):
+        yield from ((name, value, known) for value in values if value not in known)
 
 
 def _openapi_parameters() -> Iterator[dict[str, Any]]:

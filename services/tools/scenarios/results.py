@@ -16,6 +16,7 @@ from services.tools.operations.init import CHECKPOINT_KEY
 from services.tools.scenarios.practice import EVENT, create_practice_folder
 from thidua.client.identity import read_key
 from thidua.clock import LOCAL
+from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.notes import NoteSigner
 from thidua.tlog.policy import Policy, write_policy
 from thidua.words.codes import in_both
@@ -89,11 +90,14 @@ def write_trust_policy(box: Sandbox, folder: Path) -> Path:
 
     In production an auditor would receive these keys on paper.
     """
-    signer = NoteSigner(box.founding.origin, read_key(folder / "keys" / CHECKPOINT_KEY))
-    policy = Policy(signer.public, root_spki=box.founding.root.verifying_key.spki)
     path = folder / "policy.txt"
-    path.write_text(write_policy(policy), encoding="utf-8")
+    path.write_text(write_policy(_trusted_keys(box, folder)), encoding="utf-8")
     return path
+
+
+def _trusted_keys(box: Sandbox, folder: Path) -> Policy:
+    signer = NoteSigner(box.founding.origin, read_key(folder / "keys" / CHECKPOINT_KEY))
+    return Policy(signer.public, root_spki=box.founding.root.verifying_key.spki)
 
 
 def describe_next_lines(remaining: Sequence[Line]) -> str:
@@ -125,4 +129,5 @@ Mở bằng trình duyệt / open in a browser:  {box.site}
 Cho phần mềm / for programs, the door:    {box.system.url("door")}
   Gửi thử một sự kiện / try one event:    {practice}
 Tự kiểm / audit:  {audit}
+  Mã nhận dạng sổ / key fingerprint:      {key_fingerprint(_trusted_keys(box, folder))}
 Ctrl-C để dừng / to stop."""

@@ -7,7 +7,7 @@ from typing import Annotated
 
 import typer
 
-from thidua.cli.answers import Url, fail, identity, note
+from thidua.cli.answers import fail, identity, note
 from thidua.client.feed import Feed, FeedFilter
 from thidua.errors import ThiduaError
 from thidua.tlog.writing import write_whole
@@ -34,7 +34,10 @@ def follow_events(
     once: Annotated[
         bool, typer.Option("--once", help="Stop at the end of the log instead of waiting.")
     ] = False,
-    url: Url = None,
+    url: Annotated[
+        str | None,
+        typer.Option(help="URL of the site, as opened in a browser.", envvar="THIDUA_URL"),
+    ] = None,
     read_token_file: Annotated[
         Path | None, typer.Option(help="File with a read token, for a members-only installation.")
     ] = None,

@@ -840,14 +840,15 @@ _ROWS: Final = (
         400,
         "path",
         "given",
+        "expected",
         vi=(
             "Tham số không dùng được",
-            "Không có tham số “{path}”, hoặc tham số này không nhận giá trị “{given}”.",
+            "Không dùng được tham số “{path}” với giá trị “{given}”. Có thể dùng: “{expected}”.",
             "Xem tên và giới hạn của tham số ở /v1/openapi.json; mã cụm, mã đơn vị phải đã đăng ký.",
         ),
         en=(
             "The parameter is not valid",
-            "There is no parameter “{path}”, or it does not take the value “{given}”.",
+            "The parameter “{path}” with the value “{given}” cannot be used. Try: “{expected}”.",
             "See /v1/openapi.json for names and limits; a cluster or unit must be registered.",
         ),
     ),
