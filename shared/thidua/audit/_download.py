@@ -49,8 +49,8 @@ class ArchiveAwayError(RetryError):
     """The archive's server did not return a requested file."""
 
     remedy = (
-        "Thử lại sau, hoặc dùng một bản sao khác của kho lưu. / "
-        "Try again later, or use another copy of the archive."
+        "Kiểm tra địa chỉ (trang chủ của sổ), thử lại sau, hoặc dùng một bản sao khác của kho lưu. / "
+        "Check that the address is the site's home page, try again later, or use another copy of the archive."
     )
 
     def __init__(self, url: str, reason: str) -> None:

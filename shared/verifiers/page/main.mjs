@@ -81,7 +81,7 @@ async function buildReport() {
   const fingerprint = await parseKeyFingerprint(byId("fingerprint").value);
   if (!fingerprint) throw new InputError("Mã nhận dạng sổ còn thiếu hoặc bị gõ sai. Hãy chép lại đủ 7 nhóm, mỗi nhóm 4 ký tự, từ biên bản lập sổ.");
   const receipts = chosen.filter(({ kind }) => kind === "receipts");
-  const input = { fingerprint, source: source.name, policyName: given?.name, receiptNames: receipts.map(({ name }) => name) };
+  const input = { fingerprint, source: source.name, damaged: source.archive.damaged, policyName: given?.name, receiptNames: receipts.map(({ name }) => name) };
   byId("status").textContent = "Đang kiểm tra…";
   let loadPolicy;
   try {

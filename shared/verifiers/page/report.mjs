@@ -53,11 +53,14 @@ function conclusionBox(outcome, title, text) {
   return box;
 }
 
-function conclude({ holds, fails, checks, caveats, omitted, size }) {
+function conclude({ holds, fails, checks, caveats, omitted, size }, damaged) {
   const numbers = (verdict) => checks.filter((result) => result.verdict === verdict).map(({ check }) => check).join(", ");
   const limit = "Kết luận này không xác nhận điểm, thứ hạng hay kết quả biểu quyết là đúng; xem phần V.";
   if (fails) {
     return conclusionBox("fails", "KHÔNG ĐẠT", `Bản sao có sai lệch ở nội dung kiểm tra ${numbers("fails")}. Đề nghị giữ nguyên bản sao và các biên nhận làm bằng chứng, đồng thời yêu cầu đơn vị vận hành giải trình.`);
+  }
+  if (damaged.size > 0) {
+    return conclusionBox("inconclusive", "CHƯA ĐỦ CĂN CỨ KẾT LUẬN", `Bản sao bị hỏng, không đọc được tệp ${[...damaged].join(", ")}. Đề nghị tải lại kho lưu rồi kiểm tra lại.`);
   }
   if (!holds) {
     return conclusionBox("inconclusive", "CHƯA ĐỦ CĂN CỨ KẾT LUẬN", `Chưa kết luận được nội dung kiểm tra ${numbers("not-checked")}; lý do nêu tại phần III và phần IV. Đề nghị bổ sung tài liệu còn thiếu hoặc kiểm tra đầy đủ theo phần V.`);
@@ -117,11 +120,11 @@ export function renderOtherKeysReport({ fingerprint, source, policyName }, now) 
   ]);
 }
 
-export function renderReport(report, { fingerprint, source, policyName, receiptNames }, now) {
+export function renderReport(report, { fingerprint, source, damaged, policyName, receiptNames }, now) {
   const { origin, size, root, authority, firstArrival, lastArrival, refused, cosigners, confirmedReceipts } = report;
   const facts = factList([
     ["Cơ quan chủ trì", authority],
-    ["Tên sổ", origin],
+    ["Tên sổ", report.sandbox ? `${origin} (sổ thử, không có giá trị chính thức)` : origin],
     ["Mã nhận dạng sổ đã nhập", fingerprint],
     ["Bản sao kho lưu", source],
     ["Số mục trong sổ", root && `${formatCount(size)}${refused ? `, trong đó ${formatCount(refused)} mục bị từ chối` : ""}`],
@@ -129,10 +132,10 @@ export function renderReport(report, { fingerprint, source, policyName, receiptN
     ["Mã xác nhận của sổ", root && `${size} · ${root.slice(0, 20).match(/.{4}/g).join(" ")}`],
     ["Tệp chính sách", policyName],
     ["Nhân chứng đã ký", cosigners.join(", ")],
-    ["Biên nhận kèm theo", receiptNames.length > 0 && `${receiptNames.join(", ")} (${formatCount(confirmedReceipts ?? 0)} biên nhận khớp với sổ)`],
+    ["Biên nhận kèm theo", receiptNames.length > 0 && `${receiptNames.join(", ")}${confirmedReceipts ? ` (${formatCount(confirmedReceipts)} biên nhận khớp với sổ)` : ""}`],
   ]);
   return reportFrame(now, [
-    ["I. Kết luận", conclude(report)],
+    ["I. Kết luận", conclude(report, damaged)],
     ["II. Đối tượng kiểm tra", facts],
     ["III. Kết quả từng nội dung kiểm tra", table("checks", ["Mã", "Nội dung kiểm tra", "Kết quả"], report.checks.map((result) => checkRow(result, report.caveats)))],
     ["IV. Những điểm cần lưu ý", ...caveatSection(report)],

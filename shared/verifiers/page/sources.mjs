@@ -79,7 +79,9 @@ function findArchive(members) {
     if (files.has(path)) throw new InputError(`Tệp ZIP có hai tệp trùng tên ${path}. Hãy tải lại kho lưu.`);
     files.set(path, member);
   }
+  const damaged = new Set();
   return {
+    damaged,
     has: (path) => files.has(path),
     list: (folder) => [...files.keys()].filter((path) => path.startsWith(`${folder}/`)).map((path) => path.slice(folder.length + 1)),
     async read(path, maxBytes, check) {
@@ -89,6 +91,7 @@ function findArchive(members) {
       try {
         return await member.read();
       } catch {
+        damaged.add(path);
         throw new UnreadableError(`tệp ${path} bị hỏng`);
       }
     },

@@ -139,6 +139,13 @@ def test_an_altered_archive_fails_and_bad_input_is_no_accusation(inspect, page, 
     fingerprint, path = key_fingerprint(copy.policy), served_zip(copy.folder, tmp_path / "a.zip")
     assert inspect(key_fingerprint(replace(copy.policy, root_spki="another")), path) == "fails"
     assert "gõ sai" in inspect(("1" if fingerprint[0] != "1" else "2") + fingerprint[1:], path)
+    with zipfile.ZipFile(path) as packed:
+        largest = max(packed.infolist(), key=lambda member: member.compress_size)
+    damaged = bytearray(path.read_bytes())
+    damaged[largest.header_offset + largest.compress_size // 2] ^= 1
+    path.write_bytes(damaged)
+    assert inspect(fingerprint, path) == "inconclusive"
+    expect(page.locator(".conclusion")).to_contain_text("tải lại kho lưu")
     path.write_bytes(path.read_bytes()[:-100])
     assert "chưa tải xong" in inspect(fingerprint, path)
 

@@ -71,7 +71,8 @@ def test_a_submission_shows_its_sender_its_files_and_a_named_receipt(client):
     response = report_of(client, "LCA")
     assert "Nơi gửi: Sở VHTTDL Lào Cai" in text_of(response)
     assert re.search(r'data-file="Sở VHTTDL Lào Cai - [^"]+ - 2020"', response.text)
-    assert 'download="Biên nhận - Sở VHTTDL Lào Cai - Báo cáo năm - 2020.json"' in response.text
+    assert 'download="Biên nhận - Sở VHTTDL Lào Cai - Báo cáo năm - 2020.jws"' in response.text
+    assert re.search(r'href="/v1/receipts/[\w-]{43}\?signed=true"', response.text)
     assert f"{DESK}/LCA/sua-sai?muc=" in response.text
 
 
