@@ -19,7 +19,7 @@ from services.reporting.columns import (
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from services.reporting.projections.officers import officer_steps
-from services.reporting.projections.sent_reports import latest_active_report
+from services.reporting.projections.sent_reports import current_report
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -300,17 +300,17 @@ def _on_report_submitted(
 def _on_report_withdrawn(
     entry: ProjectedEntry, data: u.ReportWithdrawn, rows: BufferedRows
 ) -> None:
-    current_report = latest_active_report(rows, entry.subject, data.unit, data.kind)
-    if current_report is None:
+    report = current_report(entry, rows, data.unit, data.kind)
+    if report is None:
         rows.delete(steps, entry.subject, data.unit, _report_step_name(data.kind))
     else:
-        columns = {name: current_report[name] for name in ("rx", "hash", "position")}
+        columns = {name: report[name] for name in ("rx", "hash", "position")}
         rows.upsert(steps, entry.subject, data.unit, _report_step_name(data.kind), **columns)
 
 
 @CYCLES.on_withdrawn(u.ReportWithdrawn)
 def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: BufferedRows) -> None:
-    if report := latest_active_report(rows, entry.subject, item.unit, item.kind):
+    if report := current_report(entry, rows, item.unit, item.kind):
         columns = {name: report[name] for name in ("rx", "hash", "position")}
         rows.upsert(steps, entry.subject, item.unit, _report_step_name(item.kind), **columns)
 

@@ -19,7 +19,7 @@ from services.reporting.projections.scores import (
     sheets,
     teams,
 )
-from services.reporting.projections.sent_reports import latest_active_report
+from services.reporting.projections.sent_reports import current_report
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
@@ -60,7 +60,7 @@ def _on_report_submitted(
 
 def _put_current_report(entry: ProjectedEntry, rows: BufferedRows, unit: str, kind: str) -> bool:
     """Make a unit's latest report that is not withdrawn its current report, and return whether such a report exists."""
-    report = latest_active_report(rows, entry.subject, unit, kind)
+    report = current_report(entry, rows, unit, kind)
     if report is not None:
         rows.put(reports, **report, state="submitted")
     return report is not None

@@ -1,7 +1,7 @@
 """
 The read model of units' submitted reports, used to restore the previous report when the latest is withdrawn.
 
-It is updated before the cycles and scores read models, because they call :func:`latest_active_report` to find
+It is updated before the cycles and scores read models, because they call :func:`current_report` to find
 the report that remains after a withdrawal.
 """
 
@@ -66,7 +66,7 @@ def _on_report_submitted(
 ) -> None:
     rx = entry.effective_time
     if entry.correction and (
-        original := latest_active_report(rows, entry.subject, data.unit, data.kind)
+        original := _latest_active_report(rows, entry.subject, data.unit, data.kind)
     ):
         rows.delete(sent_reports, entry.subject, data.unit, data.kind, original["position"])
         rx = rx if entry.onbehalfof else original["rx"]
@@ -91,9 +91,9 @@ def _on_report_submitted(
 def _on_report_withdrawn(
     entry: ProjectedEntry, data: u.ReportWithdrawn, rows: BufferedRows
 ) -> None:
-    if latest := latest_active_report(rows, entry.subject, data.unit, data.kind):
+    if latest := _latest_active_report(rows, entry.subject, data.unit, data.kind):
         rows.put(withdrawn_reports, **latest)
-    while (report := latest_active_report(rows, entry.subject, data.unit, data.kind)) is not None:
+    while (report := _latest_active_report(rows, entry.subject, data.unit, data.kind)) is not None:
         rows.delete(sent_reports, entry.subject, data.unit, data.kind, report["position"])
         # Under judge version 1, a withdrawal removes the earlier reports too.
         if entry.rules_version > 1:
@@ -107,7 +107,13 @@ def _on_report_restored(entry: ProjectedEntry, item: u.ReportWithdrawn, rows: Bu
         rows.delete(withdrawn_reports, entry.subject, item.unit, item.kind)
 
 
-def latest_active_report(rows: BufferedRows, cycle: str, unit: str, kind: str) -> Row | None:
+def _latest_active_report(rows: BufferedRows, cycle: str, unit: str, kind: str) -> Row | None:
     """Return the latest report of *kind* that *unit* has not withdrawn, or ``None``."""
     sent = rows.where(sent_reports, cycle=cycle, unit=unit, kind=kind)
     return max(sent, key=lambda row: row["position"], default=None)
+
+
+def current_report(entry: ProjectedEntry, rows: BufferedRows, unit: str, kind: str) -> Row | None:
+    """Return the latest active report once *entry* is applied. A report that it submits is found without a search."""
+    submitted = rows.get(sent_reports, entry.subject, unit, kind, entry.position)
+    return submitted or _latest_active_report(rows, entry.subject, unit, kind)
