@@ -474,6 +474,7 @@ services:
       THIDUA_ARCHIVE_DIR: /archive
       THIDUA_EVIDENCE_FOLDER: /evidence
       THIDUA_NOTIFICATIONS_DIR: /notifications
+      TMPDIR: /var/tmp
       # Lets `status` know whether to probe the TLS proxy.
       COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
     secrets: [redis_url_operator, database_url]
@@ -486,6 +487,8 @@ services:
       - ${THIDUA_BACKUPS:-./backups}:/backups
       - ${THIDUA_BACKUP_KEYS:-./backup-keys}:/keys
       - .:/deploy:ro
+      # Verification rebuilds the read models here, on disk. `run --rm` removes this anonymous volume.
+      - /var/tmp
     tmpfs: ["/tmp:size=64m,mode=1777"]
     # `edge` gives outbound access to the witnesses.
     networks: [backend, database, edge]

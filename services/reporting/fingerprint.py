@@ -8,10 +8,13 @@ compared even if the same events arrived in a different order.
 from __future__ import annotations
 
 import hashlib
+import io
 import threading
 import time
+from array import array
+from itertools import accumulate
 from types import MappingProxyType
-from typing import TYPE_CHECKING, Any, Final, NamedTuple
+from typing import IO, TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import select
 
@@ -30,6 +33,7 @@ if TYPE_CHECKING:
 IDLE_TIME_RATIO: Final = 10
 """The ratio of idle time to working time for jobs that scan the whole log, which take longer as the log grows."""
 UNCACHED_MAX_SECONDS: Final = 1.0
+MAX_DIGEST_BYTES: Final = 1_000_000
 
 
 def is_built_by_this_release(read: ReadSnapshot) -> bool:
@@ -124,14 +128,20 @@ class RowDigests:
     """
     The SHA-256 digests of a table's rows, for comparing tables regardless of the database's row order.
 
-    Each row takes 32 bytes of memory, whatever its size.
+    Each row takes 32 bytes, whatever its size. If a file is given as *overflow*, the digests move there whenever
+    they exceed a megabyte. Several tables may share the file.
     """
 
-    def __init__(self, table: Table, *, bound_to_log: bool = True) -> None:
+    def __init__(
+        self, table: Table, *, bound_to_log: bool = True, overflow: IO[bytes] | None = None
+    ) -> None:
         columns = [c for c in table.columns if bound_to_log or LOG_DEPENDENT not in c.info]
         self.names = [column.name for column in columns]
         # Bucketed by first byte, so that only a small part of the digests is sorted at a time.
         self._buckets = tuple(bytearray() for _ in range(256))
+        self._overflow = overflow
+        self._overflow_offsets: list[array[int]] = []
+        """For each move to the file, the offset of each bucket, followed by the end of the last."""
 
     def add(self, rows: Iterable[Mapping[str, Any]]) -> None:
         """Add the digests of *rows*, each a mapping that contains every column."""
@@ -144,14 +154,26 @@ class RowDigests:
         for values in rows:
             digest = hashlib.sha256(canonical_json(values).encode()).digest()
             buckets[digest[0]].extend(digest)
+        if self._overflow is not None and sum(map(len, buckets)) > MAX_DIGEST_BYTES:
+            start = self._overflow.seek(0, io.SEEK_END)
+            self._overflow.writelines(buckets)
+            self._overflow_offsets.append(array("Q", accumulate(map(len, buckets), initial=start)))
+            for bucket in buckets:
+                bucket.clear()
 
     def sorted_digests(self) -> Iterator[bytes]:
         """Yield all digests in sorted order."""
-        for part in self._buckets:
+        for index, bucket in enumerate(self._buckets):
+            part = b"".join((bucket, *self._read_overflow(index)))
             yield from sorted(
-                bytes(part[offset : offset + _DIGEST_SIZE])
-                for offset in range(0, len(part), _DIGEST_SIZE)
+                part[offset : offset + _DIGEST_SIZE] for offset in range(0, len(part), _DIGEST_SIZE)
             )
+
+    def _read_overflow(self, bucket: int) -> Iterator[bytes]:
+        if self._overflow is not None:
+            for offsets in self._overflow_offsets:
+                self._overflow.seek(offsets[bucket])
+                yield self._overflow.read(offsets[bucket + 1] - offsets[bucket])
 
 
 _DIGEST_SIZE: Final = hashlib.sha256().digest_size

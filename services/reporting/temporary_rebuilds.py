@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from contextlib import contextmanager
+import sqlite3
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING, Final
+from typing import IO, TYPE_CHECKING, Final
+
+from sqlalchemy.exc import OperationalError
 
 from services.reporting.columns import APPEND_ONLY
 from services.reporting.database import (
@@ -25,6 +28,7 @@ from services.reporting.projections import ALL
 from services.reporting.projections.parked import park_entries
 from services.reporting.rows import BufferedRows
 from services.reporting.snapshot import read_snapshot
+from thidua._temporary import TemporaryFileError, temporary_folder
 from thidua.contracts.envelope import EnvelopeError, FormError
 from thidua.errors import LogCorruptError, RejectError
 from thidua.log import read_entry
@@ -45,30 +49,46 @@ BATCH_SIZE: Final = 500
 
 @contextmanager
 def temporary_rebuild() -> Iterator[Rebuild]:
-    """Yield a :class:`TemporaryReadModels` backed by a temporary SQLite file, which is deleted on exit."""
-    with TemporaryDirectory(prefix="thidua-") as folder:
-        engine = open_engine(f"sqlite:///{Path(folder) / 'rebuilt.sqlite3'}")
-        try:
-            yield TemporaryReadModels(engine)
-        finally:
-            engine.dispose()
+    """Yield a :class:`TemporaryReadModels` backed by temporary files, which are deleted on exit."""
+    with ExitStack() as stack:
+        with _report_full_disk():
+            folder = Path(
+                stack.enter_context(TemporaryDirectory(prefix="thidua-", dir=temporary_folder()))
+            )
+            engine = open_engine(f"sqlite:///{folder / 'rebuilt.sqlite3'}")
+            stack.callback(engine.dispose)
+            overflow = stack.enter_context((folder / "digests").open("w+b"))
+            rebuild = TemporaryReadModels(engine, overflow)
+        yield rebuild
+
+
+@contextmanager
+def _report_full_disk() -> Iterator[None]:
+    try:
+        yield
+    except OperationalError as error:
+        raise TemporaryFileError(error.orig) from None
+    except (OSError, sqlite3.OperationalError) as error:
+        raise TemporaryFileError(error) from None
 
 
 class TemporaryReadModels:
     """
     A temporary set of read models, built from entries that are supplied in log order.
 
-    For append-only tables, only row digests are kept, to limit memory use on a long log.
+    For append-only tables, only row digests are kept; on a long log they move to the file *overflow*.
     """
 
-    def __init__(self, engine: Engine) -> None:
+    def __init__(self, engine: Engine, overflow: IO[bytes] | None = None) -> None:
         self._engine = engine
         self._plan = ProjectionPlan(ALL)
         create_bookkeeping_tables(engine)
         with write_transaction(engine) as connection:
             generation = create_generation(connection, "live", self._plan.version)
         self._digests = {
-            table.name: RowDigests(table) for table in self._plan.tables if table.info[APPEND_ONLY]
+            table.name: RowDigests(table, overflow=overflow)
+            for table in self._plan.tables
+            if table.info[APPEND_ONLY]
         }
         elsewhere = {name: digests.add for name, digests in self._digests.items()}
         self._rows = BufferedRows(generation.number, self._plan.tables, elsewhere)
@@ -94,7 +114,8 @@ class TemporaryReadModels:
     def _flush_batch(self) -> None:
         while self._batch or self._skipped:
             try:
-                self._write_batch()
+                with _report_full_disk():
+                    self._write_batch()
             except UnprojectableError as error:
                 self._skipped[error.position] = error.reason
             else:

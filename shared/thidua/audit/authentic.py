@@ -10,6 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final, NoReturn, Protocol
 
+from thidua.audit._compact_ids import CompactIds
 from thidua.audit.who_judged import WhoJudged
 from thidua.clock import to_ms
 from thidua.contracts.envelope import EnvelopeError, FormError
@@ -85,7 +86,7 @@ class Authenticity:
         self.arrivals = Arrivals()
         self.seen: dict[tuple[int, str], int] = {}
         """The checkpoints (size, root) that publishers reported having seen, each with the first position that reports it."""
-        self.ids: UsedIds = set()
+        self.ids: UsedIds = CompactIds()
         """The ids of recorded events. Callers may substitute a disk-backed set."""
         self._records = 0
         self._signed_by_units = 0
@@ -355,5 +356,5 @@ _EMPTY_HEAD: Final = ChainHead()
 
 
 def _numeric_event_id(opened: Opened) -> int:
-    # 76 bits, as the log itself stores them. An integer uses less memory than a string.
+    # 76 bits, as the log itself stores them.
     return int(id_key(opened.event.source, opened.event.id), 16)

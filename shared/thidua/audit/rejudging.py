@@ -14,11 +14,12 @@ from collections import deque
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, NamedTuple
 
+from thidua.audit._spilling_fold import SWEEP_INTERVAL, SpillingFold
 from thidua.audit.authentic import Authenticity
 from thidua.deciding import Judge, Own, Recorded, Refused
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.judge_versions import JudgeTooOldError
-from thidua.deciding.log_index import ChainHead, Opened, judged_by, own_kid, own_source
+from thidua.deciding.log_index import ChainHead, Opened, judged_by, moment, own_kid, own_source
 from thidua.deciding.own_events import own_payload
 from thidua.deciding.state import Folded
 from thidua.errors import RejectError
@@ -99,7 +100,7 @@ class Rejudging:
 
     It raises :class:`NotFollowingError` or ``NotAuthenticError`` at the first error. *root_spki* is the log's
     root public key, which the auditor obtained independently. Entries are not retained: memory holds only the
-    services' state and one integer per event id.
+    registries, the cycles that changed recently, and eight bytes per event id.
     """
 
     def __init__(
@@ -115,7 +116,7 @@ class Rejudging:
         self.counts = Rejudged()
         self.authentic = Authenticity(origin, root_spki, one_reading=one_reading)
         self._signatures = signatures
-        self._folds = {judge.service: Folded(judge) for judge in judges}
+        self._folds = {judge.service: SpillingFold(judge) for judge in judges}
         # Filter by event type, as the services do: most events affect only one of the three states.
         self._types_by_fold = [
             (fold, {name.decode() for name in fold.wanted}) for fold in self._folds.values()
@@ -145,6 +146,9 @@ class Rejudging:
         fold = self._folds.get(service)
         if fold is None:
             raise NotFollowingError(entry.position, f"no judge is installed for {service}")
+        if entry.position % SWEEP_INTERVAL == 0:
+            for swept in self._folds.values():
+                swept.sweep(moment(entry.rx_ms))
         opened = self.authentic.take(entry, signatures=self._signatures)
         self.counts.signatures = self.authentic.signatures
         if opened is None:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
+from thidua._temporary import temporary_folder
 from thidua.audit._zip_archive import extract_archive
 from thidua.audit.verifying import policy_in
 from thidua.errors import ThiduaError
@@ -116,7 +117,7 @@ def open_archive(
         return
     if not is_url(source) and not path.is_file():
         raise ArchiveUnreadableError(source, "không phải thư mục / is not a folder")
-    with TemporaryDirectory(prefix="thidua-archive-") as name:
+    with TemporaryDirectory(prefix="thidua-archive-", dir=temporary_folder()) as name:
         folder = Path(name)
         if is_url(source):
             yield folder, copy_archive(source, folder, trust, read_token_file)[0]
