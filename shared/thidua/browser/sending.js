@@ -47,6 +47,15 @@ const NEEDS_KEY = {
   detail_en: "The log has not recorded it.",
   fix_en: "Unlock the key and sign again; you do not need to re-enter anything.",
 };
+const LOST = {
+  code: "LOST_IN_RESTORE",
+  title_vi: "Sổ đã được khôi phục và không còn văn bản này",
+  detail_vi: "Không gửi lại nguyên bản đã ký được.",
+  fix_vi: "Xem trên bàn làm việc: nếu chưa ai nộp lại thì nhập và ký lại.",
+  title_en: "The log was restored and no longer has this",
+  detail_en: "It cannot be resent as it was signed.",
+  fix_en: "Check the desk: unless somebody has submitted it again, enter and sign it again.",
+};
 const CHANGED = {
   code: "SIGNED_BEFORE",
   title_vi: "Sổ đã ghi bản ký trước khi sửa",
@@ -71,6 +80,7 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
   const service = serviceOf(event.type);
   return withKeyLock(signer.kid, async () => {
     if (hasSession()) await renewSession(origin, signer);
+    await requeueLostEvents({ door, origin });
     for (const waiting of await pendingEvents(origin)) {
       const ofThisChain = waiting.kid === signer.kid && waiting.service === service;
       if (ofThisChain && waiting.event.id !== event.id) await settle({ ...waiting, door }, signer);
@@ -97,7 +107,7 @@ export function signAndSend({ door, origin, event, called = null }, signer) {
  */
 export async function settlePending({ door, origin }, signer = null) {
   const results = [];
-  for (const { kid } of await pendingEvents(origin)) {
+  for (const kid of new Set((await pendingEvents(origin)).map((item) => item.kid))) {
     await withKeyLock(kid, async () => {
       for (const waiting of await pendingEvents(origin)) {
         if (waiting.kid !== kid) continue;
@@ -146,7 +156,36 @@ export function watchPending(place, open, told) {
   };
   addEventListener("online", look);
   setInterval(look, RESEND_INTERVAL_MS);
-  return look();
+  return requeueLostEvents(place).then(look);
+}
+
+/**
+ * Make the recorded events that a restored log lacks pending again. Call this before signing anything new.
+ *
+ * A restore loses the end of the log, so the search goes backwards and normally ends with its first request.
+ */
+export async function requeueLostEvents({ door, origin }) {
+  const recorded = (await everything("outbox")).filter((item) => item.origin === origin && item.state === "recorded");
+  const lost = [];
+  try {
+    for (const item of recorded.sort(byAge).reverse()) {
+      const [, document] = await requestJson(door, `/v1/receipts/${item.answer.hash}`, UNKNOWN);
+      if (document.code !== "RECEIPT_UNKNOWN") break;
+      lost.unshift(item);
+    }
+  } catch (error) {
+    if (!(error instanceof Unanswered)) throw error;
+  }
+  for (const item of lost) {
+    const outcome = item.recordedToken ? { state: "waiting", token: item.recordedToken } : { state: "refused", answer: LOST };
+    await keep("outbox", { ...item, ...outcome, wasLost: true, told: false });
+  }
+}
+
+/** Store an event that was recorded without `signAndSend`, so that it can be resent after a restore. */
+export function keepRecorded(origin, kid, { event, token, hash }, receipt) {
+  const item = { id: outboxId(origin, event.id), origin, service: serviceOf(event.type), kid, event, called: null, earlier: [] };
+  return storeOutcome({ ...item, token, hash, told: true }, "recorded", { ...receipt, hash });
 }
 
 /** Store a response's signed receipts, and the event unless it is recorded. */
@@ -160,11 +199,12 @@ const eventAndLabel = ({ event, called }) => ({ event, called });
 const outboxId = (origin, id) => `${origin} ${id}`;
 const contentOf = ({ type, subject, correction, onbehalfof, document, stated, data }) =>
   JSON.stringify([type, subject, correction, onbehalfof, document, stated, data]);
+const byAge = (first, second) => first.at - second.at || (first.answer?.position ?? 0) - (second.answer?.position ?? 0);
 const withKeyLock = (kid, work) => navigator.locks.request(`thidua/${kid}`, work);
 
 async function pendingEvents(origin) {
   const all = await everything("outbox");
-  return all.filter((one) => one.origin === origin && one.state === "waiting").sort((one, other) => one.at - other.at);
+  return all.filter((one) => one.origin === origin && one.state === "waiting").sort(byAge);
 }
 
 function refuse(problem) {
@@ -190,10 +230,14 @@ async function settle(given, signer) {
     const [status, document] = await submitEvent(item, resumed);
     if (status === 200 && document.outcome === "recorded") return storeOutcome(item, "recorded", { ...document, hash: item.hash });
     if (CHAIN_CONFLICT_CODES.includes(document.code)) {
+      // Signing a lost event again could replace something newer that another machine has submitted since.
+      if (item.wasLost) return storeOutcome(item, "refused", LOST);
       item = { ...item, token: null, hash: null, earlier: [...item.earlier, item.hash] };
       await keep("outbox", item);
       continue;
     }
+    // The restore may have lost the key's registration too, which the authority then resends.
+    if (item.wasLost && document.code === "KEY_UNKNOWN" && !item.origin.startsWith("sandbox/")) throw new Unanswered(UNKNOWN);
     if (status === 202 || document.retryable || typeof document.code !== "string") throw new Unanswered(UNKNOWN);
     const first = document.code === "DUPLICATE_ID" ? await findEarlierReceipt(item) : null;
     return first === null ? storeOutcome(item, "refused", document) : storeOutcome(item, "recorded", first);
@@ -202,7 +246,8 @@ async function settle(given, signer) {
 }
 
 async function storeOutcome(item, state, answer) {
-  const settled = { ...item, state, answer, token: null };
+  const recordedToken = state === "recorded" && answer.hash === item.hash ? item.token : null;
+  const settled = { ...item, state, answer, token: null, recordedToken, at: Date.now() };
   await keep("outbox", settled);
   return settled;
 }

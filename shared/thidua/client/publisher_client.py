@@ -24,6 +24,7 @@ from thidua.client.door_client import (
 from thidua.client.outbox import State
 from thidua.client.outbox_state import IN_LOG
 from thidua.client.validation import checked_form
+from thidua.contracts import SERVICES
 from thidua.contracts.envelope import Seen
 from thidua.deciding.log_index import ChainHead
 from thidua.errors import RetryError, StopError
@@ -270,12 +271,29 @@ class PublisherClient:
         """
         Send all unsent events; the argument *patience* is the number of seconds for which to retry transient failures.
 
+        Events that the log has lost in a restore are sent again.
+
         Raises ``LockedError`` while another process is sending. Raises ``ForkedError`` if another system has
         used the same signing key, unless *adopt* is true; sending then continues after the key's last event
         in the log.
         """
+        self._requeue_lost_events()
         settled, held = self._send_with_retries(patience=patience, adopt=adopt)
         return Flushed(tuple(self.outbox.item(n) for n in settled), tuple(self.outbox.unsent), held)
+
+    def _requeue_lost_events(self) -> None:
+        """Mark as unsent the events that a restored log lacks. Sending checks only the services that have unsent events."""
+        kid = self.publisher.kid
+        # If the door does not answer, the next flush checks again.
+        with self.outbox.sending(), suppress(RetryError):
+            for service in sorted(set(SERVICES) - set(self.outbox.services)):
+                if known_seq := self.outbox.head(kid, service).seq:
+                    log_head = self.door.head(kid, service)
+                    if log_head.seq < known_seq and self._is_last_event_signed_by_this_outbox(
+                        log_head, kid, service
+                    ):
+                        self._confirmed_chains.clear()
+                        self.outbox.lost(kid, service, log_head)
 
     def _send_with_retries(
         self, *, patience: float, adopt: bool

@@ -10,8 +10,10 @@ import pytest
 
 from tests.shared.browser.door import Chains, Door
 from thidua import browser as scripts
+from thidua.client.door_client import Publisher
+from thidua.deciding.log_index import ChainHead
 from thidua.refusals import Code, problem
-from thidua.signing import Algorithm, SigningKey
+from thidua.signing import Algorithm, SigningKey, parse_jws
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -153,6 +155,35 @@ def test_a_page_that_stays_open_sends_again_by_itself_once_the_line_is_back(
     page.evaluate("dispatchEvent(new Event('online'))")
     page.wait_for_function("() => told.at(-1).receipt?.position === 1")
     assert ids(door) == ["e-1"]
+
+
+def test_what_a_restore_lost_is_resent_unchanged_unless_the_key_was_used_since(
+    page: Page, door: Door
+) -> None:
+    look = """
+    const results = [];
+    await sending.watchPending({ door: "", origin }, () => null, (found) => results.push(...found));
+    return results.map(({ event, problem }) => [event.id, problem?.code ?? "recorded"]);
+    """
+    for name in "abc":
+        sign(page, event(name))
+    sent = list(door.bodies)
+    assert script(page, look, origin=ORIGIN) == []
+
+    door.chains = Chains(door.chains.keys)
+    door.chains.take(sent[0])
+    assert script(page, look, origin=ORIGIN) == [["b", "recorded"], ["c", "recorded"]]
+    assert door.bodies == sent + sent[1:]
+
+    door.chains = Chains(door.chains.keys)
+    for token in sent[:2]:
+        door.chains.take(token)
+    publisher = Publisher(ORIGIN, "/units/LCA", KID, door.chains.keys[KID])
+    publisher.heads["units"] = ChainHead(2, parse_jws(sent[1]).hash)
+    newer = event("d")
+    door.chains.take(publisher.sign(newer["type"], "BVHTTDL", newer["data"], event_id="d").encode())
+    assert script(page, look, origin=ORIGIN) == [["c", "LOST_IN_RESTORE"]]
+    assert ids(door) == ["a", "b", "d"]
 
 
 def test_a_machine_whose_clock_is_wrong_signs_with_the_doors_time(page: Page, door: Door) -> None:

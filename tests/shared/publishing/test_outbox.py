@@ -262,6 +262,20 @@ def test_what_a_lost_log_no_longer_holds_is_sent_again_as_it_was(tmp_path: Path)
     assert door.recorded("units") == list("abcde")
 
 
+def test_a_flush_resends_what_a_restore_lost_although_nothing_is_queued(tmp_path: Path) -> None:
+    door = PretendDoor()
+    sender = client(tmp_path, door)
+    for service, event_id in (("units", "a"), ("ballots", "b"), ("units", "c")):
+        queue(sender, service, event_id)
+    sender.flush()
+    before = list(door.log)
+    door.forget(1)
+
+    assert [item.id for item in sender.flush().recorded] == ["b", "c"]
+    assert door.log == before
+    assert sender.flush().settled == ()
+
+
 def test_a_key_that_was_used_before_goes_on_where_the_log_has_it(tmp_path: Path) -> None:
     door = PretendDoor()
     elsewhere = client(tmp_path / "old", door)

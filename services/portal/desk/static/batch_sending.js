@@ -1,12 +1,12 @@
 /**
  * The sender of a batch: it signs events in chain order and sends consecutive events of one type in one request.
  *
- * Only receipts are stored in the browser. Event ids are derived from content, so the server knows what is left to send.
+ * An event is stored in the browser only once it is recorded. Event ids are derived from content, so the server knows what is left to send.
  */
 
 import { seenCheckpoint } from "./checkpoint.js";
 import { Refused, Unanswered } from "./faults.js";
-import { keepReceipts, settlePending } from "./sending.js";
+import { keepReceipts, keepRecorded, requeueLostEvents, settlePending } from "./sending.js";
 import { signEvent } from "./signing.js";
 import { storeFile } from "./uploading.js";
 
@@ -93,6 +93,7 @@ export class BatchSender {
    * Throws Unanswered, or Refused with the refused envelope as `event`.
    */
   async send(signer, progress) {
+    await requeueLostEvents({ door: "", origin: this.origin });
     await settlePending({ door: "", origin: this.origin }, signer);
     // Single events use the same lock, so that two tabs do not fork the key's chain.
     await navigator.locks.request(`thidua/${signer.kid}`, async () => {
@@ -144,6 +145,8 @@ export class BatchSender {
       this.limit = Math.ceil(run.length / 2);
       return;
     }
+    // A storage error must not hide the outcome.
+    await Promise.allSettled(results.map((result, index) => isRecorded(result) && keepRecorded(this.origin, signer.kid, signed[index], result)));
     let failure = null;
     results.forEach((result, index) => {
       const event = run[index];
@@ -190,7 +193,7 @@ export class BatchSender {
     for (const { sending: _, ...event } of run) {
       const { token, hash } = await signEvent(signer, head, { origin: this.origin, time, seen, ...event });
       head = { seq: head.seq + 1, hash };
-      signed.push({ token });
+      signed.push({ event: { time, ...event }, token, hash });
     }
     return signed;
   }
