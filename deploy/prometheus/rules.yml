@@ -30,6 +30,25 @@ groups:
         annotations:
           summary: "{{ $labels.follower }} đã tự dừng / has halted"
 
+      - alert: SelfCheckFails
+        expr: max(thidua_self_check_failures) > 0
+        for: 1m
+        labels: {urgency: now}
+        annotations:
+          summary: "Kho lưu không qua được tự kiểm / the archive fails its self-check"
+
+      - alert: TablesDiffer
+        expr: max(thidua_differing_read_models) > 0
+        labels: {urgency: now}
+        annotations:
+          summary: "Số liệu đang hiển thị khác sổ / the tables being served differ from the log"
+
+      - alert: RestoreUnannounced
+        expr: max(thidua_unannounced_restores) > 0
+        labels: {urgency: today}
+        annotations:
+          summary: "Cơ quan chủ trì chưa ghi nhận việc khôi phục sổ / the authority has not published log-restored"
+
       - alert: RedisAway
         expr: max(thidua_redis_up) == 0
         for: 1m

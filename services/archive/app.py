@@ -15,11 +15,14 @@ from services.archive.event_source import EventSource
 from services.archive.event_streams import StreamPublisher
 from services.archive.fingerprint_publishing import publish_when_idle
 from services.archive.history_check import check_read_model_history
+from services.archive.integrity import read_integrity_problems
 from services.archive.metrics import ArchiveMetrics
+from services.archive.restores import track_restores
 from services.archive.sealing import LogArchiver
 from services.archive.self_check import verify_when_idle
 from services.archive.settings import ReportingSettings
 from services.archive.store import Archive
+from services.archive.table_check import check_tables_periodically
 from services.reporting.database import all_generations, has_bookkeeping_tables, read_transaction
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
@@ -120,7 +123,7 @@ class ArchiveComponent:
             settings.load_checkpoint_signer(),
             lambda: Authenticity(settings.origin),
         )
-        self._metrics, self._engine = metrics, engine
+        self._metrics, self._engine, self._log = metrics, engine, side.log
         self._own_policy = settings.self_verification_policy(policy)
         self._position_poller = None if projected is not None else ReadModelPositionPoller(engine)
         recent = settings.redis_entries
@@ -188,6 +191,8 @@ class ArchiveComponent:
             self._streams.run(),
             publish_when_idle(self._engine, self.archive),
             verify_when_idle(self.archive, self._own_policy, WallClock().now),
+            check_tables_periodically(self._engine, self.archive, WallClock().now),
+            track_restores(self.archive, self._log),
             ArchiveCompactor(self.archive, time.monotonic).run(),
             *(cosigner.run() for cosigner in self._cosigners),
             *polling,
@@ -199,8 +204,12 @@ class ArchiveComponent:
         self.archive.stop()
 
     async def update_metrics(self) -> None:
-        """Update the Prometheus gauge that shows the last archived log position."""
+        """Update the Prometheus gauges of the last archived log position and of the integrity problems."""
         self._metrics.sealed.set(self.position)
+        problems = read_integrity_problems(self.archive.folder)
+        self._metrics.failed_checks.set(len(problems.failed_checks))
+        self._metrics.differing_tables.set(len(problems.differing_tables))
+        self._metrics.unannounced_restores.set(len(problems.unannounced_restores))
 
     def _projected_position(self) -> int:
         return 0 if self._position_poller is None else self._position_poller.position

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua.audit.checks import CHECKS, Verdict
@@ -34,6 +34,10 @@ class VerificationRecord:
     verdict: str
     witnesses: tuple[str, ...] = ()
     results: tuple[dict[str, Any], ...] = ()
+
+    def checks_with_verdict(self, verdict: Verdict) -> tuple[str, ...]:
+        """Return the numbers of the checks that ended with *verdict*."""
+        return tuple(result["check"] for result in self.results if result["verdict"] == verdict)
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,19 +98,25 @@ def check_result_from_report(
     )
 
 
-def status_indicators(check: VerificationRecord | None) -> list[StatusIndicator]:
+def status_indicators(
+    check: VerificationRecord | None, *, tables_differ: bool = False
+) -> list[StatusIndicator]:
     """
     Return the three status indicators that summarise one verification of the archive for web pages.
 
     If no verification has run yet, each has the state ``stored``, meaning archived but not verified.
+    With *tables_differ*, the indicator for the figures fails whatever the verification found.
     """
-    if check is None:
-        return [StatusIndicator(name, "stored") for name in INDICATOR_CHECKS]
-    by_code = {result["check"]: result for result in check.results}
-    return [
-        _build_indicator(name, [by_code[code] for code in checks if code in by_code])
+    by_code = {result["check"]: result for result in check.results} if check else {}
+    indicators = {
+        name: _build_indicator(name, [by_code[code] for code in checks if code in by_code])
+        if check
+        else StatusIndicator(name, "stored")
         for name, checks in INDICATOR_CHECKS.items()
-    ]
+    }
+    if tables_differ:
+        indicators["figures"] = replace(indicators["figures"], state="fails")
+    return list(indicators.values())
 
 
 def _build_indicator(name: str, results: list[dict[str, Any]]) -> StatusIndicator:

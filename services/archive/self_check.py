@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import json
+import os
+import shutil
 import sys
 import time
 from contextlib import suppress
@@ -16,6 +18,7 @@ import structlog
 from services.archive.check_results import check_result_from_report, read_checks, store_check
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.reporting.fingerprint import IDLE_TIME_RATIO
+from thidua.audit.checks import Verdict
 from thidua.clock import format_instant, parse_instant
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import write_policy
@@ -35,7 +38,11 @@ IDLE_SECONDS: Final = 10.0
 """The time for which the log must be idle before the archive is verified."""
 RECHECK_INTERVAL: Final = timedelta(hours=6)
 """The interval at which an unchanged archive is verified again, to detect disk corruption."""
+RETRY_INTERVAL: Final = timedelta(minutes=5)
+"""The interval after a failure, so that the warning ends soon after a repair."""
 POLICY: Final = "own-policy.txt"
+TEMPORARY: Final = "self-check.tmp"
+"""The verifier's temporary folder. It is next to the archive, because a container has no other writable disk."""
 _COMMAND: Final = "import os; os.nice(10); from thidua.cli.app import main; main()"
 
 
@@ -60,9 +67,13 @@ async def verify_when_idle(archive: Archive, policy: Policy, now: Callable[[], d
             try:
                 check = await verify_archive(archive, policy, now)
             except (SelfCheckError, OSError) as error:
-                log.warning("self_check_failed", reason=str(error))
+                log.error("self_check_failed", reason=str(error))  # noqa: TRY400 - the cause is in the subprocess
             else:
-                log.info("self_checked", position=check.position, verdict=check.verdict)
+                failed = check.checks_with_verdict(Verdict.FAILS)
+                report = log.error if failed else log.info
+                report(
+                    "self_checked", position=check.position, verdict=check.verdict, failed=failed
+                )
             await asyncio.sleep(IDLE_TIME_RATIO * (time.monotonic() - began))
         last = position
 
@@ -78,12 +89,17 @@ async def verify_archive(
     """
     path = archive.folder / POLICY
     write_whole(path, write_policy(policy).encode())
+    temporary = archive.folder.resolve() / TEMPORARY
+    # A run that was killed leaves its files behind.
+    shutil.rmtree(temporary, ignore_errors=True)
+    temporary.mkdir(exist_ok=True)
     process = await asyncio.create_subprocess_exec(
         *(sys.executable, "-c", _COMMAND, "verify", str(archive.public)),
         *("--policy", str(path), "--json", "--jobs", "1"),
         stdout=asyncio.subprocess.PIPE,
         stderr=asyncio.subprocess.PIPE,
         cwd=Path(__file__).parents[2],
+        env={**os.environ, "TMPDIR": str(temporary)},  # noqa: TID251 - inherited, not read
     )
     try:
         stdout, stderr = await process.communicate()
@@ -92,6 +108,7 @@ async def verify_archive(
             if process.returncode is None:
                 process.kill()
                 await process.wait()
+        shutil.rmtree(temporary, ignore_errors=True)
     try:
         document: dict[str, Any] = json.loads(stdout)
     except ValueError:
@@ -107,7 +124,8 @@ def _is_verification_due(archive: SealedLog, position: int, now: datetime) -> bo
     checks = read_checks(archive.folder)
     if not checks or checks[0].position != position:
         return True
-    return now - parse_instant(checks[0].at) > RECHECK_INTERVAL
+    interval = RETRY_INTERVAL if checks[0].verdict == Verdict.FAILS else RECHECK_INTERVAL
+    return now - parse_instant(checks[0].at) > interval
 
 
 def _witnesses_that_signed_checkpoint(archive: SealedLog, policy: Policy) -> tuple[str, ...]:

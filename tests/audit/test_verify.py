@@ -9,12 +9,13 @@ import pytest
 from typer.testing import CliRunner
 
 from services.reporting.fingerprint import projection_versions
+from thidua.audit import verifying
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.cli.app import app
 from thidua.signing import Algorithm, SigningKey
-from thidua.tlog.notes import NoteSigner
+from thidua.tlog.notes import NoteSigner, read_checkpoint
 from thidua.tlog.policy import Policy, write_policy
-from thidua.tlog.tiles import CHECKPOINT, bundle_path, tile_path
+from thidua.tlog.tiles import CHECKPOINT, bundle_path, kept_path, tile_path
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -255,3 +256,10 @@ def test_a_folder_that_is_not_there_and_a_missing_checkpoint_are_named(
     told = RUN.invoke(app, ["verify", str(tmp_path / "empty"), *asked])
     assert told.exit_code == 9
     assert f"{CHECKPOINT}: không có" in told.output
+
+
+def test_notes_that_a_running_server_adds_during_verification_are_no_failure(copy, monkeypatch):
+    earlier = read_checkpoint((copy.folder / kept_path(100)).read_bytes())
+    monkeypatch.setattr(verifying, "_check_checkpoint", lambda *_: (earlier, None))
+    report = verifying.verify(verifying.Task(copy.folder, copy.policy, signatures=False))
+    assert (report.size, report.fails) == (100, False)

@@ -10,6 +10,8 @@ from fastapi import APIRouter, Depends, FastAPI, Query
 from fastapi.responses import PlainTextResponse, Response
 
 from services.archive.check_results import read_checks, status_indicators
+from services.archive.integrity import read_integrity_problems
+from services.archive.table_check import read_table_check
 from services.portal.api.cycle_api import build_cycle_router
 from services.portal.api.documents import build_document_router
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
@@ -253,7 +255,11 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
     def checks() -> dict[str, Any]:
         """Return the results of the service's own integrity checks of the log; auditors should verify it independently."""
         history = read_checks(archive.folder)
-        return {"lamps": status_indicators(history[0] if history else None), "checks": history}
+        tables = read_table_check(archive.folder)
+        lamps = status_indicators(
+            history[0] if history else None, tables_differ=bool(tables and tables.differing)
+        )
+        return {"lamps": lamps, "checks": history, "tables": tables}
 
     @routes.get("/archive", summary="Kho lưu / the archive")
     def archive_now() -> dict[str, Any]:
@@ -265,4 +271,5 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
             "checkpoint": checkpoint.note if checkpoint else None,
             "is_open": gate.is_open,
             "reason": gate.reason,
+            "problems": read_integrity_problems(archive.folder),
         }

@@ -138,6 +138,7 @@ class _HomePages(DeskPages):
                 find_invitations(request.read, request.now, authority=code, status="pending")
             ),
             changes=pending_rule_changes(request.ledger),
+            may_record_restore=code == request.ledger.root_authority,
             recent=timeline_entries(request.read, most=_RECENT_EVENTS_SHOWN, source=request.source),
         )
 

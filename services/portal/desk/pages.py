@@ -29,6 +29,7 @@ from services.portal.desk.request_context import (
     POLICY,
     ROOT,
 )
+from services.portal.desk.restore_page import restore_pages
 from services.portal.desk.scripts import script_routes
 from services.portal.desk.setup_pages import setup_pages
 from services.portal.desk.submission_pages import submission_pages
@@ -60,6 +61,7 @@ def add_workspace_routes(
         year_end_pages(read_models, renderer, live),
         registry_pages(read_models, renderer, live),
         judge_upgrade_pages(read_models, renderer, live),
+        restore_pages(read_models, renderer, live),
         import_pages(read_models, renderer, live),
         batch_pages(read_models, renderer, live),
         recorded_workbook_pages(read_models, renderer, live),

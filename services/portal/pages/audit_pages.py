@@ -9,6 +9,7 @@ from fastapi import APIRouter, Path, Query
 from fastapi.responses import HTMLResponse
 
 from services.archive.check_results import read_checks, status_indicators
+from services.archive.table_check import read_table_check
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
 from services.portal.desk.event_fields import cited_files, describe_event
 from services.portal.desk.submissions import publishers_that_can_correct
@@ -104,6 +105,7 @@ def audit_pages(
     @routes.get("/kiem-tra")
     def audit_page() -> HTMLResponse:
         checks, checkpoint = read_checks(archive.folder), archive.checkpoint()
+        tables = read_table_check(archive.folder)
         label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
         with read_models.open_snapshot() as read:
             is_long = read.position > LONG_LOG and not read.is_earlier
@@ -124,7 +126,10 @@ def audit_pages(
                 key_fingerprint=archive.key_fingerprint(),
                 qr=qr_code(checkpoint.text, label) if checkpoint else None,
                 checks=checks,
-                lamps=status_indicators(checks[0] if checks else None),
+                tables=tables,
+                lamps=status_indicators(
+                    checks[0] if checks else None, tables_differ=bool(tables and tables.differing)
+                ),
                 counted=count_entries_by_outcome(read),
                 parked=len(parked_entries(read)),
             )

@@ -11,6 +11,8 @@ from fastapi.responses import HTMLResponse
 from jinja2 import ChoiceLoader, Environment, PackageLoader, StrictUndefined
 
 from services.access.guard import READER
+from services.archive.integrity import read_integrity_problems
+from services.archive.restores import Restore, read_unannounced_restores
 from services.portal.rendering.branding import LOGO_URL, Branding
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.navigation import CYCLE_PAGES, VERIFICATION_PAGES, site_pages
@@ -86,6 +88,7 @@ class Renderer:
             "cycle": cycle,
             "source": source,
             "sealed": self._latest_checkpoint(),
+            "integrity": read_integrity_problems(self._archive.folder),
             "address": current_address(),
             "site_authority": _authority_name(read, cycle, english=language == "en"),
         }
@@ -104,6 +107,10 @@ class Renderer:
         """Return the fingerprint of the log's keys, or ``None`` if nothing is archived yet."""
         return self._archive.key_fingerprint()
 
+    def unannounced_restores(self) -> tuple[Restore, ...]:
+        """Return the restores that the authority has yet to record, oldest first."""
+        return read_unannounced_restores(self._archive.folder)
+
     def _latest_checkpoint(self) -> Checkpoint | None:
         """Return the latest checkpoint for the page footer, or ``None`` if the archive is unreadable."""
         with suppress(ArchiveFaultError, ArchiveUnreadableError):
@@ -112,7 +119,7 @@ class Renderer:
 
     def _render(self, template: str, formatter: Formatter, path: str, **context: Any) -> str:
         common = dict.fromkeys(
-            ("followed", "cycle", "source", "sealed", "address", "site_authority")
+            ("followed", "cycle", "source", "sealed", "integrity", "address", "site_authority")
         )
         reader = READER.get()
         is_anonymous = self._members_only and reader is None

@@ -25,6 +25,8 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.exc import SQLAlchemyError
 
+from services.archive.restores import FILE as RESTORES
+from services.archive.restores import read_unannounced_restores
 from services.archive.snapshot import archive_paths
 from services.archive.trimming import NotTrimmedError, latest_final_checkpoint
 from services.notifications.backup import export_subscriptions
@@ -208,6 +210,8 @@ def _write_backup(
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
     check_merkle_tree(draft.folder / ARCHIVE, checkpoint)
     draft.write(REDIS, beyond.model_dump_json().encode())
+    if read_unannounced_restores(public.parent):
+        draft.copy(public.parent / RESTORES, RESTORES)
     for path in sources.configuration:
         draft.copy(path, f"{CONFIGURATION}/{path.name}")
     manifest = Manifest(

@@ -193,9 +193,8 @@ class _RestorePlan:
         """
         restoration = self.checked.restoration
         restoration.add_missing_derived_events(self.home / "keys")
-        if self.root is not None:
-            pending = self.checked.beyond.waiting.get(UNITS.service)
-            restoration.add_restore_event(self.reason, self.root, 0 if pending else now_ms)
+        pending = self.checked.beyond.waiting.get(UNITS.service)
+        restoration.add_restore_event(self.reason, self.root, 0 if pending else now_ms)
 
 
 def _format_report(result: dict[str, Any]) -> Iterator[str]:
@@ -216,5 +215,5 @@ def _format_report(result: dict[str, Any]) -> Iterator[str]:
         if names:
             yield f"{label}: {', '.join(names)}"
     if not result["announced"]:
-        yield "  ! cơ quan chủ trì phải gửi log-restored trước tiên / the authority must publish it before any other event"
+        yield "  ! cơ quan chủ trì phải ký log-restored trên bàn làm việc / the authority must publish it from its desk; until then every page shows a warning"
     yield "Khởi động các tiến trình; reporting so lại rồi mở sổ. / Start the processes; reporting compares and opens the log."

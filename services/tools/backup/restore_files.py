@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import inspect
 
+from services.archive.restores import FILE as RESTORES
 from services.archive.store import PUBLIC
 from services.notifications.backup import has_addresses, import_subscriptions
 from services.reporting.database import all_generations, read_transaction
@@ -185,6 +186,8 @@ async def restore_backup(
     if (place.archive / PUBLIC).exists():
         (place.archive / PUBLIC).rmdir()
     draft.rename(place.archive / PUBLIC)
+    if (backup / RESTORES).exists():
+        _copy_file(backup / RESTORES, place.archive / RESTORES, PUBLIC_FILE_MODE)
     sync_folders([place.archive])
     _chown_to_folder_owner(place.archive)
     equal = _build_read_models(place.engine, checked, verify=verify)

@@ -30,6 +30,26 @@ CLOCK_SECONDS: Final = 2.0
 CERTIFICATE_DAYS: Final = 14
 DELIVERY_FAILURES: Final = 6
 """The number of consecutive failures of a mail server or webhook, about half a minute's worth, that is reported."""
+_INTEGRITY_MESSAGES: Final = (
+    (
+        "failed_checks",
+        "thidua_self_check_failures",
+        "tự kiểm không đạt: {0} / the self-check fails: {0}; xem / see /kiem-tra",
+    ),
+    (
+        "differing_tables",
+        "thidua_differing_read_models",
+        "số liệu đang hiển thị khác sổ: {0} / the tables being served differ from the log: {0}",
+    ),
+    (
+        "unannounced_restores",
+        "thidua_unannounced_restores",
+        (
+            "sổ đã khôi phục đến vị trí {0}, có thể mất mục; cơ quan chủ trì cần ghi nhận trên bàn làm việc / "
+            "the log was restored to position {0} and may have lost entries; the authority must publish log-restored"
+        ),
+    ),
+)
 
 Figures = Mapping[tuple[str, str], float]
 """Values from ``/metrics``, keyed by metric name and label value (empty for a metric without a label)."""
@@ -161,6 +181,7 @@ def assess_health(
         *(_process_problem(item) for item in processes if item.state in ("down", "not ready")),
         *_public_url_problems(now),
         *_write_gate_problems(gate, archive),
+        *_integrity_problems(now),
         *_describe_stuck_processes(before, now),
         *_skipped_entry_problems(now.parked),
         *_store_problems(now, memory),
@@ -256,6 +277,17 @@ def _write_gate_problems(gate: str | None, archive: Mapping[str, Any]) -> list[s
     return [
         f"cổng ghi đóng / the gate is closed: {reason or 'lý do ở / see the archive for the reason'}"
     ]
+
+
+def _integrity_problems(snapshot: HealthSnapshot) -> list[str]:
+    """Return the archive's findings. The pages name them; the archive's metrics count them if the pages are down."""
+    named = (snapshot.archive or {}).get("problems", {})
+    needs = []
+    for name, metric, message in _INTEGRITY_MESSAGES:
+        is_counted = any(figures.get((metric, "")) for figures in snapshot.figures.values())
+        if named.get(name) or (is_counted and not named):
+            needs.append(message.format(", ".join(map(str, named.get(name, "?")))))
+    return needs
 
 
 def _skipped_entry_problems(parked: int | None) -> list[str]:

@@ -108,8 +108,7 @@ def restore_log(
         restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
         restoration.add_missing_derived_events(home / "keys")
         now_ms = WallClock().now_ms()
-        if key is not None:
-            restoration.add_restore_event(reason, key, now_ms)
+        restoration.add_restore_event(reason, key, now_ms)
 
         async def restore_and_report(log: RedisLog) -> dict[str, Any]:
             found = await inspect_redis(log, restoration)
@@ -132,8 +131,8 @@ def restore_log(
         typer.echo("Sổ đã đủ, không ghi gì. / The log is complete, nothing was written.", err=True)
     elif not result["announced"]:
         typer.echo(
-            "Cơ quan chủ trì cần ký log-restored làm sự kiện đầu tiên. / "
-            "The authority must now publish log-restored as the first event.",
+            "Cơ quan chủ trì cần ký log-restored trên bàn làm việc; đến lúc đó mọi trang đều cảnh báo. / "
+            "The authority must now publish log-restored from its desk; until then every page shows a warning.",
             err=True,
         )
 

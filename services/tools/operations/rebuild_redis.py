@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections import deque
+import sqlite3
+import weakref
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Final, NamedTuple
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
+from thidua._temporary import TemporaryFileError
 from thidua.contracts.envelope import believe_envelope
 from thidua.deciding.genesis import BY as GENESIS
 from thidua.deciding.log_index import id_key, judged_by, recorded_event
@@ -13,10 +15,17 @@ from thidua.deciding.state import touched
 from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
+    from collections.abc import Iterator
+
     from thidua.audit.authentic import Authenticity
     from thidua.log import Entry
 
 MOST_RECEIPTS: Final = 1000
+_SHARD_LENGTH: Final = 3
+_SCHEMA: Final = """
+CREATE TABLE ids (shard TEXT, rest TEXT, position INTEGER);
+CREATE TABLE receipts (publisher TEXT, hash TEXT, position INTEGER, outcome TEXT, code TEXT);
+"""
 
 
 class StoredReceipt(NamedTuple):
@@ -26,6 +35,49 @@ class StoredReceipt(NamedTuple):
     position: int
     outcome: str
     code: str
+
+
+class EntryHistory:
+    """The event ids and receipts of a log. They grow with it, so they are kept in a temporary SQLite file."""
+
+    def __init__(self) -> None:
+        # With an empty name, SQLite creates the file in TMPDIR or /var/tmp and deletes it on closing.
+        self._database = sqlite3.connect("", check_same_thread=False)
+        weakref.finalize(self, self._database.close)
+        self._database.executescript(_SCHEMA)
+
+    def add_id(self, event_id: str, position: int) -> None:
+        """Add the id of a recorded event."""
+        shard, rest = event_id[:_SHARD_LENGTH], event_id[_SHARD_LENGTH:]
+        self._execute("INSERT INTO ids VALUES (?, ?, ?)", shard, rest, position)
+
+    def add_receipt(self, publisher: str, receipt: StoredReceipt) -> None:
+        """Add a publisher's next receipt."""
+        self._execute("INSERT INTO receipts VALUES (?, ?, ?, ?, ?)", publisher, *receipt)
+
+    def shards(self) -> list[str]:
+        """Return the names of the Redis hashes over which the ids are spread."""
+        return [shard for (shard,) in self._execute("SELECT DISTINCT shard FROM ids")]
+
+    def ids(self, shard: str) -> dict[str, int]:
+        """Return the fields of one shard: the rest of each id, and its event's position."""
+        # Indexing once at the end is much faster than maintaining the index during the replay.
+        self._execute("CREATE INDEX IF NOT EXISTS ids_by_shard ON ids (shard, rest, position)")
+        return dict(self._execute("SELECT rest, position FROM ids WHERE shard = ?", shard))
+
+    def latest_receipts(self) -> Iterator[tuple[str, list[StoredReceipt]]]:
+        """Yield each publisher with the receipts that its stream keeps, oldest first."""
+        self._execute("CREATE INDEX IF NOT EXISTS by_publisher ON receipts (publisher, position)")
+        query = "SELECT hash, position, outcome, code FROM receipts WHERE publisher = ? ORDER BY position DESC LIMIT ?"
+        for (publisher,) in self._execute("SELECT DISTINCT publisher FROM receipts"):
+            rows = self._execute(query, publisher, MOST_RECEIPTS)
+            yield publisher, [StoredReceipt(*row) for row in reversed(rows)]
+
+    def _execute(self, statement: str, *values: object) -> list[Any]:
+        try:
+            return self._database.execute(statement, values).fetchall()
+        except sqlite3.OperationalError as error:
+            raise TemporaryFileError(error) from None
 
 
 @dataclass(slots=True)
@@ -44,9 +96,8 @@ class RedisBookkeeping:
     position: int = 0
     heads: dict[str, int] = field(default_factory=dict)
     chains: dict[str, str] = field(default_factory=dict)
-    ids: dict[str, int] = field(default_factory=dict)
     clock: dict[str, int] = field(default_factory=dict)
-    receipts: dict[str, deque[StoredReceipt]] = field(default_factory=dict)
+    history: EntryHistory = field(default_factory=EntryHistory)
 
     def apply_entry(self, entry: Entry, authentic: Authenticity) -> None:
         """
@@ -65,7 +116,7 @@ class RedisBookkeeping:
                 event = recorded_event(entry)
                 subject = event.subject
                 self.heads.update(dict.fromkeys(touched(event), entry.position))
-                self.ids[id_key(event.source, event.id)] = entry.position
+                self.history.add_id(id_key(event.source, event.id), entry.position)
             else:
                 subject = believe_envelope(parsed.payload).subject
         self.chains[f"{service}/{kid}"] = authentic.head(service, kid).text()
@@ -85,13 +136,14 @@ class RedisBookkeeping:
         publisher = key.owner.rsplit("/", 1)[-1]
         outcome = "recorded" if entry.refused is None else "refused"
         code = "" if entry.refused is None else str(entry.refused["code"])
-        receipts = self.receipts.setdefault(publisher, deque(maxlen=MOST_RECEIPTS))
-        receipts.append(StoredReceipt(event_hash, entry.position, outcome, code))
+        self.history.add_receipt(
+            publisher, StoredReceipt(event_hash, entry.position, outcome, code)
+        )
 
     def describe_mismatch_with_log(
-        self, heads: dict[str, int], chains: dict[str, str], ids: dict[str, int]
+        self, heads: dict[str, int], chains: dict[str, str]
     ) -> str | None:
-        """Describe the first value in Redis that is inconsistent with the replayed log, or return ``None`` if there is none."""
+        """Describe the first head or chain in Redis that is inconsistent with the replayed log, or return ``None`` if there is none."""
         for subject, position in heads.items():
             if position > self.heads.get(subject, 0):
                 return f"heads {subject}: {position}"
@@ -99,7 +151,4 @@ class RedisBookkeeping:
             known = self.chains.get(chain, "0").partition(" ")[0]
             if int(text.partition(" ")[0]) > int(known):
                 return f"chains {chain}: {text}"
-        for event_id, position in ids.items():
-            if self.ids.get(event_id) != position:
-                return f"ids {event_id}: {position}"
         return None

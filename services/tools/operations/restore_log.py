@@ -2,8 +2,8 @@
 Restoring a lost log into Redis from its fully verified archive, without overwriting other data.
 
 As after any restart, writes stay blocked until the archive service has compared the log with the archive. The
-last entry is written in one transaction with all derived Redis state, so a concurrent reader sees either a
-log that is too short or a complete one.
+last entry is written in the transaction that completes the derived Redis state, so a concurrent reader sees
+either a log that is too short or a complete one.
 """
 
 from __future__ import annotations
@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
+from services.archive.restores import Restore
 from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.tools.operations.rebuild_redis import RedisBookkeeping
@@ -116,6 +117,7 @@ class LogToRestore:
     kept: RedisBookkeeping
     rejudging: Rejudging
     added: list[bytes] = field(default_factory=list)
+    unannounced: Restore | None = None
     _root: tuple[str, str] = ("", "")
 
     @property
@@ -140,8 +142,11 @@ class LogToRestore:
                 )
             self.add(_sign_derived_entry(derived, path))
 
-    def add_restore_event(self, reason: str, root: SigningKey, now_ms: int) -> None:
-        """Add the ``log-restored`` event, signed with the authority's root key."""
+    def add_restore_event(self, reason: str, root: SigningKey | None, now_ms: int) -> None:
+        """Add ``log-restored``, signed with the root key. Without the key, mark the log until the authority publishes it."""
+        if root is None:
+            self.unannounced = Restore(self.kept.position, reason)
+            return
         authority, kid = self._root
         head = self.rejudging.authentic.head("units", kid)
         publisher = Publisher(self.origin, f"/authorities/{authority}", kid, root, {"units": head})
@@ -181,6 +186,8 @@ class LogToRestore:
         """
         self.rejudging.take(entry)
         self.kept.apply_entry(entry, self.rejudging.authentic)
+        # A restore does not check the checkpoints that events name, so do not let them accumulate.
+        self.rejudging.authentic.seen.clear()
         if entry.position == 1:
             opened: Event = recorded_event(entry)
             assert isinstance(opened.data, LogOpened)  # noqa: S101 - checked by Authenticity
@@ -246,8 +253,8 @@ async def inspect_redis(log: RedisLog, restoration: LogToRestore) -> RedisConten
     if (await log.gate()).is_open:
         raise NotRestoredError("sổ đang mở để ghi", "the log is open for writing")
     if beyond := restoration.kept.describe_mismatch_with_log(
-        await log.heads(), await log.chains(), await _read_event_ids(log)
-    ):
+        await log.heads(), await log.chains()
+    ) or await _describe_mismatching_id(log, restoration):
         raise NotRestoredError(
             f"Redis biết nhiều hơn kho lưu ({beyond})",
             f"Redis keeps what the archive does not account for ({beyond})",
@@ -288,15 +295,15 @@ def _sign_derived_entry(derived: Missing, path: Path) -> bytes:
     return write_recorded(derived.rx_ms, f"{derived.service}/{derived.version}", jws)
 
 
-async def _read_event_ids(log: RedisLog) -> dict[str, int]:
-    ids: dict[str, int] = {}
+async def _describe_mismatching_id(log: RedisLog, restoration: LogToRestore) -> str | None:
+    """Describe the first event id in Redis that the restored log does not have at the same position."""
     async for name in log.client.scan_iter(match=log.names.ids("*"), count=PAGE):
         shard = name.decode().rpartition(":")[2]
-        ids |= {
-            f"{shard}{rest.decode()}": int(position)
-            for rest, position in (await log.client.hgetall(name)).items()
-        }
-    return ids
+        known = restoration.kept.history.ids(shard)
+        for rest, position in (await log.client.hgetall(name)).items():
+            if known.get(rest.decode()) != int(position):
+                return f"ids {shard}{rest.decode()}: {int(position)}"
+    return None
 
 
 async def _redis_index_keys(log: RedisLog) -> list[bytes]:
@@ -329,6 +336,7 @@ async def restore(
         for position, raw in missing:
             pipe.xadd(names.log, {"e": raw}, id=f"{position}-0")
         await _write_redis_bookkeeping(pipe, log, restoration)
+        await _write_ids_and_receipts(pipe, log, restoration)
         # The last positions may have contained other entries, so delete the indexes to have them rebuilt.
         pipe.delete(*index_keys)
         for service in SERVICES:
@@ -347,21 +355,40 @@ async def _write_redis_bookkeeping(pipe: Any, log: RedisLog, restoration: LogToR
     names, kept = log.names, restoration.kept
     sandbox = str(int(kept.sandbox))
     pipe.hset(names.meta, mapping={"origin": restoration.origin, "sandbox": sandbox})
+    if restoration.unannounced is not None:
+        pipe.hset(names.meta, mapping=restoration.unannounced.marker())
     pipe.hset(names.heads, mapping=kept.heads)
     pipe.hset(names.chains, mapping=kept.chains)
-    shards: dict[str, dict[str, int]] = {}
-    for event_id, position in kept.ids.items():
-        shards.setdefault(event_id[:3], {})[event_id[3:]] = position
-    for shard, ids in shards.items():
-        pipe.hset(names.ids(shard), mapping=ids)
     seen = {
         name.decode(): int(time_ms)
         for name, time_ms in (await log.client.hgetall(names.clock)).items()
     }
     clock = {name: max(time_ms, seen.get(name, 0)) for name, time_ms in kept.clock.items()}
     pipe.hset(names.clock, mapping=clock)
-    for publisher, receipts in kept.receipts.items():
-        if await log.client.exists(names.receipts(publisher)):
+
+
+async def _write_ids_and_receipts(final: Any, log: RedisLog, restoration: LogToRestore) -> None:
+    """
+    Write the ids and receipts of archived entries now, because one transaction could not hold those of a long log.
+
+    Those of the added entries join the *final* transaction: an interrupted restore adds others when it is repeated.
+    """
+    names, history = log.names, restoration.kept.history
+    archived_count = restoration.archived_entry_count
+    for shard in history.shards():
+        ids = history.ids(shard)
+        added = {rest: position for rest, position in ids.items() if position > archived_count}
+        archived: dict[Any, int] = {rest: ids[rest] for rest in ids if rest not in added}
+        if archived:
+            await log.client.hset(names.ids(shard), mapping=archived)
+        if added:
+            final.hset(names.ids(shard), mapping=added)
+    for publisher, receipts in history.latest_receipts():
+        stream = names.receipts(publisher)
+        if await log.client.exists(stream):
             continue
-        for receipt in receipts:
-            pipe.xadd(names.receipts(publisher), dict(receipt._asdict()))
+        async with log.client.pipeline(transaction=True) as early:
+            for receipt in receipts:
+                pipe = final if receipt.position > archived_count else early
+                pipe.xadd(stream, dict(receipt._asdict()))
+            await early.execute()

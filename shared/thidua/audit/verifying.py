@@ -217,6 +217,8 @@ def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings
     files, count = TileFolder(task.folder, newest.size), 0
     try:
         for note in KeptNotes(task.folder, KEPT).every():
+            if _is_from_later_growth(task, newest, note):
+                break
             _check_checkpoint_is_prefix(task, note, files)
             count += 1
     except ArchiveFaultError as error:
@@ -225,6 +227,15 @@ def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings
         findings.unreadable("V05", str(error))
     else:
         findings.holds("V05", count)
+
+
+def _is_from_later_growth(task: Task, verified: Checkpoint, note: KeptNote) -> bool:
+    """Return whether a running server added the note after this verification had read the checkpoint."""
+    if note.position <= verified.size:
+        return False
+    return (
+        read_checkpoint(read_inside(task.folder, CHECKPOINT, MOST_NOTE_BYTES)).size > verified.size
+    )
 
 
 def _check_checkpoint_is_prefix(task: Task, note: KeptNote, files: TileFolder) -> None:
@@ -247,7 +258,8 @@ def _read_published_fingerprints(
     If they are unavailable, record the reason and return ``None``.
     """
     try:
-        note = next(KeptNotes(task.folder, FOLDER).every(newest_first=True), None)
+        notes = KeptNotes(task.folder, FOLDER).every(newest_first=True)
+        note = next((note for note in notes if not _is_from_later_growth(task, newest, note)), None)
         if note is None:
             findings.not_checked(
                 "V15", "kho lưu không có mã băm công bố", "no published fingerprints"

@@ -345,7 +345,7 @@ class RedisLog:
         await self.client.set(self.names.open, run_id)
 
     async def meta(self) -> dict[str, str]:
-        """Return the log's ``origin`` and ``sandbox`` flag ("1" or "0"), or an empty dict before initialisation."""
+        """Return the log's ``origin``, ``sandbox`` flag ("1" or "0") and restore markers; empty before initialisation."""
         return {
             name.decode(): text.decode()
             for name, text in (await self.client.hgetall(self.names.meta)).items()

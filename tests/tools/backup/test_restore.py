@@ -8,9 +8,11 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import httpx
 import pytest
 import redis
 
+from services.archive.restores import Restore, read_unannounced_restores
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projector import Projector
@@ -27,7 +29,7 @@ from thidua.deciding.log_index import recorded_event
 from thidua.log import Names
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.servers import own_redis
-from thidua.testing.waiting import judged
+from thidua.testing.waiting import judged, wait_until
 
 if TYPE_CHECKING:
     from services.tools.scenarios.sandbox import Sandbox
@@ -107,6 +109,11 @@ def test_without_the_root_key_the_log_and_its_figures_are_the_very_same(
         box.system.start("reporting")
         assert box.entries() == played.house.box.entries()
         assert prints(box) == prints(played.house.box)
+        archive = box.system.folder / "archive"
+        wait_until(lambda: read_unannounced_restores(archive), "the restore's warning")
+        assert read_unannounced_restores(archive) == (Restore(len(box.entries()), REASON),)
+        metrics = httpx.get(f"{box.system.url('reporting')}/metrics").text
+        assert "thidua_unannounced_restores 1.0" in metrics
 
 
 def a_key_of_redis(box: Sandbox) -> str:

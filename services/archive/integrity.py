@@ -1,0 +1,40 @@
+"""The unresolved doubts about the log and its pages, as the pages, ``thidua status`` and the metrics report them."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from services.archive.check_results import read_checks
+from services.archive.restores import read_unannounced_restores
+from services.archive.table_check import read_table_check
+from thidua.audit.checks import Verdict
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+_WITNESS_CHECK: Final = "V04"
+
+
+@dataclass(frozen=True, slots=True)
+class IntegrityProblems:
+    """The checks that the latest self-check failed, the read models that differ, and the positions of unannounced restores."""
+
+    failed_checks: tuple[str, ...] = ()
+    differing_tables: tuple[str, ...] = ()
+    unannounced_restores: tuple[int, ...] = ()
+
+    @property
+    def are_figures_in_doubt(self) -> bool:
+        """Whether readers must be warned. An absent witness concerns only the operator."""
+        return bool(self.differing_tables or set(self.failed_checks) - {_WITNESS_CHECK})
+
+
+def read_integrity_problems(folder: Path) -> IntegrityProblems:
+    """Return the problems that the archive process has stored in *folder*."""
+    checks, tables = read_checks(folder), read_table_check(folder)
+    return IntegrityProblems(
+        checks[0].checks_with_verdict(Verdict.FAILS) if checks else (),
+        () if tables is None else tables.differing,
+        tuple(restore.position for restore in read_unannounced_restores(folder)),
+    )

@@ -1,0 +1,118 @@
+"""
+The restores that may have lost entries and that the authority has not yet recorded with ``log-restored``.
+
+A restore without the root key leaves a marker in Redis, in the transaction that completes the log. The archive
+process copies it to a file, because the pages have no access to Redis, and removes it from there when the
+event is archived.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+from dataclasses import asdict, dataclass
+from typing import TYPE_CHECKING, Final
+
+import structlog
+from redis.exceptions import RedisError
+
+from thidua.contracts import wire_names
+from thidua.contracts.envelope import type_of
+from thidua.contracts.units import LogRestored
+from thidua.deciding.log_index import recorded_event
+from thidua.errors import ThiduaError
+from thidua.log import read_entry
+from thidua.signing import payload_of
+from thidua.tlog.writing import write_whole
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+    from pathlib import Path
+
+    from services.archive.store import Archive, SealedLog
+    from thidua.log.redis_log import RedisLog
+
+log = structlog.get_logger(__name__)
+
+FILE: Final = "unannounced-restores.json"
+POLL_SECONDS: Final = 1.0
+_MARKER_PREFIX: Final = "restored:"
+_RESTORE_TYPES: Final = wire_names(LogRestored)
+
+
+@dataclass(frozen=True, slots=True, order=True)
+class Restore:
+    """A restore: the last position that was kept, and the reason that the operator gave."""
+
+    position: int
+    reason: str
+
+    def marker(self) -> dict[str, str]:
+        """Return the field that marks this restore in the log's metadata in Redis."""
+        return {f"{_MARKER_PREFIX}{self.position}": self.reason}
+
+
+def read_unannounced_restores(folder: Path) -> tuple[Restore, ...]:
+    """Return the restores that await ``log-restored``, oldest first."""
+    try:
+        return tuple(Restore(**fields) for fields in json.loads((folder / FILE).read_bytes()))
+    except FileNotFoundError:
+        return ()
+
+
+class RestoreTracker:
+    """The writer of the file of unannounced restores."""
+
+    def __init__(self, archive: SealedLog) -> None:
+        self._archive = archive
+        self._searched_until: dict[int, int] = {}
+        self._announced: set[int] = set()
+
+    def update(self, meta: Mapping[str, str]) -> None:
+        """Add the restores marked in the log's metadata to the file, and remove those that have been announced."""
+        stored = read_unannounced_restores(self._archive.folder)
+        reasons = {restore.position: restore.reason for restore in stored} | {
+            int(name.removeprefix(_MARKER_PREFIX)): reason
+            for name, reason in meta.items()
+            if name.startswith(_MARKER_PREFIX)
+        }
+        unannounced = tuple(
+            Restore(position, reason)
+            for position, reason in sorted(reasons.items())
+            if not self._is_announced(position)
+        )
+        if unannounced != stored:
+            document = json.dumps([asdict(restore) for restore in unannounced], ensure_ascii=False)
+            write_whole(self._archive.folder / FILE, document.encode())
+            for restore in set(unannounced) - set(stored):
+                log.warning("restore_not_announced", position=restore.position)
+
+    def _is_announced(self, position: int) -> bool:
+        if position not in self._announced:
+            files, after = self._archive.tile_folder(), self._searched_until.get(position, position)
+            if after < files.size and position in _announced_positions(files.entries(after)):
+                self._announced.add(position)
+            self._searched_until[position] = max(after, files.size)
+        return position in self._announced
+
+
+def _announced_positions(entries: Iterator[tuple[int, bytes]]) -> Iterator[int]:
+    for position, raw in entries:
+        entry = read_entry(position, raw)
+        if entry.is_recorded and type_of(payload_of(entry.jws or b"")) in _RESTORE_TYPES:
+            data = recorded_event(entry).data
+            if isinstance(data, LogRestored):
+                yield data.position
+
+
+async def track_restores(archive: Archive, event_log: RedisLog) -> None:
+    """Keep the file of unannounced restores current while this process writes the archive, until cancelled."""
+    tracker = RestoreTracker(archive)
+    while True:
+        if archive.is_writer:
+            try:
+                await asyncio.to_thread(tracker.update, await event_log.meta())
+            except (RedisError, OSError, ThiduaError) as error:
+                # Readiness and the self-check report an unreachable Redis and a damaged archive.
+                log.debug("restores_not_tracked", error=type(error).__name__)
+        await asyncio.sleep(POLL_SECONDS)

@@ -1,0 +1,120 @@
+"""
+The scheduled comparison of the tables being served with the fingerprints signed for their log position.
+
+Check V15 proves that the signed fingerprints follow from the log. This comparison closes the chain: it finds a
+table that changed afterwards, which no new event would reveal while the log is idle.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import time
+from dataclasses import asdict, dataclass
+from typing import TYPE_CHECKING, Final
+
+import structlog
+from sqlalchemy.exc import SQLAlchemyError
+
+from services.archive.check_results import read_checks
+from services.archive.fingerprint_publishing import are_fingerprints_published
+from services.reporting.fingerprint import (
+    fingerprints_of_snapshot,
+    is_built_by_this_release,
+    projection_versions,
+)
+from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from thidua.audit.checks import Verdict
+from thidua.clock import format_instant
+from thidua.errors import ThiduaError
+from thidua.tlog.kept_notes import KeptNotes
+from thidua.tlog.prints import FOLDER, compare, read_prints
+from thidua.tlog.writing import write_whole
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+    from datetime import datetime
+    from pathlib import Path
+
+    from sqlalchemy import Engine
+
+    from services.archive.check_results import VerificationRecord
+    from services.archive.store import Archive
+
+log = structlog.get_logger(__name__)
+
+FILE: Final = "table-check.json"
+INTERVAL_SECONDS: Final = 60.0
+PAUSE_RATIO: Final = 50
+"""The least ratio of the pause to the duration of a comparison, which reads every row."""
+
+
+@dataclass(frozen=True, slots=True)
+class TableCheck:
+    """One comparison: its time, the tables' log position, and the read models that differ."""
+
+    at: str
+    position: int
+    differing: tuple[str, ...] = ()
+
+
+def read_table_check(folder: Path) -> TableCheck | None:
+    """Return the latest comparison, or ``None`` if there has been none."""
+    try:
+        fields = json.loads((folder / FILE).read_bytes())
+    except FileNotFoundError:
+        return None
+    return TableCheck(fields["at"], fields["position"], tuple(fields["differing"]))
+
+
+def supersedes(
+    check: TableCheck, previous: TableCheck | None, verification: VerificationRecord | None
+) -> bool:
+    """
+    Return whether *check* replaces the *previous* result.
+
+    Fingerprints signed after a mismatch may come from the altered tables. Agreeing with them clears the
+    mismatch only once a *verification* has rebuilt such fingerprints from the log.
+    """
+    if previous is None or not previous.differing or check.differing:
+        return True
+    return check.position <= previous.position or (
+        verification is not None
+        and verification.position > previous.position
+        and "V15" in verification.checks_with_verdict(Verdict.HOLDS)
+    )
+
+
+def check_tables(engine: Engine, archive: Archive, now: datetime) -> TableCheck | None:
+    """Compare the live tables and store the result; return ``None`` if no fingerprints are signed for their position."""
+    with read_snapshot(engine) as read:
+        position = read.position
+        if not (is_built_by_this_release(read) and are_fingerprints_published(archive, position)):
+            return None
+        published = read_prints(
+            KeptNotes(archive.public, FOLDER).read(position), archive.signer.public
+        )
+        compared = compare(published, fingerprints_of_snapshot(read), projection_versions())
+    check = TableCheck(format_instant(now), position, tuple(compared.differing))
+    if check.differing:
+        log.error("tables_differ", position=position, read_models=check.differing)
+    verification = next(iter(read_checks(archive.folder)), None)
+    if supersedes(check, read_table_check(archive.folder), verification):
+        write_whole(archive.folder / FILE, json.dumps(asdict(check)).encode())
+    return check
+
+
+async def check_tables_periodically(
+    engine: Engine, archive: Archive, now: Callable[[], datetime]
+) -> None:
+    """Compare the tables on a schedule while this process writes the archive, until cancelled."""
+    pause = INTERVAL_SECONDS
+    while True:
+        await asyncio.sleep(pause)
+        began = time.monotonic()
+        if archive.is_writer:
+            try:
+                await asyncio.to_thread(check_tables, engine, archive, now())
+            except (SQLAlchemyError, NoReadModelsError, ThiduaError, OSError, ValueError) as error:
+                log.error("tables_not_compared", error=type(error).__name__)  # noqa: TRY400 - the message may quote a row
+        pause = max(INTERVAL_SECONDS, PAUSE_RATIO * (time.monotonic() - began))

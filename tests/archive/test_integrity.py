@@ -1,0 +1,149 @@
+"""A failed self-check, an altered table and an unannounced restore show everywhere until they are resolved."""
+
+import json
+from dataclasses import replace
+from datetime import UTC, datetime
+from html import unescape
+
+import httpx
+import pytest
+from sqlalchemy import update
+from structlog.testing import capture_logs
+
+from services.archive.check_results import VerificationRecord, store_check
+from services.archive.fingerprint_publishing import publish_fingerprints
+from services.archive.restores import Restore, RestoreTracker
+from services.archive.table_check import check_tables
+from services.reporting.database import (
+    live_generation,
+    open_engine,
+    table_in_generation,
+    write_transaction,
+)
+from services.reporting.fingerprint import compute_fingerprints
+from services.reporting.projections.units import authorities
+from services.tools.operations.health import assess_health
+from tests.deploy.test_health import HOST, WELL
+from tests.portal.desk.open_desk import AUTHORITY, OpenDesk
+from thidua.contracts.units import LogRestored
+
+NOW = datetime(2026, 1, 2, tzinfo=UTC)
+HOME = f"/en/ban-lam-viec/{AUTHORITY}"
+MISMATCH = "may not match the log"
+RESTORED = "may have lost entries"
+REASON = "Hỏng ổ đĩa <b>máy chủ</b>"
+
+
+class Site(OpenDesk):
+    def __init__(self, folder):
+        super().__init__(folder)
+        self.archive, self.http = self._archive, httpx.Client(base_url=self.url(""), timeout=60)
+        self.engine = open_engine(f"sqlite:///{folder}/read.sqlite3")
+
+    def page(self, path):
+        return self.http.get(path).raise_for_status().text
+
+    def status_problems(self):
+        snapshot = replace(WELL, archive={**self.http.get("/v1/archive").json(), "is_open": True})
+        return " ".join(assess_health(snapshot, snapshot, HOST).needs)
+
+    def sign_fingerprints(self):
+        publish_fingerprints(self.archive, self.archive.position, compute_fingerprints(self.engine))
+
+    def update_row(self, name_en):
+        with write_transaction(self.engine) as connection:
+            table = table_in_generation(live_generation(connection).number, authorities)
+            connection.execute(update(table).values(name_en=name_en))
+
+    def store_verification(self, **verdicts):
+        results = tuple({"check": check, "verdict": verdict} for check, verdict in verdicts.items())
+        record = VerificationRecord(
+            "2026-01-02T00:00:00.000Z", self.archive.position, "", "", (), results
+        )
+        store_check(self.archive.folder, record)
+
+
+@pytest.fixture
+def site(tmp_path):
+    with Site(tmp_path) as site, site.http:
+        yield site
+    site.archive.stop()
+    site.engine.dispose()
+
+
+def test_one_update_in_a_resting_log_is_reported_until_it_is_undone(site):
+    assert check_tables(site.engine, site.archive, NOW) is None
+    site.sign_fingerprints()
+    assert check_tables(site.engine, site.archive, NOW).differing == ()
+    assert site.status_problems() == ""
+
+    site.update_row("Another ministry")
+    with capture_logs() as logs:
+        check_tables(site.engine, site.archive, NOW)
+    assert [(line["event"], line["log_level"]) for line in logs] == [("tables_differ", "error")]
+    assert "differ from the log: units" in site.status_problems()
+    assert MISMATCH in site.page("/en/")
+    assert "these differ" in site.page("/en/kiem-tra")
+    assert site.http.get("/v1/checks").json()["lamps"][2]["state"] == "fails"
+
+    site.update_row(None)
+    check_tables(site.engine, site.archive, NOW)
+    assert site.status_problems() == ""
+    assert MISMATCH not in site.page("/en/")
+
+
+def test_fingerprints_signed_over_an_altered_table_do_not_clear_the_mismatch(site):
+    site.sign_fingerprints()
+    site.store_verification(V15="holds")
+    site.update_row("Another ministry")
+    check_tables(site.engine, site.archive, NOW)
+    site.publish_event(LogRestored(position=1, reason=REASON))
+    site.sign_fingerprints()
+    check_tables(site.engine, site.archive, NOW)
+    assert "differ from the log" in site.status_problems()
+
+    site.store_verification(V15="holds")
+    check_tables(site.engine, site.archive, NOW)
+    assert site.status_problems() == ""
+
+
+@pytest.mark.parametrize(("check", "warns_readers"), [("V05", True), ("V04", False)])
+def test_a_failed_self_check_fails_status(site, check, warns_readers):
+    site.store_verification(**{check: "fails", "V07": "not-checked"})
+    assert f"the self-check fails: {check};" in site.status_problems()
+    assert (MISMATCH in site.page("/en/")) == warns_readers
+
+
+def test_status_reads_the_metrics_while_the_pages_are_down():
+    figures = {"archive": {("thidua_differing_read_models", ""): 1.0}}
+    snapshot = replace(WELL, archive=None, figures=figures)
+    [problem] = assess_health(snapshot, snapshot, HOST).needs
+    assert "differ from the log" in problem
+
+
+def test_a_restore_shows_until_the_authority_signs_the_prefilled_event(site):
+    restore = Restore(site.archive.position, REASON)
+    tracker = RestoreTracker(site.archive)
+    tracker.update(restore.marker())
+    assert f"restored to position {restore.position} " in site.status_problems()
+    assert RESTORED in site.page("/en/")
+    assert f"{HOME}/khoi-phuc" in site.page(HOME)
+    form = site.page(f"{HOME}/khoi-phuc")
+    assert REASON not in form
+    assert REASON in unescape(form)
+    assert site.http.post(f"{HOME}/khoi-phuc", data={"ly-do": " "}).status_code == 422
+
+    site.publish_event(LogRestored(position=restore.position + 1, reason=REASON))
+    # Redis may be lost again before the authority signs.
+    tracker.update({})
+    assert RESTORED in site.page("/en/")
+
+    review = site.http.post(f"{HOME}/khoi-phuc", data={"ly-do": REASON}).text
+    [event] = json.loads(unescape(review.partition('data-events="')[2].partition('"')[0]))
+    assert event["data"] == {"position": restore.position, "reason": REASON}
+    site.publish_event(LogRestored(**event["data"]))
+    for running in (tracker, RestoreTracker(site.archive)):
+        running.update(restore.marker())
+        assert site.status_problems() == ""
+        assert RESTORED not in site.page(HOME)
+    assert "No restore is waiting" in site.page(f"{HOME}/khoi-phuc")
