@@ -20,6 +20,7 @@ from services.notifications.store import set_variable
 from services.reporting.progress import REMINDER_PERIOD
 from services.reporting.projections.board import read_progress_board, read_progress_boards
 from services.reporting.projections.organisations import read_cluster_terminology
+from services.reporting.projections.rules import find_rulebook
 from services.reporting.projections.scores import teams
 from services.reporting.projections.unit_queries import get_name_lookup
 from thidua.clock import LOCAL, local_day
@@ -119,7 +120,11 @@ def _responsible_units(
 
 def _deadline_mail_line(read: ReadSnapshot, cycle: str, step: PendingStep, today: date) -> Item:
     terms = read_cluster_terminology(read, cycle)
-    label = terms.period(step.period) if step.period else terms.say(WORDS["step"][step.step].vi)
+    label = terms.say(WORDS["step"][step.step].vi)
+    if step.period:
+        label = f"Báo cáo {terms.period(step.period)}"
+    elif step.step == "self-score" and find_rulebook(read, cycle) is None:
+        label += ", sau khi có bảng điểm"
     return Item(
         heading=subject_name(read, cycle),
         text=describe_deadline(label, step, today),

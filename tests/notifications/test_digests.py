@@ -58,6 +58,7 @@ def test_two_clusters_share_a_digest_without_deadlines_that_passed_before_the_op
         "KHỐI THI ĐUA SỐ 2, NĂM 2020\n- Báo cáo năm: hạn cuối ngày 30/10/2020 (hôm nay)"
         in digest.body
     )
+    assert digest.body.count(", sau khi có bảng điểm") == 1
 
 
 def test_a_step_that_can_be_done_months_ahead_is_not_mailed_daily(log, service):

@@ -141,6 +141,7 @@ class _SetupPages(DeskPages):
                 regulation=None
                 if setup.regulation is None
                 else regulation_in_force(plan.ledger.registry(code), frame),
+                periods=setup.organisation.periods if setup.organisation else (),
                 recorder=choice.get("recorder") if setup.allows_recording else None,
             )
 

@@ -84,6 +84,15 @@ class YearSetupForm:
         return self.request.ledger.folds["units"].version() >= RecordingGranted.SINCE
 
     @cached_property
+    def organisation(self) -> Organisation | None:
+        """The organisational settings that the template supplies, or ``None`` if there are none to sign."""
+        settings = law.starting_point("organisation", self.template) if self.template else {}
+        is_supported = self.request.ledger.folds["units"].version() >= u.ClusterOrganised.SINCE
+        if not (settings and is_supported):
+            return None
+        return Organisation.model_validate_json(json.dumps(settings))
+
+    @cached_property
     def regulation(self) -> dict[str, Any] | None:
         """The initial data for the authority's regulation for this year, or ``None`` if a regulation already exists."""
         if regulation_in_force(self.registry, self.shared_cycle_state) is not None:
@@ -184,9 +193,7 @@ class YearSetupForm:
     def _build_events(self, answers: dict[str, str]) -> Iterator[tuple[str, str, EventData]]:
         """Yield each set-up event with its cycle or registry, and the form field on which to show an error if it is refused."""
         frame, basis = self.shared_cycle_state, answers["basis"]
-        settings = law.starting_point("organisation", self.template) if self.template else {}
-        if settings and self.request.ledger.folds["units"].version() >= u.ClusterOrganised.SINCE:
-            organisation = Organisation.model_validate_json(json.dumps(settings))
+        if organisation := self.organisation:
             organised = u.ClusterOrganised(
                 cluster=frame.cluster, year=frame.year, basis=basis, organisation=organisation
             )

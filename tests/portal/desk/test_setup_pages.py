@@ -100,6 +100,7 @@ def test_every_template_passes_the_judges_and_mistakes_are_named(desk):
     for template in templates():
         response = httpx.post(desk.url(FORM), data={**answers, "mau": template})
         assert (response.status_code, 'id="sign"' in response.text) == (200, True), template
+        assert ("Hạn báo cáo Quý I<" in response.text) == (template == "khoi-xa")
     mistakes = {
         "chair": "SLA",
         "deputy": "LCA",
