@@ -1,4 +1,4 @@
-"""The unresolved doubts about the log and its pages, as the pages, ``thidua status`` and the metrics report them."""
+"""The unresolved integrity problems of the log and its read models, for the pages, ``thidua status`` and the metrics."""
 
 from __future__ import annotations
 
@@ -18,7 +18,12 @@ _WITNESS_CHECK: Final = "V04"
 
 @dataclass(frozen=True, slots=True)
 class IntegrityProblems:
-    """The checks that the latest self-check failed, the read models that differ, and the positions of unannounced restores."""
+    """
+    The current integrity problems of a log.
+
+    They are the checks that failed in the archive's latest self-verification, the read models that differ
+    from their signed hashes, and the restores from backup that the log does not mention yet.
+    """
 
     failed_checks: tuple[str, ...] = ()
     differing_tables: tuple[str, ...] = ()
@@ -26,7 +31,7 @@ class IntegrityProblems:
 
     @property
     def are_figures_in_doubt(self) -> bool:
-        """Whether readers must be warned. An absent witness concerns only the operator."""
+        """Whether the pages must warn readers that figures may be wrong. A missing witness signature alone needs no warning."""
         return bool(self.differing_tables or set(self.failed_checks) - {_WITNESS_CHECK})
 
 

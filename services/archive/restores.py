@@ -1,5 +1,5 @@
 """
-The restores that may have lost entries and that the authority has not yet recorded with ``log-restored``.
+Tracking of restores from backup that may have lost entries and for which no ``log-restored`` event exists yet.
 
 A restore without the root key leaves a marker in Redis, in the transaction that completes the log. The archive
 process copies it to a file, because the pages have no access to Redis, and removes it from there when the
@@ -42,7 +42,7 @@ _RESTORE_TYPES: Final = wire_names(LogRestored)
 
 @dataclass(frozen=True, slots=True, order=True)
 class Restore:
-    """A restore: the last position that was kept, and the reason that the operator gave."""
+    """A restore of the log from a backup: the last position that was kept, and the reason that the operator gave."""
 
     position: int
     reason: str
@@ -61,7 +61,7 @@ def read_unannounced_restores(folder: Path) -> tuple[Restore, ...]:
 
 
 class RestoreTracker:
-    """The writer of the file of unannounced restores."""
+    """The writer of the file that lists the restores from backup for which no ``log-restored`` event exists yet."""
 
     def __init__(self, archive: SealedLog) -> None:
         self._archive = archive
@@ -69,7 +69,7 @@ class RestoreTracker:
         self._announced: set[int] = set()
 
     def update(self, meta: Mapping[str, str]) -> None:
-        """Add the restores marked in the log's metadata to the file, and remove those that have been announced."""
+        """Add the restores that are marked in Redis to the file, and remove those whose ``log-restored`` event is archived."""
         stored = read_unannounced_restores(self._archive.folder)
         reasons = {restore.position: restore.reason for restore in stored} | {
             int(name.removeprefix(_MARKER_PREFIX)): reason
@@ -106,7 +106,7 @@ def _announced_positions(entries: Iterator[tuple[int, bytes]]) -> Iterator[int]:
 
 
 async def track_restores(archive: Archive, event_log: RedisLog) -> None:
-    """Keep the file of unannounced restores current while this process writes the archive, until cancelled."""
+    """Keep the file of restores that await ``log-restored`` up to date while this process writes the archive, until cancelled."""
     tracker = RestoreTracker(archive)
     while True:
         if archive.is_writer:

@@ -1,8 +1,8 @@
 """
-The scheduled comparison of the tables being served with the fingerprints signed for their log position.
+A scheduled check that the live read-model tables still match the hashes that were signed for their log position.
 
-Check V15 proves that the signed fingerprints follow from the log. This comparison closes the chain: it finds a
-table that changed afterwards, which no new event would reveal while the log is idle.
+Verification check V15 proves that the signed hashes follow from the log. This check finds a table that was
+altered afterwards, which nothing else would reveal while the log is idle.
 """
 
 from __future__ import annotations
@@ -51,7 +51,7 @@ PAUSE_RATIO: Final = 50
 
 @dataclass(frozen=True, slots=True)
 class TableCheck:
-    """One comparison: its time, the tables' log position, and the read models that differ."""
+    """The result of checking the read-model tables against their signed hashes: the time, log position and differing models."""
 
     at: str
     position: int
@@ -59,7 +59,7 @@ class TableCheck:
 
 
 def read_table_check(folder: Path) -> TableCheck | None:
-    """Return the latest comparison, or ``None`` if there has been none."""
+    """Return the latest result of checking the read-model tables against their signed hashes, or ``None`` if there is none."""
     try:
         fields = json.loads((folder / FILE).read_bytes())
     except FileNotFoundError:
@@ -71,10 +71,10 @@ def supersedes(
     check: TableCheck, previous: TableCheck | None, verification: VerificationRecord | None
 ) -> bool:
     """
-    Return whether *check* replaces the *previous* result.
+    Return whether a new result of checking the read-model tables (*check*) should replace the *previous* one.
 
-    Fingerprints signed after a mismatch may come from the altered tables. Agreeing with them clears the
-    mismatch only once a *verification* has rebuilt such fingerprints from the log.
+    Hashes that were signed after a mismatch may come from the altered tables. Matching them therefore clears
+    the mismatch only once a *verification* has rebuilt such hashes from the log.
     """
     if previous is None or not previous.differing or check.differing:
         return True
@@ -86,7 +86,11 @@ def supersedes(
 
 
 def check_tables(engine: Engine, archive: Archive, now: datetime) -> TableCheck | None:
-    """Compare the live tables and store the result; return ``None`` if no fingerprints are signed for their position."""
+    """
+    Compare the live read-model tables with their signed hashes, and store and return the result.
+
+    Return ``None`` if no hashes were signed for the tables' log position.
+    """
     with read_snapshot(engine) as read:
         position = read.position
         if not (is_built_by_this_release(read) and are_fingerprints_published(archive, position)):
@@ -107,7 +111,7 @@ def check_tables(engine: Engine, archive: Archive, now: datetime) -> TableCheck 
 async def check_tables_periodically(
     engine: Engine, archive: Archive, now: Callable[[], datetime]
 ) -> None:
-    """Compare the tables on a schedule while this process writes the archive, until cancelled."""
+    """Check the read-model tables against their signed hashes periodically while this process writes the archive, until cancelled."""
     pause = INTERVAL_SECONDS
     while True:
         await asyncio.sleep(pause)

@@ -97,7 +97,11 @@ def add_site(
 
 
 class _SecurityHeaders:
-    """Middleware that adds the headers which a response has not set. Unlike FastAPI's kind, it starts no task."""
+    """
+    Middleware that adds the security headers that a response has not set.
+
+    Unlike FastAPI's HTTP middleware, it starts no task.
+    """
 
     def __init__(self, app: ASGIApp) -> None:
         self._app = app

@@ -145,10 +145,6 @@ class CycleRecords:
     ``steps`` and ``period_reports`` are keyed by unit and step or period. ``milestones`` maps each milestone
     that was reached to the time of its first occurrence. ``empty_reports`` holds the log positions of reports
     without content. ``shortcomings`` holds the unit and deadline of each uncorrected inspection finding.
-
-    ``steps`` and ``period_reports`` are keyed by unit and step or period. ``milestones`` maps each milestone
-    that was reached to the time of its first occurrence. ``empty_reports`` holds the log positions of reports
-    without content. ``shortcomings`` holds the unit and deadline of each uncorrected inspection finding.
     """
 
     cycle: str

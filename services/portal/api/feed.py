@@ -133,13 +133,13 @@ def _parse_query(request: Request) -> FeedQuery:
 
 
 def _describe_range(name: str) -> str:
-    """Return the values that a single-valued parameter takes, or the names of all parameters if it is unknown."""
+    """Return an error hint that lists a feed parameter's allowed values, or all parameter names if *name* is unknown."""
     ranges = {"after": f"0, {LATEST}", "limit": f"1–{MAX_LIMIT}", "wait": f"0–{MAX_WAIT_SECONDS}"}
     return f"{name}={ranges[name]}" if name in ranges else ", ".join(FeedQuery.model_fields)
 
 
 def _suggest(name: str, given: str, known: Collection[str]) -> str:
-    """Return the filter with the known value that is closest to *given*."""
+    """Return a suggested ``name=value`` for a mistyped feed filter, using the known value that is closest to *given*."""
     spellings = {value.lower(): value for value in known}
     closest = get_close_matches(_truncate_for_error_message(given).lower(), spellings, 1, cutoff=0)
     return f"{name}={spellings[closest[0]]}" if closest else "–"

@@ -78,9 +78,6 @@ class EventBatchPlan:
     ``ledger`` is the simulated state after those events, and ``derived`` lists the events that the services
     would generate in response. ``unchanged`` counts the events that were left out because the log already has
     them.
-
-    ``ledger`` is that state, and ``derived`` lists the events that the services would add. ``unchanged``
-    counts the events that were left out because they are already recorded.
     """
 
     def __init__(self, request: DeskRequest, at: datetime | None = None) -> None:

@@ -42,9 +42,6 @@ class BatchResult:
 
     ``faults`` are errors in the fields that all tasks share. ``refused`` is the reason why the event of
     ``refused_task`` would be refused after the tasks before it.
-
-    ``faults`` are errors in the shared fields. ``refused`` is the judge's refusal of ``refused_task``, given
-    the tasks before it.
     """
 
     faults: tuple[FieldError, ...] = ()

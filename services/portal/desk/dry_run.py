@@ -103,8 +103,6 @@ def try_in_order(
     Simulate several events of one service in order, and return for each whether it would be accepted.
 
     Unlike :func:`try_event`, this copies no state and ignores timers and the other services' reactions.
-
-    Unlike :func:`try_event`, this copies no state and ignores timers and the other services' reactions.
     """
     service = service_of(events[0].TYPE) or ""
     fold, results = ledger.folds[service].branch(), []

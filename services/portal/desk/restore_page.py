@@ -38,14 +38,14 @@ def restore_pages(
 
 
 class _RestorePages(DeskPages):
-    """The handlers for one language. They offer the oldest unannounced restore."""
+    """The handlers, for one language, of the form that records the oldest restore from backup that the log does not mention yet."""
 
     def show_form(self, code: given.Code) -> Response:
         """Render the prefilled form."""
         return self._render(code, {})
 
     async def submit(self, request: Request, code: given.Code) -> Response:
-        """Render the review of the event, or the form with its error."""
+        """Handle the form that records a restore: show it again with its error, or show the page for signing the event."""
         return await asyncio.to_thread(self._render, code, await read_form(request))
 
     def _render(self, code: str, typed: FormInput) -> Response:

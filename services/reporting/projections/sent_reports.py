@@ -114,6 +114,10 @@ def _latest_active_report(rows: BufferedRows, cycle: str, unit: str, kind: str) 
 
 
 def current_report(entry: ProjectedEntry, rows: BufferedRows, unit: str, kind: str) -> Row | None:
-    """Return the latest active report once *entry* is applied. A report that it submits is found without a search."""
+    """
+    Return a unit's latest report that is not withdrawn, as of after the log entry *entry*.
+
+    If the entry itself submits the report, no search is needed.
+    """
     submitted = rows.get(sent_reports, entry.subject, unit, kind, entry.position)
     return submitted or _latest_active_report(rows, entry.subject, unit, kind)

@@ -280,7 +280,12 @@ def _write_gate_problems(gate: str | None, archive: Mapping[str, Any]) -> list[s
 
 
 def _integrity_problems(snapshot: HealthSnapshot) -> list[str]:
-    """Return the archive's findings. The pages name them; the archive's metrics count them if the pages are down."""
+    """
+    Return a message for each integrity problem that the archive has found.
+
+    The details come from the portal. If the portal is down, the archive's metrics still show which kinds of
+    problem exist.
+    """
     named = (snapshot.archive or {}).get("problems", {})
     needs = []
     for name, metric, message in _INTEGRITY_MESSAGES:

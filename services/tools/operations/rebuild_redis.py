@@ -56,11 +56,11 @@ class EntryHistory:
         self._execute("INSERT INTO receipts VALUES (?, ?, ?, ?, ?)", publisher, *receipt)
 
     def shards(self) -> list[str]:
-        """Return the names of the Redis hashes over which the ids are spread."""
+        """Return the names of the Redis hashes (shards) over which the event ids are spread."""
         return [shard for (shard,) in self._execute("SELECT DISTINCT shard FROM ids")]
 
     def ids(self, shard: str) -> dict[str, int]:
-        """Return the fields of one shard: the rest of each id, and its event's position."""
+        """Return the fields of one Redis hash of event ids: each id without the shard's prefix, and its event's log position."""
         # Indexing once at the end is much faster than maintaining the index during the replay.
         self._execute("CREATE INDEX IF NOT EXISTS ids_by_shard ON ids (shard, rest, position)")
         return dict(self._execute("SELECT rest, position FROM ids WHERE shard = ?", shard))

@@ -143,7 +143,11 @@ class LogToRestore:
             self.add(_sign_derived_entry(derived, path))
 
     def add_restore_event(self, reason: str, root: SigningKey | None, now_ms: int) -> None:
-        """Add ``log-restored``, signed with the root key. Without the key, mark the log until the authority publishes it."""
+        """
+        Add the ``log-restored`` event, signed with the root key.
+
+        Without that key, the restore is only marked in Redis until the authority publishes the event.
+        """
         if root is None:
             self.unannounced = Restore(self.kept.position, reason)
             return
@@ -369,9 +373,11 @@ async def _write_redis_bookkeeping(pipe: Any, log: RedisLog, restoration: LogToR
 
 async def _write_ids_and_receipts(final: Any, log: RedisLog, restoration: LogToRestore) -> None:
     """
-    Write the ids and receipts of archived entries now, because one transaction could not hold those of a long log.
+    Write a restored log's event ids and receipts to Redis.
 
-    Those of the added entries join the *final* transaction: an interrupted restore adds others when it is repeated.
+    Those of archived entries are written at once, because one transaction could not hold them for a long log.
+    Those of the entries that the restore adds go into the *final* transaction, because a repeated restore
+    adds different ones.
     """
     names, history = log.names, restoration.kept.history
     archived_count = restoration.archived_entry_count

@@ -230,7 +230,7 @@ def _check_stored_checkpoints(task: Task, newest: Checkpoint, findings: Findings
 
 
 def _is_from_later_growth(task: Task, verified: Checkpoint, note: KeptNote) -> bool:
-    """Return whether a running server added the note after this verification had read the checkpoint."""
+    """Return whether a signed file was added to the archive by a running server after this verification read the checkpoint."""
     if note.position <= verified.size:
         return False
     return (

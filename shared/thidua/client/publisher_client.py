@@ -282,7 +282,11 @@ class PublisherClient:
         return Flushed(tuple(self.outbox.item(n) for n in settled), tuple(self.outbox.unsent), held)
 
     def _requeue_lost_events(self) -> None:
-        """Mark as unsent the events that a restored log lacks. Sending checks only the services that have unsent events."""
+        """
+        Mark as unsent the outbox's events that the log has lost in a restore.
+
+        This covers the services that have no unsent events, because sending checks only those that do.
+        """
         kid = self.publisher.kid
         # If the door does not answer, the next flush checks again.
         with self.outbox.sending(), suppress(RetryError):
