@@ -124,8 +124,8 @@ class Door:
         """
         Return an error if the sending unit no longer exists, and otherwise ``None``.
 
-        The check is made here because the log would store such a unit's events even if a service refused
-        them.
+        A service could refuse the event too, but refused events are stored in the log, and a dissolved unit
+        must not be able to add entries.
         """
         # In a sandbox, the event's own time advances the clock.
         now = max(directory.now, event.time) if self.sandbox else directory.now

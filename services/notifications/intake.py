@@ -15,7 +15,7 @@ from sqlalchemy import delete, insert, select
 
 from services.archive.event_source import START, position_of
 from services.notifications.outbox import withhold_text
-from services.notifications.rules import is_backdated, notices_for, settled_topic
+from services.notifications.rules import is_backdated, matter_concluded_by, notices_for
 from services.notifications.store import (
     get_variable,
     historical_events,
@@ -95,7 +95,7 @@ class Intake:
                 return
             if to_ms(event.recordedtime) <= get_variable(connection, _OLD_UNTIL):
                 return
-            if topic := settled_topic(event.data):
+            if topic := matter_concluded_by(event.data):
                 settled = (notices.c.subject == event.subject, notices.c.topic == topic)
                 connection.execute(delete(notices).where(*settled))
             is_history = _mark_if_historical_event(connection, event)

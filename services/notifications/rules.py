@@ -95,7 +95,7 @@ def notices_for(event: FeedEvent[Any], *, is_history: bool = False) -> list[Noti
     return notices
 
 
-def settled_topic(data: EventData) -> str | None:
+def matter_concluded_by(data: EventData) -> str | None:
     """Return the matter that an event concludes, such as a ballot or a protest, so that unsent notices about it can be dropped."""
     match data:
         case p.PledgeConcluded():

@@ -484,7 +484,7 @@ class CloseScoringStepForm(OnBehalfStepForm):
 
     @property
     def remaining_units(self) -> list[str]:
-        """The units that have a score sheet."""
+        """The units to list on the form: those with a score sheet, because only they can be cross-checked."""
         without_sheet = self.recorder.pending_units("self-score")
         return [unit for unit in self.recorder.units if unit not in without_sheet]
 

@@ -28,7 +28,7 @@ from services.reporting.projections.cycles import find_cycle
 from services.reporting.projections.scores import evidence
 from services.reporting.projections.takedowns import (
     files_taken_down,
-    is_cited,
+    is_file_attached_to_an_event,
     read_entry_takedowns,
 )
 
@@ -101,7 +101,7 @@ class _SubmissionPages(DeskPages):
                 uploads=[
                     row
                     for row in read.rows(evidence, sha256=sha256)
-                    if is_cited(read, sha256, row["unit"])
+                    if is_file_attached_to_an_event(read, sha256, row["unit"])
                 ],
                 is_stored=read.first(evidence, sha256=sha256) is not None,
                 taken_down=read.rows(files_taken_down, sha256=sha256),

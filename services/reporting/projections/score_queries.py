@@ -17,7 +17,7 @@ from services.reporting.projections.scores import (
     reports,
     sheets,
 )
-from services.reporting.projections.takedowns import is_cited
+from services.reporting.projections.takedowns import is_file_attached_to_an_event
 from thidua.contracts.base import format_points
 
 if TYPE_CHECKING:
@@ -140,7 +140,11 @@ class EvidenceFile:
 def list_evidence_files(read: ReadSnapshot, cycle: str, unit: str) -> list[EvidenceFile]:
     """Return the files that a unit has cited in a cycle, sorted by hash. Its other uploads are private."""
     uploaded = read.rows(evidence, cycle=cycle, unit=unit)
-    stored = {row["sha256"]: row for row in uploaded if is_cited(read, row["sha256"], unit)}
+    stored = {
+        row["sha256"]: row
+        for row in uploaded
+        if is_file_attached_to_an_event(read, row["sha256"], unit)
+    }
     cited: dict[str, dict[str, Any]] = {}
     criteria: dict[str, set[str]] = {}
     for report in read.rows(reports, cycle=cycle, unit=unit):
@@ -168,7 +172,7 @@ def list_evidence_files(read: ReadSnapshot, cycle: str, unit: str) -> list[Evide
         uses = [
             (upload["cycle"], upload["unit"])
             for upload in uploads
-            if upload not in own and is_cited(read, sha256, upload["unit"])
+            if upload not in own and is_file_attached_to_an_event(read, sha256, upload["unit"])
         ]
         files.append(
             EvidenceFile(

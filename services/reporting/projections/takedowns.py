@@ -97,7 +97,7 @@ def withheld_positions(read: ReadSnapshot) -> list[tuple[str, int]]:
     return read.values(withheld_entries, "authority", "entry")
 
 
-def is_cited(read: ReadSnapshot, sha256: str, unit: str) -> bool:
+def is_file_attached_to_an_event(read: ReadSnapshot, sha256: str, unit: str) -> bool:
     """Return whether an event in the log refers to a unit's uploaded file. The file is private until one does."""
     return any(row["unit"] == unit for row in read.rows(cited_files, sha256=sha256))
 

@@ -41,9 +41,9 @@ from services.tools.backup.manifest import (
     MANIFEST,
     SUM,
     KeysManifest,
+    LogSummary,
     Manifest,
     ManifestFingerprints,
-    ManifestLog,
 )
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
@@ -218,7 +218,7 @@ def _write_backup(
         origin=checkpoint.origin,
         made=format_instant(now),
         release=version("thidua-services"),
-        log=ManifestLog(
+        log=LogSummary(
             position=checkpoint.size + len(beyond.entries),
             sealed=checkpoint.size,
             root=checkpoint.root.hex(),

@@ -45,7 +45,7 @@ class ManifestFile(_StrictModel):
     sha256: Sha256
 
 
-class ManifestLog(_StrictModel):
+class LogSummary(_StrictModel):
     """
     The range of log entries that a backup contains.
 
@@ -84,7 +84,7 @@ class Manifest(_StrictModel):
     origin: str
     made: str
     release: str
-    log: ManifestLog
+    log: LogSummary
     figures: ManifestFingerprints | None
     waiting: Annotated[int, Field(ge=0)]
     evidence: Annotated[int, Field(ge=0)] | None

@@ -119,7 +119,7 @@ def speakers(unit: str, subject: str) -> tuple[str, str]:
     """
     Return the publishers that may disclose or erase a unit's personal data: the unit itself and its authority.
 
-    The authority is the one that the argument *subject* belongs to.
+    *subject* is the event's subject, which begins with the code of that authority.
     """
     return f"/units/{unit}", f"/authorities/{subject.split('/', maxsplit=1)[0]}"
 

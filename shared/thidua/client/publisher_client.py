@@ -238,8 +238,8 @@ class PublisherClient:
         """
         Check that an event marked as logged really is in the server's log, and return its outbox item.
 
-        The stored receipt may come from another log, or from a log that has since lost its latest entries. If
-        the log lacks any event of the same key and service, the item is marked as unsent, and the next flush
+        The stored receipt may come from another log, or from a log that has since lost its latest entries. If even one event that this signing key sent to
+        the same service is missing from the log, the item is marked as unsent, and the next flush
         checks it again.
         """
         if item.state not in IN_LOG or item.signed is None:
@@ -264,7 +264,8 @@ class PublisherClient:
         except RetryError:
             return False
         return (
-            self._signed_events_between_heads(self.outbox.head(kid, service), log_head) is not None
+            self._signed_events_since_known_chain_head(self.outbox.head(kid, service), log_head)
+            is not None
         )
 
     def flush(self, *, patience: float = 0.0, adopt: bool = False) -> Flushed:
@@ -418,7 +419,7 @@ class PublisherClient:
         """
         kid = self.publisher.kid
         known, log_head = self.outbox.head(kid, service), self.door.head(kid, service)
-        entered = self._signed_events_between_heads(known, log_head)
+        entered = self._signed_events_since_known_chain_head(known, log_head)
         if entered is not None:
             progress.settled += self.outbox.confirm(kid, service)
             for version in entered:
@@ -468,7 +469,7 @@ class PublisherClient:
             return None
         return self._original_receipt_if_duplicate(event_hash, reply.document)
 
-    def _signed_events_between_heads(
+    def _signed_events_since_known_chain_head(
         self, known: ChainHead, found: ChainHead
     ) -> list[Version] | None:
         """

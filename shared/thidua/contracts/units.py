@@ -69,8 +69,8 @@ Proof = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{60,1200}$")]
 ErasureGround = Literal["request", "purpose-fulfilled", "retention-over", "decision", "agreement"]
 """The legal ground for an erasure: a request, purpose fulfilled, retention expired, an authority's decision, or agreement."""
 KeyUse = Literal["sign", "prepare"]
-_TokenDigest = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{43}$")]
 """A key's purpose: signing events, or preparing drafts for another key to sign."""
+_TokenDigest = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{43}$")]
 SignatureState = Literal["trusted", "intact", "revoked", "partial", "changed", "unreadable"]
 """The verification result of a digital signature in a file; :class:`EvidenceStoredV2` explains each value."""
 Salary = Annotated[int, Field(ge=1, le=10**10)]
