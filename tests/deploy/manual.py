@@ -40,7 +40,6 @@ NOT_RUN: Final = {
     "make down": "in the table of commands: what follows needs the stack; it is run with the lost database",
     "make test-deploy": "this very test",
     "docker compose down -v": "what nobody may do",
-    "sudo cat": "a part of a command",
     "thidua status --at door=https://…": "an example of an option",
     "docker system df": "of the whole machine",
     "docker image prune": "of the whole machine",

@@ -160,6 +160,9 @@ def _format_fact(
         return f"{number:,}" if language == "en" else display_number(number)
     if (moment := _format_if_date(value, language)) is not None:
         return moment
+    if name in {"kid", "new_kid"}:
+        # A key's identifier begins with the code of its owner, whom the sentence names.
+        return str(value).rpartition("/")[2]
     if name == "owner":
         return publisher_display_name(value, names, language, day)
     return (

@@ -182,8 +182,7 @@ class UnitNameLookup:
         because callers also pass free text, such as the decision number ``12/QĐ-BNV``.
         """
         known = self._authority_and_cluster_names
-        authority, _, cluster = code.partition("/")
-        fallback = cluster if cluster and authority in known else code
+        fallback = code.rpartition("/")[2] if code.partition("/")[0] in known else code
         vietnamese, in_english = known.get(code, (fallback, None))
         return (english and in_english) or vietnamese
 
