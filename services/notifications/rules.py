@@ -145,7 +145,7 @@ def _task_notices(data: EventData, cycle: str) -> Iterator[Notice]:  # noqa: C90
             yield Notice("waiting", involved, f"/nam/{cycle}/kiem-tra")
         case u.CrossCheckPlanned():
             checkers = tuple(unit for team in data.teams for unit in team.members)
-            yield task(checkers, u.CrossCheckRecorded, "cross-check")
+            yield task(checkers, u.CrossCheckRecordedV3, "cross-check")
         case u.ScoreProtestedV3() | s.AdjustmentProtested():
             yield task((OFFICERS,), u.ProtestResolved, f"protest/{data.unit}/{data.protest}")
         case r.RecordDisputed():

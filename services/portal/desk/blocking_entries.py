@@ -41,7 +41,7 @@ def find_blocking_entry(
         record = find_timeline_entry(request.read, event=offer.data.record)
         return None if record is None else _link(request, _CORRECT_RECORD, record.position)
     if unit and needed == Fact.CROSS_CHECK_WITHDRAWN_FIRST(unit):
-        item, label = f"{u.CrossCheckRecorded.word()} unit={unit}", _WITHDRAW_CROSS_CHECK
+        item, label = f"{u.CrossCheckRecordedV3.word()} unit={unit}", _WITHDRAW_CROSS_CHECK
     elif refused.code is Code.CYCLE_CLOSED or needed == Fact.SCORING_REOPENED_FIRST:
         item = (u.CycleClosed if refused.code is Code.CYCLE_CLOSED else u.ScoringClosed).word()
         label = FINAL_RESULTS[item]

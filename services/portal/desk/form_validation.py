@@ -17,7 +17,7 @@ from services.portal.desk.record_source import (
 )
 from thidua.client.validation import FormFault, form_faults
 from thidua.contracts import CONTRACTS
-from thidua.contracts.units import ReportSubmitted
+from thidua.contracts.units import ReportSubmittedV3
 from thidua.refusals import Code
 from thidua.signing import MAX_TOKEN_BYTES
 from thidua.words.fields import FieldWords
@@ -175,7 +175,7 @@ def validate_form(ledger: Ledger, task: Task, typed: FormInput, at: datetime) ->
     is_redated = (
         task.is_correction and task.original and event.stated not in {None, task.original.stated}
     )
-    if is_redated and not isinstance(parsed, ReportSubmitted):
+    if is_redated and not isinstance(parsed, ReportSubmittedV3):
         return FormResult(faults=(FieldError(STATED.name, *_DATE_KEPT),))
     if (
         task.is_correction

@@ -105,7 +105,7 @@ class PowerReview:
     def _is_root_key_handover(self, event: Event) -> bool:
         """Return whether an event signed with the root key only sets up the authority's first own keys or revokes the root key."""
         data = event.data
-        if isinstance(data, u.KeyRegistered | u.InvitationIssued):
+        if isinstance(data, u.KeyRegisteredV2 | u.InvitationIssued):
             return data.owner == self._root_owner and not self._is_handed_over
         return isinstance(data, u.KeyRevoked) and data.kid in self._root_kids
 
@@ -114,7 +114,7 @@ class PowerReview:
             case u.LogOpened(root_kid=kid):
                 self._root_owner = event.source
                 self._root_kids.add(kid)
-            case u.KeyRegistered(kid=kid, owner=owner):
+            case u.KeyRegisteredV2(kid=kid, owner=owner):
                 self._add_key(
                     entry, kid, owner, by_owner=self._is_signed_by_trusted_owner_key(event, owner)
                 )

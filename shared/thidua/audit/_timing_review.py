@@ -48,8 +48,8 @@ _MAX_DIFFERENCE_MS: Final = 3650 * DAY_MS
 """A signed time is limited to this distance from the arrival, so that date arithmetic cannot overflow."""
 _DEADLINES: Final[dict[str, type[EventData]]] = {
     "registration": u.ParticipationRegistered,
-    "half_year_report": u.ReportSubmitted,
-    "yearly_report": u.ReportSubmitted,
+    "half_year_report": u.ReportSubmittedV3,
+    "yearly_report": u.ReportSubmittedV3,
     "pledge_sent": p.PledgeSent,
     "cluster_report": b.ClusterReportSubmitted,
     "dossier": b.DossierSubmitted,
@@ -259,6 +259,6 @@ class TimingReview:
 
 
 def _deadline_name(data: EventData) -> str | None:
-    if isinstance(data, u.ReportSubmitted):
+    if isinstance(data, u.ReportSubmittedV3):
         return "yearly_report" if data.kind == "yearly" else "half_year_report"
     return next((name for name, kind in _DEADLINES.items() if kind in type(data).__mro__), None)

@@ -42,7 +42,7 @@ class Visitor:
 
     client: httpx.Client
     brought: dict[str, int] = field(default_factory=dict)
-    _files: dict[str, httpx.Response] = field(default_factory=dict)
+    files: dict[str, httpx.Response] = field(default_factory=dict)
 
     def opens(self, path: str, typed: dict[str, tuple[str, ...]] | None = None) -> str:
         """Open a page, or send a form in; its text."""
@@ -60,9 +60,9 @@ class Visitor:
             url = waiting.pop()
             if url in loaded:
                 continue
-            if url not in self._files:
-                self._files[url] = self.client.get(url).raise_for_status()
-            loaded[url] = self._files[url]
+            if url not in self.files:
+                self.files[url] = self.client.get(url).raise_for_status()
+            loaded[url] = self.files[url]
             waiting += [urljoin(url, found) for found in _IMPORTED.findall(loaded[url].text)]
         return list(loaded.values())
 
@@ -101,13 +101,8 @@ def test_any_screen_brings_at_most_100_kb_in_a_cluster_of_64_units(tmp_path: Pat
                 assert 'id="review"' in visitor.opens(form, dict(typed))
         visitor.decides_all()
 
-    # Exports, the list of remedies and the overview of records load no script.
-    with_scripts = [
-        size
-        for path, size in visitor.brought.items()
-        if not re.search(r"\?bang=|/sua-sai|/nhap-thay/", path)
-    ]
-    assert min(with_scripts) > 10_000, "scripts were counted"
+    # No page names this module, so it is counted only if the scripts' imports are followed.
+    assert any("/sending." in url for url in visitor.files)
     heavy = {path: size for path, size in visitor.brought.items() if size > MOST_BYTES}
     assert heavy == {}
 

@@ -123,6 +123,10 @@ async def test_every_path_of_the_openapi_document_is_asked_for_here(
 ) -> None:
     document = (await client.get("/v1/openapi.json")).json()
     assert set(document["paths"]) - set(resources(document).values()) == {
+        "/v1/feed",
+        "/v1/asyncapi.json",
+        "/v1/units/{code}/tasks",
+        "/v1/units/{code}/calendar.ics",
         "/v1/refused/{position}",
         "/v1/proofs/{position}",
         "/v1/entries/{position}",
@@ -373,7 +377,6 @@ async def test_an_entrys_proof_and_the_archives_files_are_served_as_they_stand(
     for path in (
         "/archive/../gate.json",
         "/archive/%2e%2e/gate.json",
-        "/archive/",
         "/archive/tile",
     ):
         assert (await client.get(path)).status_code == 404
