@@ -120,12 +120,11 @@ def check(
         note("--archive và --policy phải đi cùng nhau / --archive and --policy go together")
         raise typer.Exit(Exit.USAGE)
     settings = identity(origin=origin, url=url, door_key=door_key)
-    spki = settings.need("door_key") if archive is None else ""
-    kept = _load_receipts(receipt, settings)
     if archive is not None and policy is not None:
-        _check_inclusion(kept, archive, policy, as_json=as_json)
+        _check_inclusion(_load_receipts(receipt, settings), archive, policy, as_json=as_json)
         return
-    key, expected_origin = VerifyingKey.from_spki(spki, "EdDSA"), settings.values.get("origin")
+    key = VerifyingKey.from_spki(settings.need("door_key"), "EdDSA")
+    kept, expected_origin = _load_receipts(receipt, settings), settings.values.get("origin")
     signed = [(claims.origin, jws) for claims, jws in kept.receipts]
     signed += [(claims.origin, jws) for claims, jws in kept.arrivals]
     if not signed:
