@@ -160,9 +160,14 @@ def _format_fact(
         return f"{number:,}" if language == "en" else display_number(number)
     if (moment := _format_if_date(value, language)) is not None:
         return moment
+    return _format_code(name, value, names, language, day)
+
+
+def _format_code(name: str, value: str, names: UnitNameLookup, language: str, day: date) -> str:
+    """Return the display name of a key, publisher, unit or cluster; other text is unchanged."""
     if name in {"kid", "new_kid"}:
         # A key's identifier begins with the code of its owner, whom the sentence names.
-        return str(value).rpartition("/")[2]
+        return value.rpartition("/")[2]
     if name == "owner":
         return publisher_display_name(value, names, language, day)
     return (
