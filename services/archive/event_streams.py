@@ -60,9 +60,15 @@ class StreamPublisher:
                     published, checked = await self.publish(), clock()
                 elif is_behind:
                     published = await self.continue_streams()
-            except (RedisError, OSError, SQLAlchemyError, ThiduaError) as error:
+            except Exception as error:
+                # Nothing watches this task, so an unexpected error must not end it silently.
                 checked = -_BUSY_SECONDS
-                log.warning("event_streams_failed", error=type(error).__name__)
+                is_expected = isinstance(
+                    error, RedisError | OSError | SQLAlchemyError | ThiduaError
+                )
+                log.warning(
+                    "event_streams_failed", error=type(error).__name__, exc_info=not is_expected
+                )
                 await asyncio.sleep(_IDLE_SECONDS)
             await asyncio.sleep(_POLL_SECONDS)
 

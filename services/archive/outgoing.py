@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from datetime import date
 from typing import TYPE_CHECKING, Any, Final, NamedTuple, Protocol
 
@@ -28,6 +29,7 @@ _UNIT_FIELDS: Final = (
     *("unit", "units", "into", "predecessors", "receiving"),
     *("nominee", "member", "recorder"),
 )
+_UNIT_CODE: Final = re.compile(r"[A-Z0-9][A-Z0-9-]+")
 _AUTHORITY_NEWS: Final = wire_names(
     u.LogRestored,
     u.JudgeActivatedV2,
@@ -138,13 +140,13 @@ def _units_affected_by_event(
     kid = fields.get("invitation") or fields.get("kid")
     owner = fields.get("owner") or (memberships.key_owner(kid) if kid else None)
     for source in (event["source"], owner):
-        if source and source.startswith("/units/"):
+        # In a trustee's event, the owner is the trustee's number.
+        if isinstance(source, str) and source.startswith("/units/"):
             yield source.removeprefix("/units/")
     for value in (event.get("onbehalfof"), *map(fields.get, _UNIT_FIELDS)):
-        if isinstance(value, str):
-            yield value
-        elif isinstance(value, list):
-            yield from value
+        # A field of the same name can hold something else, such as a member of the counting board.
+        items = value if isinstance(value, list) else [value]
+        yield from (item for item in items if isinstance(item, str) and _UNIT_CODE.fullmatch(item))
     is_for_all = cluster is not None and not fields.get("unit") and name not in _VOTE_NAMES
     if is_for_all or name in _NEWS_NAMES:
         authority, _, year = event["subject"].partition("/")

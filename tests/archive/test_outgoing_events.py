@@ -7,15 +7,20 @@ from types import SimpleNamespace
 
 import pytest
 
-from services.reporting.withholding import WITHHELD
+from services.archive.event_source import TakedownsPendingError
+from services.archive.outgoing import outgoing_event
+from services.reporting.withholding import WITHHELD, TextMask
 from tests.archive.growing_log import SECRET, adjustment, growing_log
 from tests.portal.pages.test_withholding import MARKER, withheld_year
 from tests.reporting.entries import MINISTRY, unit
 from tests.reporting.year import UNITS, year_2020
+from tests.shared.contracts.schemas import GOLDEN
 from thidua.client.feed import FeedEvent, FeedFilter, GapFiller, HistoryLostError, of_type
 from thidua.contracts import CONTRACTS, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
+from thidua.signing import Algorithm, SigningKey
+from thidua.signing.jws import sign
 
 
 @pytest.fixture(scope="module")
@@ -124,6 +129,27 @@ def test_an_event_waits_until_it_is_both_sealed_and_projected(log, step):
     assert (log.source.page(cursor).events, log.source.page(cursor).cursor) == ((), cursor)
     log.commit()
     assert len(log.source.page(cursor).events) == 1
+
+
+@pytest.mark.parametrize("wire_type", CONTRACTS)
+def test_every_event_type_can_go_out_and_names_only_units(wire_type):
+    payload = (GOLDEN / f"{wire_type}.json").read_bytes()
+    jws = sign(payload, SigningKey.generate(Algorithm.EDDSA), "LCA/1").encode()
+    entry = SimpleNamespace(jws=jws, position=1, rx_ms=1_600_000_000_000)
+    memberships = SimpleNamespace(members=lambda *_: ["LCA"], key_owner=lambda _: None)
+    event = outgoing_event(entry, "1-0123456789abcdef", "0", memberships, TextMask())
+    assert FeedEvent.model_validate_json(event.json).type == wire_type
+    assert all(code.isupper() for code in event.units)
+
+
+def test_no_event_goes_out_while_a_sealed_takedown_is_not_projected(log):
+    position = log.adjust()
+    log.entries.publish_event(MINISTRY, u.TextWithheld(position=position, reason="Dữ liệu cá nhân"))
+    log.seal()
+    with pytest.raises(TakedownsPendingError):
+        log.source.page(str(position - 1))
+    log.project()
+    assert log.source.page(str(position - 1)).events[0].data.reason == WITHHELD
 
 
 def test_withheld_text_is_masked_until_it_is_shown_again(log):
