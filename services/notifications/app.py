@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import threading
 from contextlib import AsyncExitStack, asynccontextmanager, suppress
 from datetime import timedelta
 from functools import partial
@@ -40,9 +41,12 @@ from thidua.service.tasks import ended
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable
+    from datetime import datetime
 
     from fastapi import Request, Response
     from faststream.redis import RedisBroker
+
+    from services.notifications.smtp import SmtpSender
 
 log = structlog.get_logger(__name__)
 
@@ -142,6 +146,8 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
     def in_thread(step: Callable[[], bool | None]) -> Callable[[], Awaitable[bool | None]]:
         return partial(asyncio.to_thread, step)
 
+    has_caught_up = threading.Event()
+
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
         async with AsyncExitStack() as stack:
@@ -149,11 +155,14 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
             stack.callback(store.close)
             # The archive may still be sealing old entries. A sandbox has no real time to compare with.
             intake.begin(source.archive.position, None if settings.is_sandbox else now())
-            jobs.repeat("catch-up", in_thread(intake.catch_up), CATCH_UP_SECONDS)
+            jobs.repeat(
+                "catch-up", in_thread(partial(_catch_up, intake, has_caught_up)), CATCH_UP_SECONDS
+            )
             if writes_mail:
                 jobs.repeat("writing", in_thread(lambda: mailer.write_due_mails(now())))
             if sender is not None:
-                jobs.repeat("sending", in_thread(lambda: outbox.deliver(sender.connect, now())))
+                send = partial(_send_due_mails, outbox, sender, has_caught_up, now)
+                jobs.repeat("sending", in_thread(send))
             for name, endpoint in endpoints.items():
                 client = await stack.enter_async_context(new_client(tls))
                 worker = EndpointWorker(name, endpoint, store, source, client, now)
@@ -186,6 +195,18 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
     app.include_router(page_routes(outbox, has_preview=settings.mail_preview))
     _add_response_handlers(app)
     return app
+
+
+def _catch_up(intake: Intake, has_caught_up: threading.Event) -> None:
+    intake.catch_up()
+    has_caught_up.set()
+
+
+def _send_due_mails(
+    outbox: Outbox, sender: SmtpSender, has_caught_up: threading.Event, now: Callable[[], datetime]
+) -> bool:
+    # Text in a queued mail may have been withheld while the service was down.
+    return has_caught_up.is_set() and outbox.deliver(sender.connect, now())
 
 
 def _add_response_handlers(app: FastAPI) -> None:

@@ -9,7 +9,7 @@ from services.access.readers import AccessDenial, check_client_token
 from services.access.statements import check_request, check_statement
 from services.notifications.rules import code_of
 from services.reporting.projections.keys import keys
-from services.reporting.projections.units import units
+from services.reporting.projections.units import authorities, units
 from thidua.client.evidence import RequestStatement, heard
 from thidua.clock import local_day
 from thidua.deciding.registry import Key
@@ -69,7 +69,11 @@ def authenticate(
         or check_client_token(key.owner, access.tokens, credentials.client_token)
     ):
         raise RequestRefusedError(*denied)
-    if request.method != "GET" and key.use != "sign":
+    # Addresses are stored by code, and nothing stops another authority from giving a unit an authority's code.
+    shadows_authority = key.owner.startswith("/units/") and read.first(
+        authorities, authority=code_of(key.owner)
+    )
+    if shadows_authority or (request.method != "GET" and key.use != "sign"):
         raise RequestRefusedError(Code.MAIL_FORBIDDEN)
     return key
 

@@ -109,6 +109,11 @@ async def test_only_a_unit_sees_its_addresses_unless_it_has_no_key(log, site):
     assert (await site.owners("SLA"))["SLA"][1]["added_by"] == "Sở VHTTDL Điện Biên"
 
 
+async def test_a_unit_with_an_authoritys_code_does_not_get_its_addresses(log, site):
+    register_key(log, f"{AUTHORITY}/gia", unit(AUTHORITY))
+    assert (await site.request(f"{AUTHORITY}/gia", "GET", ADDRESSES))["code"] == "MAIL_FORBIDDEN"
+
+
 async def test_every_route_is_routed_and_needs_a_current_signature_or_a_link(log, app, site):
     for method, _, path in routes_of(app):
         if path.startswith(("/v1/notifications", "/thu-bao/ngung-nhan")):
