@@ -115,6 +115,38 @@ def test_an_interrupted_first_download_keeps_the_stored_bundles(kept, tmp_path, 
     assert kept.site.asked == [CHECKPOINT, last]
 
 
+def test_a_download_waits_for_a_busy_server_as_long_as_it_asks(kept, tmp_path):
+    busy = [httpx.Response(429), httpx.Response(503, headers={"retry-after": "7"})]
+    pauses = []
+
+    def respond(request):
+        if busy and "/tile/" in request.url.path:
+            return busy.pop(0)
+        return kept.site.handle_request(request)
+
+    with _download.connect(URL, httpx.MockTransport(respond), sleep=pauses.append) as remote:
+        assert remote.copy_log(tmp_path / "copy", kept.policy) == len(kept.log.entries)
+    assert pauses == [0.5, 7]
+
+
+@pytest.mark.parametrize(
+    ("status", "retry_after", "expected"),
+    [(429, "", [0.5, 1, 2, 4, 8, 16]), (503, "3600", []), (500, "1", [])],
+)
+def test_a_download_gives_up_on_a_server_that_stays_busy(status, retry_after, expected):
+    site = httpx.MockTransport(
+        lambda _: httpx.Response(status, headers={"retry-after": retry_after})
+    )
+    pauses = []
+
+    with (
+        _download.connect(URL, site, sleep=pauses.append) as remote,
+        pytest.raises(ArchiveAwayError, match=f"HTTP {status}"),
+    ):
+        remote.claimed_policy()
+    assert pauses == expected
+
+
 def test_a_listing_cannot_name_a_file_outside_the_copy(kept, tmp_path):
     names = ["../escaped", "checkpoints/../../escaped", "checkpoints/000000000001/../../../escaped"]
     kept.site.instead[""] = "\n".join([CHECKPOINT, *names]).encode()

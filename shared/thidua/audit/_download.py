@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import json
 import re
-from contextlib import contextmanager, suppress
+import time
+from contextlib import closing, contextmanager, suppress
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 
 import httpx
 
 from thidua.client._access import is_challenge
+from thidua.client._retry_after import parse_retry_after
 from thidua.errors import RetryError
 from thidua.tlog._key_fingerprint import LOG_KEY, NoLogKeyError, claimed_policy, write_log_key
 from thidua.tlog.faults import ArchiveFaultError
@@ -30,7 +32,7 @@ from thidua.tlog.tiles import (
 from thidua.tlog.writing import TileWriter, sync_folders, write_whole
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
     from pathlib import Path
 
     from thidua.tlog.policy import Policy
@@ -42,6 +44,10 @@ _WRITE_BATCH: Final = 16 * WIDTH
 """The number of entries written to disk in one batch."""
 _MAX_LISTING_BYTES: Final = 64 << 20
 _MAX_PACK_BYTES: Final = PACKED * MOST_NOTE_BYTES
+_BUSY_STATUSES: Final = (HTTPStatus.TOO_MANY_REQUESTS, HTTPStatus.SERVICE_UNAVAILABLE)
+_RETRY_SECONDS: Final = (0.5, 1.0, 2.0, 4.0, 8.0, 16.0)
+"""The minimum pause before each repetition of a request that the server was too busy to answer."""
+_MAX_RETRY_AFTER_SECONDS: Final = 60.0
 _NOTE_PATH: Final = re.compile(rf"(?:{KEPT}|{PRINTS})/([0-9]{{12}})(?:{re.escape(PACK)})?")
 
 
@@ -68,7 +74,11 @@ class _AccessDeniedError(ArchiveAwayError):
 
 @contextmanager
 def connect(
-    url: str, transport: httpx.BaseTransport | None = None, auth: httpx.Auth | None = None
+    url: str,
+    transport: httpx.BaseTransport | None = None,
+    auth: httpx.Auth | None = None,
+    *,
+    sleep: Callable[[float], None] = time.sleep,
 ) -> Iterator[RemoteArchive]:
     """Open the archive whose ``checkpoint`` file is directly below *url*."""
     try:
@@ -76,14 +86,15 @@ def connect(
     except httpx.InvalidURL as error:
         raise ArchiveAwayError(url, str(error)) from None
     with httpx.Client(base_url=base_url, timeout=SECONDS, transport=transport, auth=auth) as client:
-        yield RemoteArchive(client)
+        yield RemoteArchive(client, sleep)
 
 
 class RemoteArchive:
     """An archive on a server. Methods raise :class:`ArchiveAwayError` if the server is unavailable."""
 
-    def __init__(self, client: httpx.Client) -> None:
+    def __init__(self, client: httpx.Client, sleep: Callable[[float], None]) -> None:
         self._client = client
+        self._sleep = sleep
 
     def claimed_policy(self) -> Policy:
         """Return the public keys that the server states for its log. They must not be trusted until they match a known fingerprint."""
@@ -210,7 +221,7 @@ class RemoteArchive:
         """Yield the streamed response, or ``None`` if the file does not exist."""
         url = f"{self._client.base_url}{path}"
         try:
-            with self._client.stream(method, url) as response:
+            with closing(self._send_with_retries(method, url)) as response:
                 if is_challenge(response.status_code, response.headers):
                     raise _AccessDeniedError(url, "HTTP 401")
                 if response.status_code not in (HTTPStatus.OK, HTTPStatus.NOT_FOUND):
@@ -218,6 +229,25 @@ class RemoteArchive:
                 yield response if response.status_code == HTTPStatus.OK else None
         except httpx.HTTPError as error:
             raise ArchiveAwayError(url, str(error) or type(error).__name__) from None
+
+    def _send_with_retries(self, method: str, url: str) -> httpx.Response:
+        """
+        Return the open response to a request, which is repeated while the server is busy.
+
+        A download makes many small requests, so it can exceed a proxy's rate limit. The busy response is
+        returned after the last attempt, or at once if the server asks for too long a pause.
+        """
+        pauses = iter(_RETRY_SECONDS)
+        while True:
+            response = self._client.send(self._client.build_request(method, url), stream=True)
+            if response.status_code not in _BUSY_STATUSES:
+                return response
+            pause = next(pauses, None)
+            retry_after = parse_retry_after(response.headers.get("retry-after"))
+            if pause is None or retry_after > _MAX_RETRY_AFTER_SECONDS:
+                return response
+            response.close()
+            self._sleep(max(pause, retry_after))
 
 
 def _count_local_entries(folder: Path, policy: Policy) -> int:

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 import httpx
 
 from thidua.client._access import sign_session
+from thidua.client._retry_after import parse_retry_after
 from thidua.client.client_proof import ClientProof
 from thidua.clock import format_instant
 from thidua.contracts import service_of
@@ -313,15 +314,9 @@ class DoorClient:
         if not isinstance(document, dict):
             raise DoorUnreachableError(self.url, "the response is not a JSON object")
         return Reply(
-            response.status_code, document, _parse_retry_after(response.headers.get("retry-after"))
+            response.status_code, document, parse_retry_after(response.headers.get("retry-after"))
         )
 
 
 def _error_code(reply: Reply) -> str:
     return str(reply.document.get("code") or f"HTTP {reply.status}")
-
-
-def _parse_retry_after(retry_after: str | None) -> float:
-    """Parse a ``Retry-After`` header as seconds. The HTTP-date form is treated as 0."""
-    text = (retry_after or "").strip()
-    return float(text[:6]) if text.isdecimal() else 0.0
