@@ -13,7 +13,8 @@ from thidua.audit.checks import Verdict
 if TYPE_CHECKING:
     from pathlib import Path
 
-_WITNESS_CHECK: Final = "V04"
+_THIRD_PARTY_CHECKS: Final = frozenset({"V04", "V11"})
+"""The checks that others can make fail on a sound log: a witness that does not sign, or a publisher that names a wrong checkpoint."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,8 +32,8 @@ class IntegrityProblems:
 
     @property
     def are_figures_in_doubt(self) -> bool:
-        """Whether the pages must warn readers that figures may be wrong. A missing witness signature alone needs no warning."""
-        return bool(self.differing_tables or set(self.failed_checks) - {_WITNESS_CHECK})
+        """Whether the pages must warn readers that figures may be wrong."""
+        return bool(self.differing_tables or set(self.failed_checks) - _THIRD_PARTY_CHECKS)
 
 
 def read_integrity_problems(folder: Path) -> IntegrityProblems:

@@ -12,6 +12,7 @@ from structlog.testing import capture_logs
 
 from services.archive.check_results import VerificationRecord, store_check
 from services.archive.fingerprint_publishing import publish_fingerprints
+from services.archive.integrity import IntegrityProblems
 from services.archive.restores import Restore, RestoreTracker
 from services.archive.table_check import check_tables
 from services.reporting.database import (
@@ -147,3 +148,9 @@ def test_a_restore_shows_until_the_authority_signs_the_prefilled_event(site):
         assert site.status_problems() == ""
         assert RESTORED not in site.page(HOME)
     assert "No restore is waiting" in site.page(f"{HOME}/khoi-phuc")
+
+
+def test_a_wrong_checkpoint_in_an_event_does_not_put_the_figures_in_doubt():
+    assert not IntegrityProblems(("V04", "V11")).are_figures_in_doubt
+    assert IntegrityProblems(("V11", "V13")).are_figures_in_doubt
+    assert IntegrityProblems(("V11",), ("ranking",)).are_figures_in_doubt

@@ -417,6 +417,23 @@ def test_an_event_resent_after_a_declared_restore_is_only_a_warning(year, tmp_pa
     }
 
 
+@pytest.mark.parametrize("units", [["LCA"], ["LCA", "DBN"]])
+def test_the_finding_of_a_lost_checkpoint_names_the_keys_that_saw_it(year, tmp_path, units):
+    operator, seen = lose_registration(year)
+    events = [operator.sign_again(year.last("pledge-signed", unit), LATE, seen) for unit in units]
+    for jws in events:
+        operator.send(jws, arrival=LATE)
+
+    report = operator.audit(operator.seal(tmp_path), [])
+
+    [finding] = [caveat for caveat in caveats(report) if caveat.kind == "other-history"]
+    kids = [parse_jws(jws).kid for jws in events]
+    assert outcome(report) == "fails"
+    assert finding.kid == kids[0]
+    assert all(kid in finding.en and kid in finding.vi for kid in kids)
+    assert ("other keys" in finding.en) == (len(units) > 1)
+
+
 def test_a_publisher_cannot_frame_an_honest_operator(year, tmp_path):
     operator, registration = before_registration(year)
     unit, kind = operator.publisher("DBN"), payload(registration.jws)["type"]

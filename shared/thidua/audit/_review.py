@@ -41,6 +41,7 @@ class PublisherEvidence:
 
 
 NO_EVIDENCE: Final = PublisherEvidence()
+_MAX_NAMED_KEYS: Final = 10
 
 
 class Review:
@@ -80,7 +81,8 @@ class Review:
         self._seen_count = 0
         self._last_consistent: tuple[int, str] | None = None
         self._inconsistent_count = 0
-        self._shortest_inconsistent: tuple[int, int] | None = None
+        self._shortest_inconsistent: tuple[int, int, str] | None = None
+        self._inconsistent_kids: set[str] = set()
 
     def before_entry(self, entry: Entry) -> None:
         """Let the receipt audit inspect the next log entry before the replay applies it."""
@@ -90,8 +92,8 @@ class Review:
     def observe(self, entry: Entry, opened: Opened | None) -> None:
         """Run each audit on a log entry that has been authenticated, before the entry changes the services' state."""
         event = None if opened is None else opened.event
-        if self._authentic.seen:
-            self._check_seen_checkpoints()
+        if event is not None and self._authentic.seen:
+            self._check_seen_checkpoints(event.kid)
         if self._timing is not None:
             self._timing.observe(entry, event)
         if self._receipts is not None:
@@ -116,11 +118,12 @@ class Review:
             passed["V17"] = self._files.passed
         return passed
 
-    def _check_seen_checkpoints(self) -> None:
+    def _check_seen_checkpoints(self, kid: str) -> None:
         """
         Check that the log contains each earlier state (checkpoint) that publishers reported having seen (check V11).
 
-        The checked checkpoints are discarded, so that they do not accumulate in memory.
+        The checked checkpoints are discarded after each entry, so that they do not accumulate in memory. *kid*
+        is the key that signed the current entry.
         """
         for seen, position in self._authentic.seen.items():
             size, root = seen
@@ -131,8 +134,9 @@ class Review:
                 self._seen_count += 1
             else:
                 self._inconsistent_count += 1
-                shortest = self._shortest_inconsistent or (size, position)
-                self._shortest_inconsistent = min(shortest, (size, position))
+                self._inconsistent_kids.add(kid)
+                found = (size, position, kid)
+                self._shortest_inconsistent = min(self._shortest_inconsistent or found, found)
         self._authentic.seen.clear()
 
     def _report_inconsistent_checkpoints(self) -> None:
@@ -140,13 +144,19 @@ class Review:
         Report the checkpoints that publishers saw and that this log does not contain.
 
         This is only a warning if the log records a restore that lost those entries. Checking the shortest
-        checkpoint is enough: a restore that explains it explains all.
+        checkpoint is enough: a restore that explains it explains all. The finding names the signing keys,
+        because one key may be a faulty client, whereas several independent ones indicate a rewritten log.
         """
         if self._shortest_inconsistent is None:
             return
-        size, position = self._shortest_inconsistent
-        vi = f"mã xác nhận {size} mà bên gửi đã thấy không thuộc sổ này"
-        en = f"a publisher saw a checkpoint of {size} entries that is not part of this log"
+        size, position, kid = self._shortest_inconsistent
+        vi = f"mã xác nhận {size} mà bên gửi (khóa {kid}) đã thấy không thuộc sổ này"
+        en = f"a publisher (key {kid}) saw a checkpoint of {size} entries that is not part of this log"
+        if others := sorted(self._inconsistent_kids - {kid}):
+            names = ", ".join(others[:_MAX_NAMED_KEYS])
+            names += ", …" if len(others) > _MAX_NAMED_KEYS else ""
+            vi += f"; khóa khác cũng ghi mã không thuộc sổ ({len(others)}): {names}"
+            en += f"; other keys that name such a checkpoint ({len(others)}): {names}"
         severity = Severity.FAILURE
         if restores := [
             restore.position for restore in self._powers.restores if restore.kept < size
@@ -156,7 +166,7 @@ class Review:
             severity = Severity.WARNING
         count = self._inconsistent_count
         self.caveats.add(
-            Caveat("other-history", "V11", position, vi, en, (), severity, count=count)
+            Caveat("other-history", "V11", position, vi, en, (), severity, kid=kid, count=count)
         )
 
 
