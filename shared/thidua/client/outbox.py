@@ -329,16 +329,20 @@ class Outbox:
         with self._store.reading() as connection:
             return [row[0] for row in connection.execute(_SELECT_EVIDENCE)]
 
-    def swap_checkpoint(self, checkpoint: Checkpoint) -> Checkpoint | None:
-        """Store a log's latest checkpoint (its signed size and hash), and return the one stored before, if any."""
+    def checkpoint(self, origin: str) -> Checkpoint | None:
+        """Return the stored checkpoint (signed size and hash) of the log *origin*, if any."""
         with self._store.changing() as connection:
             query = "SELECT note FROM checkpoints WHERE origin = ?"
-            row = connection.execute(query, (checkpoint.origin,)).fetchone()
+            row = connection.execute(query, (origin,)).fetchone()
+        return None if row is None else read_checkpoint(row[0].encode())
+
+    def keep_checkpoint(self, checkpoint: Checkpoint) -> None:
+        """Store a log's checkpoint in place of the one stored before."""
+        with self._store.changing() as connection:
             connection.execute(
                 "INSERT OR REPLACE INTO checkpoints VALUES (?, ?)",
                 (checkpoint.origin, checkpoint.note),
             )
-        return None if row is None else read_checkpoint(row[0].encode())
 
     def stick(self, number: int, problem: dict[str, Any]) -> None:
         """Mark an event as stuck because the server rejected it permanently."""

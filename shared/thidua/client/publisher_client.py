@@ -100,11 +100,10 @@ def pauses(chance: Callable[[], float], longest: float = LONGEST_PAUSE) -> Itera
         pause = min(2 * pause, longest)
 
 
-def _is_rollback(before: Checkpoint, now: Checkpoint) -> bool:
-    """Return whether two checkpoints (signed size and hash) show that a log lost entries, as opposed to being created anew."""
+def _is_same_log(before: Checkpoint, now: Checkpoint) -> bool:
+    """Return whether two checkpoints (signed size and hash) of one origin belong to one log, as opposed to a log that was created anew."""
     log_keys = [[line.key_id for line in note.signatures[:1]] for note in (before, now)]
-    is_same_log = log_keys[0] == log_keys[1] and not now.origin.startswith("sandbox/")
-    return is_same_log and now.size <= before.size and now.root != before.root
+    return log_keys[0] == log_keys[1] and not now.origin.startswith("sandbox/")
 
 
 def _random_fraction() -> float:
@@ -153,6 +152,10 @@ class PublisherClient:
     _unconfirmed_chains: set[tuple[str, str]] = field(default_factory=set, init=False, repr=False)
     """The chains that could not be confirmed against the log; the next flush checks them again."""
     _checkpoint_fetched_at: float | None = field(default=None, init=False, repr=False)
+    _chosen_seen: Seen | None = field(default=None, init=False, repr=False)
+    """The checkpoint that this client gave the publisher, as opposed to one that the calling program set."""
+    _next_checkpoint: Checkpoint | None = field(default=None, init=False, repr=False)
+    """The latest checkpoint, which replaces the stored one once an event has named that."""
 
     def __post_init__(self) -> None:
         # Programs may pass their own replacement for the door's client.
@@ -337,8 +340,7 @@ class PublisherClient:
                 run = [item for item in run if not self._store_receipt_if_logged(progress, item)]
                 if not run:
                     continue
-                self._update_seen_checkpoint()
-                versions = self.outbox.sign(run, self.publisher)
+                versions = self._sign(run)
                 replies = self.door.send_all([version.jws for version in versions], wait=self.wait)
                 self._apply_replies(progress, versions, replies)
             except DoorUnreachableError as error:
@@ -350,12 +352,23 @@ class PublisherClient:
             progress.block_service(item.service, str((item.answer or {}).get("code")), retry=False)
         return progress
 
+    def _sign(self, run: list[Item]) -> list[Version]:
+        """Sign a batch of events, and replace the stored checkpoint once one of them names it."""
+        self._update_seen_checkpoint()
+        versions = self.outbox.sign(run, self.publisher)
+        # Events that are resent after a rollback keep their signatures, so they do not name it.
+        has_new_signature = versions != [item.signed for item in run]
+        if has_new_signature and self._next_checkpoint is not None:
+            self.outbox.keep_checkpoint(self._next_checkpoint)
+            self._next_checkpoint = None
+        return versions
+
     def _update_seen_checkpoint(self) -> None:
         """
         Choose the log checkpoint that this publisher's next events report having seen.
 
-        This is normally the latest one. If the log has lost entries, it is the earlier checkpoint that
-        covered them, so that auditors notice the loss.
+        This is the one stored from the previous fetch, if it is of the same log. The latest one would not
+        reveal a log that was rolled back and has grown again since then.
         """
         now, fetched_at = self.clock(), self._checkpoint_fetched_at
         is_recent = fetched_at is not None and now - fetched_at < _CHECKPOINT_SECONDS
@@ -364,10 +377,16 @@ class PublisherClient:
         self._checkpoint_fetched_at = now
         latest = self.door.checkpoint()
         if latest is None or latest.origin != self.publisher.origin:
+            # The checkpoint chosen earlier may be a lost one, which must not be named indefinitely.
+            if self.publisher.seen is self._chosen_seen:
+                self.publisher.seen = None
+            self._next_checkpoint = None
             return
-        before = self.outbox.swap_checkpoint(latest)
-        named = before if before is not None and _is_rollback(before, latest) else latest
-        self.publisher.seen = Seen(size=named.size, root=encode_base64url(named.root))
+        stored = self.outbox.checkpoint(latest.origin)
+        named = stored if stored is not None and _is_same_log(stored, latest) else latest
+        self._chosen_seen = Seen(size=named.size, root=encode_base64url(named.root))
+        self.publisher.seen = self._chosen_seen
+        self._next_checkpoint = latest
 
     def _apply_replies(
         self, progress: _SendAttemptResult, versions: list[Version], replies: list[Reply]

@@ -17,9 +17,11 @@ pytestmark = [pytest.mark.page, pytest.mark.usefixtures("allow_errors")]
 
 TREE_ROOT = b"\xfb" * 32
 SEND = """
-const { seenCheckpoint } = await import("/checkpoint.js");
+const { keepLatestCheckpoint, seenCheckpoint } = await import("/checkpoint.js");
 const signer = await keys.openStoredKey(root);
+await seenCheckpoint(origin); // An attempt that sends no event must not replace the stored checkpoint.
 await sending.signAndSend({ door: "", origin, event: { ...event, seen: await seenCheckpoint(origin) } }, signer);
+keepLatestCheckpoint(origin);
 return (await store.everything("receipts")).map(({ token }) => token);
 """
 
@@ -45,10 +47,11 @@ def test_a_pending_event_leaves_both_receipts_and_names_the_checkpoint(page):
         page.goto(door.url)
         open_key(page, door)
         kept = script(page, SEND, root=ROOT, origin=ORIGIN, event=event("first"))
-        files["archive/checkpoint"] = checkpoint(7)
-        script(page, SEND, root=ROOT, origin=ORIGIN, event=event("after-rollback"))
+        for size in (12, 7, 8):
+            files["archive/checkpoint"] = checkpoint(size)
+            script(page, SEND, root=ROOT, origin=ORIGIN, event=event(f"at-{size}"))
 
     assert set(kept) == {"a.r.rival", "r.e.ceipt", door.bodies[0].decode()}
     assert [(sent.seen.size, sent.seen.root) for sent in chains.events] == [
-        (9, encode_base64url(TREE_ROOT))
-    ] * 2
+        (size, encode_base64url(TREE_ROOT)) for size in (9, 9, 12, 7)
+    ]

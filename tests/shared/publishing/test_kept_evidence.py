@@ -18,20 +18,58 @@ LOG_KEY, OTHER_KEY = (SigningKey.generate(Algorithm.EDDSA) for _ in range(2))
 RX = "2026-03-01T02:00:00.000Z"
 
 
-def named_size(folder, door, size, key=LOG_KEY, origin=ORIGIN):
-    """Publish from a new process while the log shows a checkpoint of *size*; return the size that the event names."""
+def show_checkpoint(door, size, key=LOG_KEY, origin=ORIGIN):
     checkpoint = unsigned(origin, size, bytes([size]) * 32)
     door.latest_checkpoint = checkpoint.signed(NoteSigner(origin, key).line(checkpoint.text))
-    sender = client(folder, door)
+
+
+def publish(sender, door):
+    """Publish an event, and return the size of the checkpoint that it names."""
     number = queue(sender, "units", f"e-{len(door.log)}")
     sender.flush()
     return payload_of(sender.outbox.item(number).signed.jws).get("seen", {}).get("size")
 
 
-def test_an_event_names_the_latest_checkpoint_and_after_a_rollback_the_lost_one(tmp_path):
+def named_size(folder, door, size, key=LOG_KEY, origin=ORIGIN):
+    """Publish from a new process while the log shows a checkpoint of *size*; return the size that the event names."""
+    show_checkpoint(door, size, key, origin)
+    return publish(client(folder, door), door)
+
+
+def test_an_event_names_the_checkpoint_seen_before_whether_the_log_grew_or_shrank(tmp_path):
     door = PretendDoor()
 
-    assert [named_size(tmp_path, door, size) for size in (5, 9, 7, 8)] == [5, 9, 9, 8]
+    named = [named_size(tmp_path, door, size) for size in (5, 120, 121, 7, 8, 9)]
+
+    assert named == [5, 5, 120, 121, 7, 8]
+
+
+def test_a_checkpoint_is_kept_while_only_events_signed_earlier_are_sent(tmp_path):
+    door = PretendDoor()
+    named_size(tmp_path, door, 120)
+    show_checkpoint(door, 121)
+    sender = client(tmp_path, door)
+    number = queue(sender, "units", "signed-earlier")
+    sender.outbox.sign([sender.outbox.item(number)], sender.publisher)
+
+    assert len(sender.flush().recorded) == 1
+    assert [named_size(tmp_path, door, size) for size in (122, 123)] == [120, 122]
+
+
+def test_a_running_client_stops_naming_a_checkpoint_when_it_cannot_fetch_another(tmp_path):
+    door = PretendDoor()
+    named_size(tmp_path, door, 120)
+    show_checkpoint(door, 118)
+    sender = client(tmp_path, door)
+    sender.clock = lambda: 0.0
+    assert publish(sender, door) == 120
+
+    door.latest_checkpoint, sender.clock = None, lambda: 100.0
+    assert publish(sender, door) is None
+
+    show_checkpoint(door, 125)
+    sender.clock = lambda: 200.0
+    assert publish(sender, door) == 118
 
 
 def test_an_event_names_no_checkpoint_of_another_log(tmp_path):

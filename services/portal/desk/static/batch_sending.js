@@ -4,7 +4,7 @@
  * An event is stored in the browser only once it is recorded. Event ids are derived from content, so the server knows what is left to send.
  */
 
-import { seenCheckpoint } from "./checkpoint.js";
+import { keepLatestCheckpoint, seenCheckpoint } from "./checkpoint.js";
 import { Refused, Unanswered } from "./faults.js";
 import { keepReceipts, keepRecorded, requeueLostEvents, settlePending } from "./sending.js";
 import { signEvent } from "./signing.js";
@@ -145,6 +145,7 @@ export class BatchSender {
       this.limit = Math.ceil(run.length / 2);
       return;
     }
+    if (results.some(isRecorded)) keepLatestCheckpoint(this.origin);
     // A storage error must not hide the outcome.
     await Promise.allSettled(results.map((result, index) => isRecorded(result) && keepRecorded(this.origin, signer.kid, signed[index], result)));
     let failure = null;

@@ -1,6 +1,10 @@
 /** The checkpoint that this browser names in its events, so that the history before them cannot be changed unnoticed. */
 
 const TIMEOUT_MS = 2000;
+/** The checkpoint fetched last for each log, until it is stored. */
+const fetched = new Map();
+
+const storageKey = (origin) => `thidua/checkpoint/${origin}`;
 
 /** Return `{ size, root, key }` for a checkpoint of the log `origin`, or null for any other text. */
 function parse(note, origin) {
@@ -12,26 +16,37 @@ function parse(note, origin) {
 }
 
 /**
- * Return the event attribute `seen`: the latest checkpoint or, after a rollback, the one that was lost.
+ * Return the event attribute `seen`: the checkpoint stored earlier if it is of the same log, otherwise the latest.
+ * The latest would not reveal a log that was rolled back and has grown again.
  *
  * Returns undefined if the archive does not answer, which must not keep anybody from signing.
  */
 export async function seenCheckpoint(origin) {
+  fetched.delete(origin);
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), TIMEOUT_MS);
   try {
     const response = await fetch("/archive/checkpoint", { signal: timeout.signal, cache: "no-store" });
     const latest = parse(await response.text(), origin);
     if (latest === null) return undefined;
-    const name = `thidua/checkpoint/${origin}`;
-    const before = JSON.parse(localStorage.getItem(name));
-    localStorage.setItem(name, JSON.stringify(latest));
+    fetched.set(origin, latest);
+    const before = JSON.parse(localStorage.getItem(storageKey(origin)));
     const isSameLog = before !== null && before.key === latest.key && !origin.startsWith("sandbox/");
-    const { size, root } = isSameLog && latest.size <= before.size ? before : latest;
+    const { size, root } = isSameLog ? before : latest;
     return { size, root };
   } catch {
     return undefined;
   } finally {
     clearTimeout(timer);
   }
+}
+
+/** Store the checkpoint fetched last for later events. Call this once an event that names the previous one is recorded. */
+export function keepLatestCheckpoint(origin) {
+  try {
+    if (fetched.has(origin)) localStorage.setItem(storageKey(origin), JSON.stringify(fetched.get(origin)));
+  } catch {
+    // A storage error must not hide the event's outcome.
+  }
+  fetched.delete(origin);
 }

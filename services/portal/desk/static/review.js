@@ -1,6 +1,6 @@
 /** The review page, which displays its values from the exact event that is signed. */
 
-import { seenCheckpoint } from "./checkpoint.js";
+import { keepLatestCheckpoint, seenCheckpoint } from "./checkpoint.js";
 import { dropSigned, idOf, renewDraft } from "./drafts.js";
 import { attendHanding, isNewest } from "./handing.js";
 import { tellKey } from "./key_state.js";
@@ -84,7 +84,9 @@ async function sign() {
       outcome.textContent = "";
       return undefined;
     }
-    recorded(await signAndSend({ door: "", origin, event: { ...event, seen: await seenCheckpoint(origin) }, called }, key));
+    const receipt = await signAndSend({ door: "", origin, event: { ...event, seen: await seenCheckpoint(origin) }, called }, key);
+    keepLatestCheckpoint(origin);
+    recorded(receipt);
   } catch (error) {
     button.disabled = false;
     tellProblem(error.problem ?? { title_vi: long, title_en: long });
