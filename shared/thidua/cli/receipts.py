@@ -42,6 +42,8 @@ if TYPE_CHECKING:
 _HASH = re.compile(r"[A-Za-z0-9_-]{43}")
 _ALLOW_LEADING_HYPHEN = {"ignore_unknown_options": True}
 """Parser settings that accept a hash starting with a hyphen (one in 64 do) as an argument."""
+_INCLUSION_CHECKS = ("V01", "V02", "V03", "V06", "V18")
+"""The checks that tie a receipt to a signed entry, and that entry to the log's signed checkpoint."""
 _ONLY_SIGNATURE = (
     "Chỉ kiểm chữ ký, chưa đối chiếu với sổ; muốn đối chiếu, thêm --archive và --policy. / "
     "Only the signature was checked, not inclusion in the log; add --archive and --policy for that."
@@ -212,7 +214,15 @@ def _check_inclusion(kept: KeptReceipts, archive: Path, policy: Path, *, as_json
     verified = verify(task)
     result = next(result for result in verified.results if result.check == "V18")
     caveats = [caveat for caveat in verified.caveats if caveat.check == "V18"]
-    is_included = result.verdict is Verdict.HOLDS and not verified.fails
+    unproven = [
+        required
+        for required in verified.results
+        if required.check in _INCLUSION_CHECKS and required.verdict is not Verdict.HOLDS
+    ]
+    is_included = not unproven and not verified.fails
+    verdict = result.verdict
+    if verdict is Verdict.HOLDS and not is_included:
+        verdict = Verdict.NOT_CHECKED
     if is_included:
         conclusion = f"Đã kiểm chữ ký và đối chiếu với sổ, khớp / signature and inclusion checked, matching: {result.count}"
     elif result.verdict is Verdict.FAILS:
@@ -222,12 +232,13 @@ def _check_inclusion(kept: KeptReceipts, archive: Path, policy: Path, *, as_json
             "SAI: kho lưu không đúng; chạy thidua verify. / The archive fails; run thidua verify."
         )
     else:
-        conclusion = f"CHƯA đối chiếu được với sổ / inclusion could not be checked: {result.en}"
+        reason = f"{unproven[0].check}: {unproven[0].en}"
+        conclusion = f"CHƯA đối chiếu được với sổ / inclusion could not be checked: {reason}"
     show(
         {
             "valid": is_included,
             "checked": "inclusion",
-            "verdict": str(result.verdict),
+            "verdict": str(verdict),
             "caveats": [caveat.document() for caveat in caveats],
         },
         [*(caveat.format() for caveat in caveats), conclusion],
