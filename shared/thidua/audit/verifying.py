@@ -330,7 +330,8 @@ def _jobs_reading_log_in_order(
     if published is not None and rebuilding is None:
         findings.not_checked("V15", "cần cài thidua-services", "needs thidua-services")
     if not task.judges:
-        for check in ("V13", "V14"):
+        # V10 includes the review of arrival times against deadlines, which needs the rules.
+        for check in ("V10", "V13", "V14"):
             findings.not_checked(
                 check, "cần cài thidua-services", "needs the application thidua-services"
             )
