@@ -8,8 +8,9 @@ from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.units.domain import JUDGE as UNITS
 from thidua.audit._caveats import Caveat, Severity
-from thidua.audit._review import NO_EVIDENCE, Review
+from thidua.audit._review import PublisherEvidence, Review
 from thidua.audit.rejudging import Rejudging
+from thidua.client._receipt_files import KeptReceipts
 from thidua.errors import ThiduaError
 from thidua.log.entry import read_entry
 from thidua.tlog.tiles import TileFolder
@@ -19,8 +20,16 @@ if TYPE_CHECKING:
     from thidua.audit.verified_archive import HeldFolder
 
 
-def find_caveats(archive: HeldFolder, chain: Explanation, until: int) -> list[Caveat]:
-    """Replay the log up to position *until*, and return the audit warnings (caveats) that concern the result being explained."""
+def find_caveats(
+    archive: HeldFolder, chain: Explanation, until: int, receipts: KeptReceipts | None = None
+) -> list[Caveat]:
+    """
+    Replay the log up to position *until*, and return the audit warnings (caveats) that concern the result being explained.
+
+    Only the countersignatures in *receipts* are used, because the other receipts need the whole log.
+    """
+    confirmed = KeptReceipts(countersignatures=receipts.countersignatures if receipts else [])
+    evidence = PublisherEvidence(confirmed)
     rejudging = Rejudging(
         (UNITS, BALLOTS, PLEDGES),
         origin=archive.checkpoint.origin,
@@ -28,7 +37,7 @@ def find_caveats(archive: HeldFolder, chain: Explanation, until: int) -> list[Ca
         signatures=False,
     )
     tiles, subject = TileFolder(archive.folder, until), chain.result.split()[1]
-    review = Review(rejudging.authentic, rejudging.folds, tiles, NO_EVIDENCE, focus=subject)
+    review = Review(rejudging.authentic, rejudging.folds, tiles, evidence, focus=subject)
     rejudging.observe_with(review.observe)
     try:
         for position, raw in archive.entries(0, until):

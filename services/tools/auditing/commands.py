@@ -44,6 +44,7 @@ from thidua.audit.log_position import BeyondError, MomentError, position_before,
 from thidua.audit.verified_archive import NEWEST, HeldFolder, hold
 from thidua.audit.verifying import policy_in
 from thidua.cli.answers import MachineFaultError
+from thidua.client._receipt_files import read_receipt_files
 from thidua.clock import WallClock
 from thidua.errors import RejectError, ThiduaError
 from thidua.service.stream_reader import new_client
@@ -231,6 +232,13 @@ def explain_result(
     policy: PolicyFile,
     at: At = NEWEST,
     as_json: Json = False,
+    *,
+    receipts: Annotated[
+        list[Path] | None,
+        typer.Option(
+            help="File of countersigned receipts. Other receipts are checked only by thidua verify."
+        ),
+    ] = None,
 ) -> None:
     """
     Giải thích một kết quả từ các sự kiện đã ký. / Explain a result by listing the signed events it depends on.
@@ -240,7 +248,7 @@ def explain_result(
     """
     with _exit_on_error():
         archive = _open_archive(folder, policy)
-        chain = explain(archive, result, archive.position(at))
+        chain = explain(archive, result, archive.position(at), read_receipt_files(receipts or ()))
     document = {**chain.to_json_dict(), "checkpoint": archive.checkpoint.note}
     _print_result(document, output.format_explanation(chain, archive.checkpoint), as_json=as_json)
     if chain.findings:

@@ -31,6 +31,7 @@ if TYPE_CHECKING:
 
     from thidua.audit.registered_keys import KeyLine
     from thidua.audit.verified_archive import HeldFolder
+    from thidua.client._receipt_files import KeptReceipts
 
 
 RESULTS: Final = "award CYCLE UNIT TITLE | ranking CYCLE [UNIT] | ballot CYCLE BALLOT | pledge CYCLE | unit AUTHORITY UNIT"
@@ -44,7 +45,12 @@ class NoSuchResultError(RejectError):
         super().__init__(f"{given}: cần / expected: {RESULTS}")
 
 
-def explain(archive: HeldFolder, words: list[str], position: int | None = None) -> Explanation:
+def explain(
+    archive: HeldFolder,
+    words: list[str],
+    position: int | None = None,
+    receipts: KeptReceipts | None = None,
+) -> Explanation:
     """
     Explain a result by listing the log entries that it depends on, up to the given log position.
 
@@ -72,7 +78,7 @@ def explain(archive: HeldFolder, words: list[str], position: int | None = None) 
     unit_code = about[0] if about and kind != "ballot" else None
     explain_corrections(facts, chain, kind, unit_code, about[1] if kind == "award" else None)
     _annotate_entries(archive, chain, facts, until)
-    chain.caveats = find_caveats(archive, chain, until)
+    chain.caveats = find_caveats(archive, chain, until, receipts)
     return chain
 
 
