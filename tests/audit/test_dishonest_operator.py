@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import hashlib
 import json
+import subprocess
+from dataclasses import replace
 from datetime import timedelta
 from http import HTTPStatus
 from pathlib import Path
@@ -13,11 +15,14 @@ import typer
 from typer.testing import CliRunner
 
 from services.tools.auditing.commands import explain_result
+from services.tools.operations.restore_log import verify_for_restore
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
 from tests.audit.played import sealed
 from thidua.audit._caveats import MAX_LISTED, Caveat, CaveatList, Severity
 from thidua.audit.checks import Verdict
+from thidua.audit.verifying import Task, verify
 from thidua.cli import receipts
+from thidua.cli._archive_source import TrustAnchor
 from thidua.cli.verify import verify_folder
 from thidua.client._receipt_files import countersign
 from thidua.client.door_client import Publisher
@@ -25,6 +30,7 @@ from thidua.clock import format_ms, to_ms
 from thidua.deciding.batch import InboxItem, read_item
 from thidua.log.entry import write_refused
 from thidua.signing import Algorithm, SigningKey, parse_jws, possession_proof
+from thidua.tlog._key_fingerprint import key_fingerprint
 from thidua.tlog.notes import COSIGNATURE, NoteSigner, read_checkpoint
 from thidua.tlog.policy import write_policy
 from thidua.tlog.tiles import CHECKPOINT, TileFolder
@@ -434,6 +440,96 @@ def test_the_finding_of_a_lost_checkpoint_names_the_keys_that_saw_it(year, tmp_p
     assert ("other keys" in finding.en) == (len(units) > 1)
 
 
+def restore_with_pending_events(operator, folder, time):
+    """Append the entry that ``thidua backup restore`` writes if the backup holds a pending event."""
+    log = verify_for_restore(operator.seal(folder / "backup"), operator.policy)
+    log.add_restore_event("Đĩa hỏng", operator.year.founding.root, to_ms(time), has_pending=True)
+    operator.roll_back([*operator.raw, *log.added])
+
+
+def outcomes_of_both_verifiers(operator, folder):
+    """Return the outcome of ``thidua verify`` and the exit code of the JavaScript verifier, given the receipts."""
+    archive = operator.seal(folder / "archive")
+    policy, kept = folder / "policy.txt", folder / "receipts.jws"
+    policy.write_text(write_policy(operator.policy))
+    kept.write_text("\n".join(operator.kept))
+    script = DOCS.parent / "shared" / "verifiers" / "verify.mjs"
+    command = ["node", script, archive, policy, "--receipts", kept]
+    second = subprocess.run(command, capture_output=True, check=False, timeout=120)
+    return outcome(operator.audit(archive, operator.kept)), second.returncode
+
+
+@pytest.mark.parametrize(
+    ("restored", "logged", "expected"),
+    [
+        ("03-24 12:00", "03-24 13:00", ("warning", 0)),
+        ("03-24 12:00", "03-24 10:00", ("warning", 0)),
+        ("12-31 12:00", "03-24 13:00", ("fails", 4)),
+        ("03-24 09:30", "03-24 13:00", ("fails", 4)),
+    ],
+    ids=["resent", "pending", "post-dated", "lost later"],
+)
+@pytest.mark.foreign
+def test_a_restore_with_pending_events_explains_only_losses_before_its_signed_time(
+    year, tmp_path, restored, logged, expected
+):
+    operator, registration = before_registration(year)
+    record_other_service(operator, at("03-24 09:00"))
+    backup, received = list(operator.raw), at("03-24 10:00")
+    jws = operator.sign_again(registration, received)
+    operator.acknowledge(jws, received)
+    operator.record(jws, received)
+    operator.roll_back(backup)
+    restore_with_pending_events(operator, tmp_path, at(restored))
+    operator.record(jws, at(logged))
+
+    assert outcomes_of_both_verifiers(operator, tmp_path) == expected
+
+
+@pytest.mark.parametrize(
+    ("was_refused", "expected"), [(True, ("warning", 0)), (False, ("fails", 4))]
+)
+@pytest.mark.foreign
+def test_a_resent_event_may_be_refused_only_as_its_first_receipt_shows(
+    year, tmp_path, was_refused, expected
+):
+    operator, _ = before_registration(year)
+    backup, received = list(operator.raw), at("03-24 10:00")
+    too_early = operator.sign_again(year.last("vote-cast", "SLA"), received)
+    operator.acknowledge(too_early, received)
+    if was_refused:
+        operator.record(too_early, received)
+    operator.roll_back(backup)
+    declare_restore(operator, IN_TIME)
+    operator.record(too_early, IN_TIME)
+
+    assert not operator.entry(too_early).is_recorded
+    assert outcomes_of_both_verifiers(operator, tmp_path) == expected
+
+
+def test_arrival_times_are_not_checked_without_the_rules(year, tmp_path):
+    operator = date_back(year)
+
+    report = verify(Task(operator.seal(tmp_path), operator.policy))
+
+    verdicts = {result.check: result.verdict for result in report.results}
+    assert (verdicts["V09"], verdicts["V10"]) == (Verdict.HOLDS, Verdict.NOT_CHECKED)
+
+
+@pytest.mark.parametrize("has_witness", [True, False])
+def test_a_matching_fingerprint_does_not_vouch_for_witnesses(year, tmp_path, capsys, has_witness):
+    policy, file = before_registration(year)[0].policy, tmp_path / "policy.txt"
+    fingerprint = key_fingerprint(policy)
+    if has_witness:
+        witness = NoteSigner("dbn.example.vn", SigningKey.generate(Algorithm.EDDSA), COSIGNATURE)
+        policy = replace(policy, witnesses={"DBN": witness.public}, quorum="DBN")
+    file.write_text(write_policy(policy))
+
+    TrustAnchor(file, fingerprint).policy(tmp_path / "archive", lambda: policy)
+
+    assert ("does not cover the witnesses" in capsys.readouterr().err) == has_witness
+
+
 def test_a_publisher_cannot_frame_an_honest_operator(year, tmp_path):
     operator, registration = before_registration(year)
     unit, kind = operator.publisher("DBN"), payload(registration.jws)["type"]
@@ -533,6 +629,39 @@ def test_a_deadline_met_by_a_conflicting_arrival_exits_with_9(year, tmp_path):
     assert "V10 ?" in alone.stdout
     assert commands.run("verify", "--receipts", commands.receipts).exit_code == 4
     assert commands.run("verify", "--receipts", tmp_path / "missing.jws").exit_code == 9
+
+
+def test_inclusion_is_not_confirmed_if_the_entries_cannot_be_tied_to_the_checkpoint(year, tmp_path):
+    operator, registration = before_registration(year)
+    operator.record(registration.jws, IN_TIME)
+    commands = Commands(operator, tmp_path)
+    words = [commands.receipts, "--archive", commands.archive, "--policy", commands.policy]
+    check = ["receipt", "check", *map(str, words), "--json"]
+
+    whole = CliRunner().invoke(app, check)
+    (commands.archive / "tile" / "0").rename(tmp_path / "hashes")
+    without_hashes = CliRunner().invoke(app, check)
+
+    assert (whole.exit_code, without_hashes.exit_code) == (0, 9)
+    assert json.loads(without_hashes.stdout)["valid"] is False
+
+
+def test_a_countersignature_clears_the_conflict_in_an_explanation(year, tmp_path):
+    operator, vote = before_vote(year)
+    operator.stopped.add("ballots")
+    record_other_service(operator, vote.arrival + timedelta(hours=1))
+    operator.stopped.clear()
+    jws = operator.sign_again(vote, vote.arrival + timedelta(days=30))
+    operator.record(jws, vote.arrival)
+    operator.carry_on(vote.arrival + timedelta(hours=2))
+    rx, key = format_ms(to_ms(vote.arrival)), operator.publisher("SLA").key
+    operator.kept.append(countersign(ORIGIN, parse_jws(jws).hash, rx, key, "SLA/1"))
+    commands = Commands(operator, tmp_path)
+    words = ("explain", "ballot", CYCLE, "phieu-3")
+
+    alone, confirmed = commands.run(*words), commands.run(*words, "--receipts", commands.receipts)
+
+    assert (alone.exit_code, confirmed.exit_code) == (9, 0), confirmed.output
 
 
 def test_an_election_that_is_never_declared_is_named(year, tmp_path):

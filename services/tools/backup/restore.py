@@ -194,7 +194,7 @@ class _RestorePlan:
         restoration = self.checked.restoration
         restoration.add_missing_derived_events(self.home / "keys")
         pending = self.checked.beyond.waiting.get(UNITS.service)
-        restoration.add_restore_event(self.reason, self.root, 0 if pending else now_ms)
+        restoration.add_restore_event(self.reason, self.root, now_ms, has_pending=bool(pending))
 
 
 def _format_report(result: dict[str, Any]) -> Iterator[str]:

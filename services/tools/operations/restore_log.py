@@ -142,11 +142,15 @@ class LogToRestore:
                 )
             self.add(_sign_derived_entry(derived, path))
 
-    def add_restore_event(self, reason: str, root: SigningKey | None, now_ms: int) -> None:
+    def add_restore_event(
+        self, reason: str, root: SigningKey | None, now_ms: int, *, has_pending: bool = False
+    ) -> None:
         """
         Add the ``log-restored`` event, signed with the root key.
 
         Without that key, the restore is only marked in Redis until the authority publishes the event.
+        If events are still pending, the entry keeps the log's old time so that they keep their arrival times,
+        and only the signed time shows when the restore took place.
         """
         if root is None:
             self.unannounced = Restore(self.kept.position, reason)
@@ -157,7 +161,8 @@ class LogToRestore:
         # In a sandbox, use the log's own time, so that its clock does not move past the events still to be
         # played.
         clock = self.kept.clock.get(authority if self.kept.sandbox else UNITS.service, 0)
-        rx_ms = clock if self.kept.sandbox else max(now_ms, clock)
+        signed_ms = clock if self.kept.sandbox else max(now_ms, clock)
+        rx_ms = clock if has_pending else signed_ms
         data = LogRestored(position=self.kept.position, reason=reason)
         jws = publisher.sign(
             data.TYPE,
@@ -166,7 +171,7 @@ class LogToRestore:
             event_id=str(
                 derived_id(f"{self.origin}\0restored\0{self.archived_entry_count}\0{now_ms}")
             ),
-            time=from_ms(rx_ms),
+            time=from_ms(signed_ms),
         )
         self.add(
             write_recorded(

@@ -25,10 +25,11 @@ if TYPE_CHECKING:
 
 
 class Restore(NamedTuple):
-    """A ``log-restored`` entry: its position and arrival time, and the last log position that the restore kept."""
+    """A ``log-restored`` entry: its position, arrival time and signed time, and the last log position that the restore kept."""
 
     position: int
     rx_ms: int
+    signed_ms: int
     kept: int
 
 
@@ -132,7 +133,7 @@ class PowerReview:
                 if old in self._added_keys:
                     self._added_keys[new] = _KeyUse(entry.position, event.source)
             case u.LogRestored(position=kept):
-                self.restores.append(Restore(entry.position, entry.rx_ms, kept))
+                self.restores.append(Restore(entry.position, entry.rx_ms, to_ms(event.time), kept))
                 vi = f"sổ được khôi phục về mục {kept}; các mục sau đó có thể đã mất"
                 en = f"the log was restored to entry {kept}; later entries may have been lost"
                 self._report(

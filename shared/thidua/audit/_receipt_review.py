@@ -54,6 +54,7 @@ class _LoggedEventDetails(NamedTuple):
     position: int
     rx_ms: int
     is_recorded: bool
+    refusal_code: str | None
     signed_ms: int | None
     is_confirmed: bool
 
@@ -150,6 +151,7 @@ class ReceiptReview:
             entry.position,
             entry.rx_ms,
             entry.is_recorded,
+            None if entry.refused is None else str(entry.refused["code"]),
             None if event is None else to_ms(event.time),
             event is not None and self.is_confirmed(event),
         )
@@ -237,7 +239,7 @@ class ReceiptReview:
         vi = f"biên nhận ghi mục {claims.position}, {claims.outcome}, nhận lúc {time}"
         en = f"the receipt states entry {claims.position}, {claims.outcome}, received at {time}"
         is_declared = any(
-            restore.kept < claims.position and restore.rx_ms >= parse_ms(claims.rx)
+            restore.kept < claims.position and _can_explain(restore, parse_ms(claims.rx), logged)
             for restore in restores
         )
         if logged is None and claims.position > self._authentic.position and not is_declared:
@@ -282,7 +284,11 @@ class ReceiptReview:
                     f"{en}; correct only if it was sent twice",
                 )
                 self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
-        elif logged and logged.is_recorded and any(r.rx_ms >= arrival.rx_ms for r in restores):
+        elif (
+            logged is not None
+            and (logged.is_recorded or self._was_refused_alike(arrival, logged))
+            and any(_can_explain(restore, arrival.rx_ms, logged) for restore in restores)
+        ):
             vi, en = f"{vi}, gửi lại sau khi khôi phục", f"{en}, resent after a restore"
             self._add_caveat("event-resent", Severity.WARNING, name, vi, en)
         elif arrival.is_owed:
@@ -301,6 +307,14 @@ class ReceiptReview:
                 else "; add the signed event to the receipts"
             )
             self._add_caveat("receipt-unproven", Severity.INCONCLUSIVE, name, vi, en)
+
+    def _was_refused_alike(self, arrival: _Arrival, logged: _LoggedEventDetails) -> bool:
+        """Return whether a receipt for this same arrival shows the log's refusal, so that the later date did not cause it."""
+        return any(
+            (claims.hash, claims.code, parse_ms(claims.rx))
+            == (arrival.hash, logged.refusal_code, arrival.rx_ms)
+            for claims, _ in self._kept.receipts
+        )
 
     def _replay_schema_refusal(self, entry: Entry, jws: ParsedJws) -> None:
         """
@@ -360,6 +374,20 @@ class ReceiptReview:
             affects = affected_results(service_of(envelope.type) or "", envelope.subject, ballot)
         position = None if logged is None else logged.position
         self._report(Caveat(kind, "V18", position, f"{label}: {vi}", en, affects, severity))
+
+
+def _can_explain(restore: Restore, received_ms: int, logged: _LoggedEventDetails | None) -> bool:
+    """
+    Return whether *restore* could have lost or moved an event that was received at *received_ms*.
+
+    A restore with pending events keeps the log's old time, so its signed time counts too. Because that time
+    could be post-dated, it explains only an event that kept its arrival time or was resent after that time.
+    """
+    if received_ms <= restore.rx_ms:
+        return True
+    return received_ms <= restore.signed_ms and (
+        logged is None or logged.rx_ms == received_ms or logged.rx_ms >= restore.signed_ms
+    )
 
 
 def _read_envelope(jws: ParsedJws) -> Envelope | None:

@@ -105,6 +105,8 @@ class TimingReview:
             abs(event.time.timestamp() * 1000 - rx_ms) > CLOCK_TOLERANCE_MS
             # A sandbox lets the publisher choose the arrival time.
             and not self._sandbox
+            # A restore is dated before the events that were pending in the backup, and meets no deadline.
+            and not (entry.is_recorded and isinstance(event.data, u.LogRestored))
         ):
             self._review_arrival_time(entry, event)
         # After a correction, a service that could not go back keeps the wrong time.

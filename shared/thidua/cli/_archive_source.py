@@ -51,6 +51,10 @@ _NO_TRUSTED_KEYS: Final = (
     "cần --fingerprint hoặc --policy, lấy từ biên bản lập sổ; không tin khóa do chính kho lưu đưa ra / "
     "give --fingerprint or --policy from the paper record; the archive's own keys are not trusted"
 )
+_WITNESSES_NOT_COVERED: Final = (
+    "Mã nhận dạng sổ không bao gồm nhân chứng (V04); hãy đối chiếu riêng khóa trong tệp chính sách với từng nhân chứng. / "
+    "The key fingerprint does not cover the witnesses (V04); compare their keys in the policy file with each witness separately."
+)
 _NO_LISTING: Final = (
     "Máy chủ không liệt kê tệp nên bản sao thiếu các mã xác nhận trước (V05). / "
     "The server has no file listing, so the copy lacks the earlier checkpoints (V05)."
@@ -87,7 +91,11 @@ class TrustAnchor:
         if self.policy_file is None:
             return require_fingerprint(claimed(), self.fingerprint or "")
         policy = policy_in(self.policy_file, folder)
-        return policy if self.fingerprint is None else require_fingerprint(policy, self.fingerprint)
+        if self.fingerprint is not None:
+            require_fingerprint(policy, self.fingerprint)
+            if policy.witnesses:
+                typer.echo(_WITNESSES_NOT_COVERED, err=True)
+        return policy
 
 
 @contextmanager

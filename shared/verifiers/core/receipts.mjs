@@ -134,7 +134,7 @@ export class ReceiptReview {
     }
     const vi = `Biên nhận ghi mục số ${position}, nhận lúc ${formatTime(Date.parse(rx))}`;
     const en = `the receipt states entry ${position}, ${outcome}, received at ${rx}`;
-    const isDeclared = restores.some((restore) => restore.kept < position && restore.rxMs >= Date.parse(rx));
+    const isDeclared = restores.some((restore) => restore.kept < position && canExplain(restore, Date.parse(rx), logged));
     if (!logged && position > size && !isDeclared) {
       this.add("receipt-unproven", "inconclusive", hash, `${vi}, nhưng bản sao chỉ có ${size} mục: bản sao đã cũ, hoặc sổ đã bị cắt bớt.`, `${en}; this copy is out of date, or the log was rolled back`);
     } else if (!logged) this.contradict("event-dropped", jws, hash, `${vi}, nhưng sổ không có nội dung này.`, `${en}; the log does not have the event`);
@@ -155,12 +155,17 @@ export class ReceiptReview {
       const earliest = logged.signedMs - CLOCK_TOLERANCE_MS;
       if (logged.rxMs < earliest && earliest <= rxMs && !logged.isConfirmed) this.contradict("event-redated", jws, hash, `${vi}, trước cả lúc bên gửi ký.`, `${en}, before it was signed`);
       else this.add("event-resent", "warning", hash, `${vi}. Điều này chỉ đúng nếu nội dung được gửi hai lần.`, `${en}; correct only if it was sent twice`);
-    } else if (logged?.code === null && restores.some((restore) => restore.rxMs >= rxMs)) {
+    } else if (logged && (logged.code === null || this.wasRefusedAlike(hash, rxMs, logged)) && restores.some((restore) => canExplain(restore, rxMs, logged))) {
       this.add("event-resent", "warning", hash, `${vi}; nội dung đã được gửi lại sau khi khôi phục sổ.`, `${en}; resent after a restore`);
     } else if (isOwed) this.contradict(logged ? "event-redated" : "event-dropped", jws, hash, `${vi}.`, en);
     else if (isOwed === false) this.add("event-not-logged", "warning", hash, `${vi}. Khi đó nội dung không tiếp nối số thứ tự của một khóa còn hiệu lực.`, `${en}; it did not continue the chain of an active key`);
     else if (this.events.has(hash)) this.add("receipt-unproven", "inconclusive", hash, `${vi}. Bản sao chưa đến thời điểm đó; cần bản sao mới hơn.`, `${en}; the service has not reached it in this copy`);
     else this.add("receipt-unproven", "inconclusive", hash, `${vi}. Cần kèm theo nội dung đã ký của bên gửi.`, `${en}; add the signed event to the receipts`);
+  }
+
+  // Return whether a receipt for this same arrival shows the log's refusal, so that the later date did not cause it.
+  wasRefusedAlike(hash, rxMs, logged) {
+    return this.kept.receipts.some(({ payload }) => payload.hash === hash && payload.code === logged.code && Date.parse(payload.rx) === rxMs);
   }
 
   // Report that the log contradicts a receipt. A revoked key may have been stolen, so its receipt proves less.
@@ -175,4 +180,11 @@ export class ReceiptReview {
     const subject = logged?.subject ?? event?.payload.subject ?? null;
     this.caveats.add({ kind, check: "V18", severity, position: logged?.position ?? null, subject, vi: `${vi} (Mã tra cứu ${hash}${sender}.)`, en: `${hash}: ${en}` });
   }
+}
+
+// Return whether a restore could have lost or moved an event. A restore with pending events keeps the log's old time, so its signed
+// time counts too. Because that time could be post-dated, it explains only an event that kept its arrival time or was resent after it.
+function canExplain(restore, receivedMs, logged) {
+  if (receivedMs <= restore.rxMs) return true;
+  return receivedMs <= restore.signedMs && (!logged || logged.rxMs === receivedMs || logged.rxMs >= restore.signedMs);
 }

@@ -51,7 +51,9 @@ export class OperatorReview {
   }
 
   // `thidua verify` accepts a conflict that decides no deadline. Without the rules, any conflict might decide one.
-  reviewArrival({ position, rxMs, event, kid }) {
+  reviewArrival({ position, rxMs, refused, event, kid }) {
+    // A restore is dated before the events that were pending in the backup, and meets no deadline.
+    if (!refused && event.type.startsWith("thidua.units.log-restored.")) return;
     const signedMs = signedTime(event);
     if (signedMs - rxMs <= CLOCK_TOLERANCE_MS) return;
     const caveat = { check: "V10", position, subject: event.subject };
@@ -136,12 +138,12 @@ export class OperatorReview {
         if (this.addedKeys.has(data.kid)) this.addedKeys.set(data.new_kid, { position, owner: event.source, events: 0 });
         break;
       case "log-restored":
-        this.restores.push({ position, rxMs, kept: data.position });
+        this.restores.push({ position, rxMs, signedMs: signedTime(event), kept: data.position });
         this.caveats.add({
           kind: "restore",
           check: "V05",
           position,
-          vi: `Lúc ${formatTime(rxMs)}, sổ được khôi phục về mục số ${data.position}; các nội dung đã nhận sau mục đó có thể bị mất.`,
+          vi: `Lúc ${formatTime(Math.max(rxMs, signedTime(event)))}, sổ được khôi phục về mục số ${data.position}; các nội dung đã nhận sau mục đó có thể bị mất.`,
           en: `the log was restored to entry ${data.position}; later entries may have been lost`,
         });
         break;

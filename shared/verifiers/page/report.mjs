@@ -19,6 +19,7 @@ const CHECK_TITLES = {
   V20: "Mỗi mục ghi đúng bộ phận xét và phiên bản quy tắc",
 };
 const NOTHING_TO_CHECK = { V04: "Không có danh sách nhân chứng", V05: "Bản sao không kèm theo", V11: "Sổ không có dữ liệu này", V18: "Không có biên nhận" };
+const WITNESSES_NOT_COVERED = "Mã nhận dạng sổ không bao gồm nhân chứng; cần đối chiếu riêng khóa trong tệp chính sách với từng nhân chứng.";
 const CHECKS_NOT_RUN = [
   "Xét lại theo quy tắc việc tiếp nhận, từ chối, chấm điểm, xếp hạng và kiểm phiếu (V13).",
   "Việc đến hạn có bị máy chủ bỏ sót hay không, ví dụ không công bố kết quả bầu (V14).",
@@ -73,7 +74,7 @@ function conclude({ holds, fails, checks, caveats, omitted, size }, damaged) {
 
 function checkRow({ check, verdict, what, position }, caveats) {
   const title = CHECK_TITLES[check];
-  if (verdict === "holds") return [check, title, "Đạt"];
+  if (verdict === "holds") return [check, title, ["Đạt", check === "V04" && element("small", "", WITNESSES_NOT_COVERED)]];
   if (verdict === "nothing") return [check, title, ["Không kiểm tra", element("small", "", NOTHING_TO_CHECK[check])]];
   const label = element("strong", "", verdict === "fails" ? "KHÔNG ĐẠT" : "Chưa kết luận", position !== null && ` tại mục số ${position}`);
   const isExplained = caveats.some(({ en }) => en === what);
