@@ -37,8 +37,8 @@ if TYPE_CHECKING:
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
 
-LONG_LOG: Final = 20_000
-"""The log size above which fingerprints are computed only on request; they take a second per 100,000 entries."""
+LONG_LOG: Final = 1_000
+"""The log size above which fingerprints are computed only on request; they take about 60 ms per 1,000 entries."""
 
 
 def audit_pages(
