@@ -14,6 +14,7 @@ from pydantic_settings import (
 )
 
 from thidua.errors import SettingsError
+from thidua.service._bucket import BucketAddress
 
 if TYPE_CHECKING:
     from pydantic.fields import FieldInfo
@@ -67,6 +68,8 @@ class Settings(BaseSettings):
     """The read token for ``archive_url`` in a members-only installation; use ``THIDUA_READ_TOKEN_FILE``."""
     archive_dir: Path | None = None
     """Folder of the archive, if it is accessible locally; takes precedence over ``archive_url``."""
+    commit_point_url: SecretStr | None = None
+    """The bucket in which every entry is stored before it counts as recorded: ``https://KEY:SECRET@host/bucket/folder``."""
     otlp_endpoint: Annotated[str, Field(pattern=r"^https?://[^\s@]+$")] | None = None
     """OTLP/HTTP endpoint of a trace collector, such as ``http://collector:4318``; if unset, tracing is disabled."""
     log_level: Literal["debug", "info", "warning", "error"] = "info"
@@ -75,6 +78,12 @@ class Settings(BaseSettings):
     def is_sandbox(self) -> bool:
         """Whether this is a sandbox log, which may replay a past year. Its pages and documents are marked THỬ NGHIỆM (test)."""
         return self.origin.startswith("sandbox/")
+
+    @property
+    def commit_point_address(self) -> BucketAddress | None:
+        """The address of the commit point, or ``None`` if the setting is empty. Raises SettingsError if it is invalid."""
+        url = self.commit_point_url.get_secret_value().strip() if self.commit_point_url else ""
+        return BucketAddress.parse(url, "THIDUA_COMMIT_POINT_URL") if url else None
 
     @classmethod
     def from_environment(cls) -> Self:

@@ -1,0 +1,201 @@
+"""A client for a folder in an S3-compatible bucket, whose objects are created once and never overwritten."""
+
+from __future__ import annotations
+
+import re
+from contextlib import contextmanager
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import TYPE_CHECKING, Any, BinaryIO, Final, Self
+from urllib.parse import parse_qsl, unquote, urlsplit
+
+from thidua.errors import RetryError, SettingsError
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+CONNECT_SECONDS: Final = 3
+READ_SECONDS: Final = 5
+CHUNK_BYTES: Final = 1 << 20
+_PATH: Final = re.compile(r"/([a-z0-9][a-z0-9.-]{2,62})((?:/[\w.-]+)*)/?")
+_EXAMPLE: Final = "https://ACCESS_KEY:SECRET_KEY@s3.example.vn/bucket/folder"
+
+
+class BucketUnavailableError(RetryError):
+    """The bucket did not respond, or rejected the request."""
+
+    remedy = (
+        "Kiểm tra địa chỉ, khóa truy cập và máy chủ S3. / "
+        "Check the bucket's address, its access key and the S3 server."
+    )
+
+    def __init__(self, address: BucketAddress, reason: str) -> None:
+        super().__init__(f"không dùng được kho / cannot use the bucket {address}: {reason}")
+        self.reason = reason
+
+
+@dataclass(frozen=True, slots=True)
+class BucketAddress:
+    """
+    The location of a folder in a bucket, and the credentials for it. Its string form omits the credentials.
+
+    Without an endpoint or an access key, the S3 library's defaults apply.
+    """
+
+    bucket: str
+    folder: str = ""
+    endpoint: str | None = None
+    access_key: str | None = field(default=None, repr=False)
+    secret_key: str | None = field(default=None, repr=False)
+    region: str | None = None
+    ca_file: str | None = None
+
+    @classmethod
+    def parse(cls, url: str, setting: str) -> Self:
+        """Parse ``https://KEY:SECRET@host/bucket/folder?region=…&ca_file=…``; errors name the variable *setting*."""
+        # The message must not quote the URL, which contains the secret.
+        invalid = SettingsError(
+            setting,
+            f"cần dạng / expected {_EXAMPLE}; tùy chọn / options: ?region=…&ca_file=…; "
+            "trong khóa, viết / in the keys, write %2F for /, %40 for @, %23 for #, %3F for ?",
+        )
+        try:
+            parts = urlsplit(url.strip())
+            has_server = parts.scheme in {"http", "https"} and parts.hostname and parts.port != 0
+        except ValueError:
+            raise invalid from None
+        path, options = _PATH.fullmatch(parts.path), dict(parse_qsl(parts.query))
+        if not (has_server and path and parts.username and parts.password) or parts.fragment:
+            raise invalid
+        if options.keys() - {"region", "ca_file"}:
+            raise invalid
+        return cls(
+            bucket=path[1],
+            folder=path[2].strip("/"),
+            endpoint=f"{parts.scheme}://{parts.netloc.rpartition('@')[2]}",
+            access_key=unquote(parts.username),
+            secret_key=unquote(parts.password),
+            region=options.get("region", "us-east-1"),
+            ca_file=options.get("ca_file"),
+        )
+
+    def subfolder(self, name: str) -> Self:
+        """Return the address of a folder inside this one."""
+        return replace(self, folder=f"{self.folder}/{name}".strip("/"))
+
+    def __str__(self) -> str:
+        return f"{self.endpoint or 's3:/'}/{self.bucket}/{self.folder}".rstrip("/")
+
+
+class Bucket:
+    """
+    A folder in a bucket. Object names are relative to the folder.
+
+    The methods block, may be called from any thread, and raise :class:`BucketUnavailableError` on failure.
+    """
+
+    def __init__(self, address: BucketAddress, *, read_seconds: float = READ_SECONDS) -> None:
+        self.address = address
+        self._read_seconds = read_seconds
+        self._prefix = f"{address.folder}/" if address.folder else ""
+
+    def create(self, name: str, content: bytes | BinaryIO) -> bool:
+        """
+        Create an object unless it exists, and return whether it was created.
+
+        The result is also ``False`` if this call created the object but had to repeat the request.
+        """
+        with self._suppress("PreconditionFailed"):
+            self._client.put_object(**self._locate(name), Body=content, IfNoneMatch="*")
+            return True
+        return False
+
+    def read(self, name: str) -> bytes | None:
+        """Return an object's content, or ``None`` if there is no such object."""
+        try:
+            return b"".join(self.read_chunks(name))
+        except FileNotFoundError:
+            return None
+
+    def read_chunks(self, name: str) -> Iterator[bytes]:
+        """Yield an object's content in chunks. Raise ``FileNotFoundError`` if there is no such object."""
+        with self._suppress("NoSuchKey"):
+            body = self._client.get_object(**self._locate(name))["Body"]
+            try:
+                yield from body.iter_chunks(CHUNK_BYTES)
+            finally:
+                body.close()
+            return
+        raise FileNotFoundError(name)
+
+    def size(self, name: str) -> int | None:
+        """Return an object's size in bytes, or ``None`` if there is no such object."""
+        with self._suppress("404", "NoSuchKey"):
+            return int(self._client.head_object(**self._locate(name))["ContentLength"])
+        return None
+
+    def names(self, prefix: str = "", *, after: str = "") -> Iterator[str]:
+        """Yield, in order, the names that start with *prefix* and sort after the name *after*."""
+        start = {"StartAfter": self._prefix + after} if after else {}
+        with self._suppress():
+            for page in self._client.get_paginator("list_objects_v2").paginate(
+                Bucket=self.address.bucket, Prefix=self._prefix + prefix, **start
+            ):
+                for item in page.get("Contents", ()):
+                    yield item["Key"].removeprefix(self._prefix)
+
+    def delete(self, name: str) -> None:
+        """Delete an object if it exists."""
+        with self._suppress("NoSuchKey"):
+            self._client.delete_object(**self._locate(name))
+
+    def close(self) -> None:
+        """Close the idle connections."""
+        if "_client" in vars(self):
+            self._client.close()
+
+    def _locate(self, name: str) -> dict[str, str]:
+        return {"Bucket": self.address.bucket, "Key": self._prefix + name}
+
+    @cached_property
+    def _client(self) -> Any:
+        from botocore.config import Config  # noqa: PLC0415 - slow import that only a bucket needs
+        from botocore.handlers import add_expect_header  # noqa: PLC0415 - as above
+        from botocore.session import Session  # noqa: PLC0415 - as above
+
+        address = self.address
+        client = Session().create_client(
+            "s3",
+            endpoint_url=address.endpoint,
+            aws_access_key_id=address.access_key,
+            aws_secret_access_key=address.secret_key,
+            region_name=address.region,
+            verify=address.ca_file,
+            config=Config(
+                connect_timeout=CONNECT_SECONDS,
+                read_timeout=self._read_seconds,
+                # One repetition covers an idle connection that the server has closed; callers decide on more.
+                retries={"mode": "standard", "total_max_attempts": 2},
+                # Several S3-compatible servers reject the checksums that the library adds by default.
+                request_checksum_calculation="when_required",
+                response_checksum_validation="when_required",
+            ),
+        )
+        # "Expect: 100-continue" would add a round trip to every write.
+        client.meta.events.unregister("before-call.s3", add_expect_header)
+        return client
+
+    @contextmanager
+    def _suppress(self, *expected_codes: str) -> Iterator[None]:
+        """Ignore the given S3 error codes, and convert every other failure to :class:`BucketUnavailableError`."""
+        from botocore.exceptions import BotoCoreError, ClientError  # noqa: PLC0415 - as in _client
+        from urllib3.exceptions import HTTPError  # noqa: PLC0415 - as above
+
+        try:
+            yield
+        except ClientError as error:
+            code = str(error.response.get("Error", {}).get("Code"))
+            if code not in expected_codes:
+                raise BucketUnavailableError(self.address, code) from error
+        except (BotoCoreError, HTTPError) as error:
+            raise BucketUnavailableError(self.address, type(error).__name__) from error
