@@ -41,7 +41,10 @@ APART: Final = {
 }
 """The application factories for running ``reporting`` as three separate processes."""
 
-OPTIONAL: Final = {"notifications": "services.notifications.app:create_app"}
+OPTIONAL: Final = {
+    "notifications": "services.notifications.app:create_app",
+    "caretaker": "services.tools.caretaker.app:create_app",
+}
 """The application factories of the processes that ``all`` leaves out, because nothing else needs them."""
 
 PORTS: Final = {
@@ -54,6 +57,7 @@ PORTS: Final = {
     "projector": 8085,
     "archive": 8086,
     "notifications": 8087,
+    "caretaker": 8088,
 }
 """The default port of each process."""
 
@@ -70,7 +74,7 @@ def run(
     name: Annotated[
         str,
         typer.Argument(
-            help="door, units, ballots, pledges, reporting (or projector, archive, web), notifications or all"
+            help="door, units, ballots, pledges, reporting (or projector, archive, web), notifications, caretaker or all"
         ),
     ],
     host: Annotated[str, typer.Option(help="Address to listen on.")] = "127.0.0.1",

@@ -1,0 +1,1 @@
+"""The ``caretaker`` process, which makes the scheduled backups and sends alerts."""

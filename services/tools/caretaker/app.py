@@ -1,0 +1,52 @@
+"""
+Composition root of the ``caretaker`` process.
+
+It connects to nothing when it starts, because it must keep working while Redis or the database is down.
+"""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import asynccontextmanager
+from typing import TYPE_CHECKING
+
+import structlog
+from fastapi import FastAPI
+from prometheus_client import CollectorRegistry, generate_latest
+
+from thidua.service.health_routes import tell_health
+from thidua.service.tasks import ended
+
+if TYPE_CHECKING:
+    from collections.abc import AsyncIterator
+
+    from services.tools.caretaker.jobs import Job
+
+log = structlog.get_logger(__name__)
+
+
+def create_app() -> FastAPI:
+    """Create the process from the settings in the environment."""
+    registry = CollectorRegistry()
+    jobs: list[Job] = []
+
+    @asynccontextmanager
+    async def lifespan(_: FastAPI) -> AsyncIterator[None]:
+        tasks = [asyncio.create_task(job.repeat(), name=job.name) for job in jobs]
+        log.info("service_started", jobs=[job.name for job in jobs])
+        try:
+            yield
+        finally:
+            await ended(*tasks)
+            log.info("service_stopped")
+
+    async def ready() -> tuple[str, list[str]]:
+        # A failed job does not count: `docker compose up --wait` must succeed while a backup is overdue.
+        return "caretaker position=0", []
+
+    async def metrics() -> bytes:
+        return generate_latest(registry)
+
+    app = FastAPI(lifespan=lifespan, openapi_url=None)
+    tell_health(app, ready, metrics)
+    return app
