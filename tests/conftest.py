@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from services.tools.scenarios.sandbox import Sandbox
 
-pytest_plugins = ["thidua.testing.fixtures"]
+pytest_plugins = ["thidua.testing.fixtures", "tests.buckets"]
 
 settings.register_profile("dev", deadline=None, max_examples=50)
 settings.register_profile("ci", deadline=None, max_examples=50, derandomize=True)
