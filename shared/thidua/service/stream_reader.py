@@ -21,9 +21,13 @@ from redis.asyncio import Redis
 from redis.asyncio.retry import Retry
 from redis.backoff import NoBackoff
 from redis.exceptions import BusyLoadingError, RedisError
+from redis.exceptions import ConnectionError as RedisConnectionError
+from redis.exceptions import TimeoutError as RedisTimeoutError
 
 from thidua.errors import RetryError, StopError
 from thidua.log.names import order
+from thidua.service._sentinel import SentinelUrl, is_sentinel_url
+from thidua.service._sentinel_client import SentinelBroker, new_sentinel_client
 from thidua.service.logs import in_trace
 from thidua.service.store_faults import StoreFault, StoreRefusedError, fault_of
 
@@ -59,15 +63,15 @@ FOLLOW = "follow"
 
 def new_broker(url: str, name: str) -> RedisBroker:
     """Create a FastStream broker for stream readers. It publishes nothing and logs only through structlog."""
-    return RedisBroker(
-        url,
-        logger=None,  # type: ignore[arg-type]  # None is how FastStream is told to log nothing
-        graceful_timeout=GRACE_SECONDS,
-        client_name=f"thidua-{name}",
-        # Without a timeout redis-py before version 8 waits for ever on a connection that was cut silently.
-        socket_timeout=SILENT_SECONDS,
-        socket_connect_timeout=CONNECT_SECONDS,
-    )
+    options: dict[str, Any] = {
+        "logger": None,
+        "graceful_timeout": GRACE_SECONDS,
+        "client_name": f"thidua-{name}",
+        **_timeouts(),
+    }
+    if is_sentinel_url(url):
+        return SentinelBroker(SentinelUrl.parse(url), **options)
+    return RedisBroker(url, **options)
 
 
 def new_client(url: str) -> Redis:
@@ -77,12 +81,15 @@ def new_client(url: str) -> Redis:
     The client never retries, because only the caller knows whether a command is safe to repeat after a lost
     reply.
     """
-    return Redis.from_url(
-        url,
-        retry=Retry(NoBackoff(), 0),
-        socket_timeout=SILENT_SECONDS,
-        socket_connect_timeout=CONNECT_SECONDS,
-    )
+    options: dict[str, Any] = {"retry": Retry(NoBackoff(), 0), **_timeouts()}
+    if is_sentinel_url(url):
+        return new_sentinel_client(SentinelUrl.parse(url), **options)
+    return Redis.from_url(url, **options)
+
+
+def _timeouts() -> dict[str, float]:
+    # Without a timeout redis-py before version 8 waits for ever on a connection that was cut silently.
+    return {"socket_timeout": SILENT_SECONDS, "socket_connect_timeout": CONNECT_SECONDS}
 
 
 class Follower:
@@ -274,8 +281,11 @@ async def why_not_ready(
 ) -> list[str]:
     """Return the reasons why a process that writes to the log is not ready, or an empty list if it is."""
     closed: str | None = AWAY
-    if await broker.ping(1.0):
-        closed = await event_log.why_closed(position) or await event_log.why_not_written()
+    try:
+        if await broker.ping(1.0):
+            closed = await event_log.why_closed(position) or await event_log.why_not_written()
+    except (RedisConnectionError, RedisTimeoutError):
+        closed = AWAY
     reasons = [
         closed,
         *(error for follower in followers for error in (follower.halted, follower.failing)),

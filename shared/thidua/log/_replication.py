@@ -1,0 +1,33 @@
+"""Writes that count as done only when a replica has received them."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from redis.asyncio import Redis
+from redis.exceptions import ConnectionError as RedisConnectionError
+
+REPLICA_WAIT_MS: Final = 1000
+
+
+class NotReplicatedError(RedisConnectionError):
+    """No replica confirmed a write in time. As after a lost reply, the write may or may not last."""
+
+
+class ReplicatedRedis(Redis):
+    """A client of a primary that one of its replicas may replace at any time."""
+
+    async def execute_replicated(self, *command: Any) -> Any:
+        """Run *command* and return its reply once a replica has the write; otherwise raise :class:`NotReplicatedError`."""
+        # WAIT covers only the writes of its own connection, and a pipeline uses one connection.
+        async with self.pipeline(transaction=False) as pipe:
+            pipe.execute_command(*command)
+            pipe.execute_command("WAIT", 1, REPLICA_WAIT_MS)
+            reply, replicas = await pipe.execute(raise_on_error=False)
+        for result in (reply, replicas):
+            # The pipeline's own exception would quote the command's arguments, which hold users' text.
+            if isinstance(result, Exception):
+                raise result
+        if not replicas:
+            raise NotReplicatedError("no Redis replica confirmed the write")
+        return reply
