@@ -1,119 +1,135 @@
-"""Evidence storage in an S3-compatible bucket (MinIO, Ceph or a cloud provider), accessed through fsspec."""
+"""Evidence storage in an S3-compatible bucket, which the gateways of several hosts may share."""
 
 from __future__ import annotations
 
-from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING, Any
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+from pathlib import Path
+from tempfile import NamedTemporaryFile
+from typing import TYPE_CHECKING, Final
 
-import fsspec
-from botocore.exceptions import BotoCoreError, ClientError
-
-from services.door.evidence.store import FileUsageRecord, StoreUnavailableError, verified_chunks
-from thidua.client.evidence import CHUNK
+from services.door.evidence.store import (
+    FileUsageRecord,
+    StoreUnavailableError,
+    translate_disk_full,
+    verified_chunks,
+)
+from thidua.service._bucket import Bucket, BucketUnavailableError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
-    from pathlib import Path
+    from collections.abc import Iterator
+
+    from thidua.service._bucket import BucketAddress
+
+READ_SECONDS: Final = 15
+"""A server may take this long to acknowledge a large file."""
+_USES: Final = "uses/"
+_PARALLEL_READS: Final = 8
 
 
 class BucketStore:
     """
-    An evidence store in an existing S3 bucket, with an optional prefix such as ``s3://bucket/evidence``.
+    An evidence store in a folder of an existing bucket. Temporary files go to the local folder *scratch*.
 
     The bucket writes each object atomically and rejects a second write to the same name.
     """
 
-    def __init__(
-        self,
-        url: str,
-        *,
-        endpoint: str | None = None,
-        key: str | None = None,
-        secret: str | None = None,
-    ) -> None:
-        self._files: Any = fsspec.filesystem(
-            "s3", endpoint_url=endpoint, key=key, secret=secret, use_listings_cache=False
-        )
-        self._root = url.removeprefix("s3://").rstrip("/")
+    def __init__(self, address: BucketAddress, scratch: Path | None = None) -> None:
+        self.bucket = Bucket(address, read_seconds=READ_SECONDS)
+        self._scratch = scratch
+        self._records: dict[str, FileUsageRecord] = {}
 
     def put(self, sha256: str, source: Path) -> None:
         """Store the file *source* under its hash, then read it back to verify it."""
-        path = self._object_path(sha256)
         if self.size(sha256) is None:
-            self._create_object(
-                path, lambda: self._files.put_file(str(source), path, mode="create")
-            )
+            with _translate_errors():
+                self.bucket.create_from_file(_content_name(sha256), source)
         for _ in self.read(sha256):
             pass
 
     def size(self, sha256: str) -> int | None:
         """Return the size of a stored file in bytes, or ``None`` if it is not stored."""
-        with _translate_errors(), suppress(FileNotFoundError):
-            return int(self._files.info(self._object_path(sha256), refresh=True)["size"])
-        return None
+        with _translate_errors():
+            return self.bucket.size(_content_name(sha256))
 
     def read(self, sha256: str) -> Iterator[bytes]:
         """Yield the content of a stored file in chunks, verifying its hash."""
-        return verified_chunks(sha256, self._read_chunks(self._object_path(sha256)))
+        with _translate_errors():
+            yield from verified_chunks(sha256, self.bucket.read_chunks(_content_name(sha256)))
 
     def record_usage(self, use: FileUsageRecord) -> None:
         """Record that a unit submitted a file as evidence for a cycle (one year of its cluster)."""
-        path = f"{self._root}/uses/{use.relative_path}"
-        self._create_object(path, lambda: self._files.pipe_file(path, use.to_json(), mode="create"))
-
-    def usage_records(self) -> list[FileUsageRecord]:
-        """Return the records of who submitted which file. Raise :class:`StoreUnavailableError` if the bucket is missing."""
-        bucket = self._root.partition("/")[0]
         with _translate_errors():
-            # Listing a missing bucket returns an empty list instead of an error.
-            if not self._files.exists(bucket):
-                raise StoreUnavailableError(f"there is no bucket {bucket}")
-            paths: Iterable[str] = self._files.find(f"{self._root}/uses")
-            return sorted(FileUsageRecord.from_json(self._files.cat_file(path)) for path in paths)
+            self.bucket.create(_USES + use.relative_path, use.to_json())
+
+    def usage_records(self, sha256: str | None = None) -> list[FileUsageRecord]:
+        """
+        Return the records of who submitted which file, oldest first.
+
+        Each record costs a request, so a listing of all files reuses the records that were read before. The
+        records of a single file are always read again.
+        """
+        with _translate_errors(), ThreadPoolExecutor(_PARALLEL_READS) as pool:
+            names = list(self.bucket.names(f"{_USES}{sha256}/" if sha256 else _USES))
+            if sha256:
+                # A name that is gone may be used again, for another upload of the same file.
+                for name in [*self._records]:
+                    if sha256 in name:
+                        self._records.pop(name, None)
+            known = dict(self._records)
+            unread = [name for name in names if name not in known]
+            for name, raw in zip(unread, pool.map(self.bucket.read, unread), strict=True):
+                if raw is not None:
+                    known[name] = self._records[name] = FileUsageRecord.from_json(raw)
+        return sorted(known[name] for name in names if name in known)
 
     def delete(self, use: FileUsageRecord) -> None:
         """Delete a usage record, and the content unless another record needs it."""
         with _translate_errors():
-            paths: Iterable[str] = self._files.find(f"{self._root}/uses/{use.sha256}")
-            records = [FileUsageRecord.from_json(self._files.cat_file(path)) for path in paths]
             # The content goes first: after a crash, the remaining record causes another attempt.
-            if records == [use]:
-                with suppress(FileNotFoundError):
-                    self._files.rm_file(self._object_path(use.sha256))
-            if use in records:
-                self._files.rm_file(f"{self._root}/uses/{use.relative_path}")
+            self._delete_unused_content(use)
+            if use in self.usage_records(use.sha256):
+                self.bucket.delete(_USES + use.relative_path)
+            # Another host may have deleted the only other record meanwhile, and kept the content for this one.
+            self._delete_unused_content(use)
 
-    def _create_object(self, path: str, write: Callable[[], None]) -> None:
-        """Create an object, leaving it unchanged if it already exists."""
-        with _translate_errors():
-            try:
-                write()
-            except FileExistsError:
-                pass
-            except OSError:
-                # MinIO also rejects a second write, but without the wording that s3fs maps to
-                # FileExistsError.
-                if not self._files.exists(path):
-                    raise
+    def _delete_unused_content(self, use: FileUsageRecord) -> None:
+        """
+        Delete a file's content unless a record other than *use* refers to it.
 
-    def _object_path(self, sha256: str) -> str:
-        return f"{self._root}/files/{sha256[:2]}/{sha256}"
-
-    def _read_chunks(self, path: str) -> Iterator[bytes]:
+        No lock reaches across hosts. If another host adds a record during the deletion, the content is put
+        back; a host that adds one later checks the content itself.
+        """
+        name = _content_name(use.sha256)
+        if self._has_other_records(use):
+            return
         with (
-            _translate_errors(),
-            self._files.open(path, "rb", block_size=4 * CHUNK, cache_type="readahead") as file,
+            translate_disk_full(self._scratch or "TMPDIR"),
+            NamedTemporaryFile(dir=self._scratch) as copy,
         ):
-            while chunk := file.read(CHUNK):
-                yield chunk
+            try:
+                copy.writelines(self.bucket.read_chunks(name))
+            except FileNotFoundError:
+                return
+            copy.flush()
+            if self._has_other_records(use):
+                return
+            self.bucket.delete(name)
+            if self._has_other_records(use):
+                self.bucket.create_from_file(name, Path(copy.name))
+
+    def _has_other_records(self, use: FileUsageRecord) -> bool:
+        return any(other != use for other in self.usage_records(use.sha256))
+
+
+def _content_name(sha256: str) -> str:
+    return f"files/{sha256[:2]}/{sha256}"
 
 
 @contextmanager
 def _translate_errors() -> Iterator[None]:
-    """Convert connection and S3 errors raised in the block to :class:`StoreUnavailableError`."""
+    """Convert the bucket's failures to :class:`StoreUnavailableError`."""
     try:
         yield
-    except (FileExistsError, FileNotFoundError):
-        raise
-    except (OSError, BotoCoreError, ClientError) as error:
-        raise StoreUnavailableError(type(error).__name__) from error
+    except BucketUnavailableError as error:
+        raise StoreUnavailableError(f"{error.address}: {error.reason}") from error

@@ -3,19 +3,23 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Final
 
 from pydantic import Field, SecretStr, field_validator
 
+from services.door.evidence.bucket import BucketStore
 from services.door.evidence.file_types import EXTENSIONS
-from services.door.evidence.store import EvidenceStore, FolderStore
+from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStore
 from thidua.errors import MalformedError, SettingsError
+from thidua.service._bucket import BucketAddress
 from thidua.service.settings import Settings
 from thidua.signing import SigningKey
 
+COMMIT_POINT_FOLDER: Final = "evidence"
 
-class EvidenceSettings(Settings):
-    """The settings for evidence files. Without a folder, the gateway accepts no files and needs no key."""
+
+class EvidenceStoreSettings(Settings):
+    """The settings that determine where evidence files are stored."""
 
     evidence_folder: Path | None = None
     """Folder for uploads and, if no bucket is set, for stored files; replicas on one machine share it."""
@@ -25,6 +29,38 @@ class EvidenceSettings(Settings):
     """URL of an S3-compatible server; if empty, the provider's default endpoint is used."""
     evidence_access_key: str = ""
     evidence_secret_key: SecretStr = SecretStr("")
+
+    @property
+    def commit_point_evidence_address(self) -> BucketAddress | None:
+        """The commit point's folder for evidence files, unless they have a bucket of their own."""
+        address = None if self.evidence_bucket else self.commit_point_address
+        return None if address is None else address.subfolder(COMMIT_POINT_FOLDER)
+
+    @property
+    def evidence_address(self) -> BucketAddress | None:
+        """The bucket folder that stores the evidence files, or ``None`` if the local folder does."""
+        if not self.evidence_bucket:
+            return self.commit_point_evidence_address
+        bucket, _, folder = self.evidence_bucket.removeprefix("s3://").partition("/")
+        return BucketAddress(
+            bucket,
+            folder.rstrip("/"),
+            endpoint=self.evidence_endpoint or None,
+            access_key=self.evidence_access_key or None,
+            secret_key=self.evidence_secret_key.get_secret_value() or None,
+        )
+
+    def open_store(self, folder: Path) -> EvidenceStore:
+        """Return the evidence store: a bucket if one is configured, otherwise *folder*."""
+        address = self.evidence_address
+        if address is None:
+            return FolderStore(folder)
+        return BucketStore(address, scratch=folder / SPOOL_FOLDER)
+
+
+class EvidenceSettings(EvidenceStoreSettings):
+    """The settings for evidence files. Without a folder, the gateway accepts no files and needs no key."""
+
     evidence_max_bytes: Annotated[int, Field(ge=1, le=2**40)] = 50 * 1024 * 1024
     """Maximum size of one file in bytes."""
     evidence_quota: Annotated[int, Field(ge=1)] = 5 * 1024**3
@@ -88,16 +124,3 @@ class EvidenceSettings(Settings):
                 "THIDUA_SIGNING_KEY", "the evidence store needs a key to sign its events"
             )
         return self.parsed_signing_key
-
-    def open_store(self, folder: Path) -> EvidenceStore:
-        """Return the evidence store: the bucket if one is configured, otherwise *folder*."""
-        if not self.evidence_bucket:
-            return FolderStore(folder)
-        from services.door.evidence.bucket import BucketStore  # noqa: PLC0415 - folder storage needs no S3 libraries
-
-        return BucketStore(
-            self.evidence_bucket,
-            endpoint=self.evidence_endpoint or None,
-            key=self.evidence_access_key or None,
-            secret=self.evidence_secret_key.get_secret_value() or None,
-        )

@@ -16,6 +16,7 @@ import os
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
+from tempfile import NamedTemporaryFile
 from typing import TYPE_CHECKING, Final, Protocol
 
 from services.door.evidence.file_types import EXTENSIONS
@@ -41,7 +42,7 @@ class StoreFullError(RetryError):
 class StoreUnavailableError(RetryError):
     """The evidence store is unreachable."""
 
-    remedy = "Check THIDUA_EVIDENCE_BUCKET and the related settings. Uploaded files wait until the store is reachable."
+    remedy = "Check THIDUA_EVIDENCE_BUCKET and the related settings, or THIDUA_COMMIT_POINT_URL. Uploaded files wait until the store is reachable."
 
     def __init__(self, reason: str) -> None:
         super().__init__(f"the evidence store does not answer: {reason}")
@@ -138,8 +139,8 @@ class EvidenceStore(Protocol):
     def record_usage(self, use: FileUsageRecord) -> None:
         """Record that a unit submitted a file as evidence for a cycle. An existing record is left unchanged."""
 
-    def usage_records(self) -> list[FileUsageRecord]:
-        """Return the records of which unit submitted which file, oldest first."""
+    def usage_records(self, sha256: str | None = None) -> list[FileUsageRecord]:
+        """Return the records of which unit submitted which file, for one file or for all, oldest first."""
 
     def delete(self, use: FileUsageRecord) -> None:
         """
@@ -182,19 +183,17 @@ class FolderStore:
         if not path.exists():
             self._write_atomically(path, [use.to_json()], f"{use.sha256}-use")
 
-    def usage_records(self) -> list[FileUsageRecord]:
-        """Return the records of which unit submitted which file, oldest first."""
+    def usage_records(self, sha256: str | None = None) -> list[FileUsageRecord]:
+        """Return the records of which unit submitted which file, for one file or for all, oldest first."""
         return sorted(
             FileUsageRecord.from_json(path.read_bytes())
-            for path in (self.folder / "uses").glob("*/*.json")
+            for path in (self.folder / "uses").glob(f"{sha256 or '*'}/*.json")
         )
 
     def delete(self, use: FileUsageRecord) -> None:
         """Delete a usage record, and the content unless another record needs it."""
         path = self.folder / "uses" / use.relative_path
-        records = [
-            FileUsageRecord.from_json(other.read_bytes()) for other in path.parent.glob("*.json")
-        ]
+        records = self.usage_records(use.sha256)
         # The content goes first: after a crash, the remaining record causes another attempt.
         content = self._file_path(use.sha256)
         if records == [use] and content.exists():
@@ -216,6 +215,29 @@ class FolderStore:
             temporary.replace(path)
             for folder in (path.parent, path.parent.parent):
                 sync_folder(folder)
+
+
+def copy_upload(
+    use: FileUsageRecord, source: EvidenceStore, target: EvidenceStore, scratch: Path | None
+) -> None:
+    """
+    Copy a usage record and its file to another store, through a temporary file in the folder *scratch*.
+
+    Raise :class:`StoreDamagedError` if either copy is damaged, or ``FileNotFoundError`` if *source* lacks it.
+    """
+    with translate_disk_full(scratch or "TMPDIR"), NamedTemporaryFile(dir=scratch) as file:
+        file.writelines(source.read(use.sha256))
+        file.flush()
+        store_upload(target, use, Path(file.name))
+
+
+def store_upload(store: EvidenceStore, use: FileUsageRecord, content: Path) -> None:
+    """Store a file and then its usage record, so that no record refers to a missing file."""
+    store.put(use.sha256, content)
+    store.record_usage(use)
+    # Another host may just have deleted the same content, together with its last other record.
+    if store.size(use.sha256) is None:
+        store.put(use.sha256, content)
 
 
 class translate_disk_full:  # noqa: N801 - a context manager, named like a function

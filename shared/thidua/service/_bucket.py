@@ -13,10 +13,13 @@ from thidua.errors import RetryError, SettingsError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
+    from pathlib import Path
 
 CONNECT_SECONDS: Final = 3
 READ_SECONDS: Final = 5
 CHUNK_BYTES: Final = 1 << 20
+PART_BYTES: Final = 128 << 20
+"""Larger files are sent in parts of this size: S3 accepts at most 5 GiB at once, and 10,000 parts."""
 _PATH: Final = re.compile(r"/([a-z0-9][a-z0-9.-]{2,62})((?:/[\w.-]+)*)/?")
 _EXAMPLE: Final = "https://ACCESS_KEY:SECRET_KEY@s3.example.vn/bucket/folder"
 
@@ -31,6 +34,7 @@ class BucketUnavailableError(RetryError):
 
     def __init__(self, address: BucketAddress, reason: str) -> None:
         super().__init__(f"không dùng được kho / cannot use the bucket {address}: {reason}")
+        self.address = address
         self.reason = reason
 
 
@@ -110,6 +114,16 @@ class Bucket:
             return True
         return False
 
+    def create_from_file(self, name: str, path: Path) -> bool:
+        """Create an object from a file of any size, as :meth:`create` does."""
+        with path.open("rb") as file:
+            if path.stat().st_size <= PART_BYTES:
+                return self.create(name, file)
+            with self._suppress("PreconditionFailed"):
+                self._create_in_parts(name, iter(lambda: file.read(PART_BYTES), b""))
+                return True
+        return False
+
     def read(self, name: str) -> bytes | None:
         """Return an object's content, or ``None`` if there is no such object."""
         try:
@@ -153,6 +167,22 @@ class Bucket:
         """Close the idle connections."""
         if "_client" in vars(self):
             self._client.close()
+
+    def _create_in_parts(self, name: str, contents: Iterator[bytes]) -> None:
+        upload = self._locate(name)
+        upload["UploadId"] = self._client.create_multipart_upload(**upload)["UploadId"]
+        try:
+            parts = []
+            for number, content in enumerate(contents, 1):
+                response = self._client.upload_part(**upload, PartNumber=number, Body=content)
+                parts.append({"PartNumber": number, "ETag": response["ETag"]})
+            self._client.complete_multipart_upload(
+                **upload, MultipartUpload={"Parts": parts}, IfNoneMatch="*"
+            )
+        except Exception:
+            with self._suppress("NoSuchUpload"):
+                self._client.abort_multipart_upload(**upload)
+            raise
 
     def _locate(self, name: str) -> dict[str, str]:
         return {"Bucket": self.address.bucket, "Key": self._prefix + name}

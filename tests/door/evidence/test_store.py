@@ -7,10 +7,9 @@ import os
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
 
+import httpx
 import pytest
-import s3fs
 from moto.server import ThreadedMotoServer
 
 from services.door.evidence.bucket import BucketStore
@@ -23,6 +22,7 @@ from services.door.evidence.store import (
     StoreUnavailableError,
 )
 from tests.door.evidence.files import pdf
+from thidua.service._bucket import BucketAddress
 from thidua.service.embedded_redis import free_port
 
 FILE = pdf(3_000_000)
@@ -41,13 +41,7 @@ def s3() -> Iterator[str]:
 
 
 def bucket_at(endpoint: str, name: str) -> BucketStore:
-    return BucketStore(f"s3://{name}/kho", endpoint=endpoint, key="test", secret="test")
-
-
-def raw_bucket(endpoint: str) -> s3fs.S3FileSystem:
-    return s3fs.S3FileSystem(
-        endpoint_url=endpoint, key="test", secret="test", use_listings_cache=False
-    )
+    return BucketStore(BucketAddress(name, "kho", endpoint, "test", "test"))
 
 
 @pytest.fixture(params=["folder", "bucket"])
@@ -57,7 +51,7 @@ def store(request: pytest.FixtureRequest, tmp_path: Path) -> EvidenceStore:
         return FolderStore(tmp_path / "store")
     endpoint = request.getfixturevalue("s3")
     name = "b-" + hashlib.sha256(str(tmp_path).encode()).hexdigest()[:20]
-    raw_bucket(endpoint).mkdir(name)
+    httpx.put(f"{endpoint}/{name}", trust_env=False).raise_for_status()
     return bucket_at(endpoint, name)
 
 
@@ -65,7 +59,8 @@ def damage(store: EvidenceStore) -> None:
     """Change a byte of the kept file behind the store's back."""
     wrong = FILE[:-1] + b"X"
     if isinstance(store, BucketStore):
-        store._files.pipe_file(store._object_path(SHA), wrong)
+        store.bucket.delete(f"files/{SHA[:2]}/{SHA}")
+        store.bucket.create(f"files/{SHA[:2]}/{SHA}", wrong)
     elif isinstance(store, FolderStore):
         store._file_path(SHA).write_bytes(wrong)
 
@@ -156,26 +151,6 @@ def test_a_full_disk_is_one_named_error_and_leaves_what_is_kept(
     temporary.unlink(missing_ok=True)
     store.put(other_sha, other)
     assert b"".join(store.read(other_sha)) == other.read_bytes()
-
-
-def test_a_second_writer_whom_the_bucket_refuses_without_a_reason_finds_the_first_ones_object(
-    s3: str, source: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    told = s3fs.core.translate_boto_error
-
-    def as_minio_answers(error: Any, *given: Any, **more: Any) -> Any:
-        error.response["Error"].pop("Condition", None)
-        return told(error, *given, **more)
-
-    monkeypatch.setattr(s3fs.core, "translate_boto_error", as_minio_answers)
-    raw_bucket(s3).mkdir("minio")
-    store = bucket_at(s3, "minio")
-    for _ in range(2):
-        store.put(SHA, source)
-        store.record_usage(USE)
-    assert store.usage_records() == [USE]
-    with pytest.raises(OSError, match="Errno 22"):
-        store._files.pipe_file(f"{store._root}/uses/{USE.relative_path}", b"", mode="create")
 
 
 def test_a_misspelt_bucket_is_named(s3: str) -> None:
