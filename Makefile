@@ -63,7 +63,7 @@ $(STAMP): $(LOCK) requirements/make.lock pyproject.toml shared/pyproject.toml
 server: $(STAMP)
 	@$(BIN)/python -m services.tools.servers
 
-# The oldest Redis and the newest Valkey that are supported.
+# The oldest Redis and the newest Valkey that are supported, and SeaweedFS as an S3 server.
 servers: $(STAMP)
 	@$(BIN)/python -m services.tools.servers --all
 

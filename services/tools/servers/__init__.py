@@ -1,1 +1,1 @@
-"""Installation of a pinned Redis or Valkey server into the Python environment."""
+"""Installation of pinned servers (Redis, Valkey and, for tests, SeaweedFS) into the Python environment."""

@@ -75,7 +75,7 @@ def install(name: str, lock: Lock, folder: Path, report: Callable[[str], None]) 
             shutil.rmtree(staging, ignore_errors=True)
             try:
                 _download_packages(name, lock.channel, packages, staging, target)
-                _check_server_runs(name, staging / "prefix" / program)
+                _check_server_runs(name, staging / "prefix" / program, server.version_argument)
                 (staging / "prefix" / RECEIPT).write_text(receipt, encoding="utf-8")
                 if target.exists():
                     target.rename(staging / "replaced")
@@ -153,9 +153,9 @@ def _download_packages(
         raise InstallError(name, f"tải không thành công / the download failed ({cause})") from error
 
 
-def _check_server_runs(name: str, program: Path) -> None:
+def _check_server_runs(name: str, program: Path, argument: str) -> None:
     """Raise an error if the installed server cannot run on this system, for example because glibc is missing."""
     try:
-        subprocess.run([program, "--version"], capture_output=True, check=True)  # noqa: S603 - its hash was checked
+        subprocess.run([program, argument], capture_output=True, check=True)  # noqa: S603 - its hash was checked
     except (OSError, subprocess.CalledProcessError) as error:
         raise InstallError(name, "không chạy được trên máy này / it does not run here") from error

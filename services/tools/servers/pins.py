@@ -26,7 +26,11 @@ class Server(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid")
 
     program: str
-    """The name of both the executable and the package that contains it."""
+    """The name of the executable."""
+    package: str | None = None
+    """The name of the package that contains the executable, if the two differ."""
+    version_argument: str = "--version"
+    """The argument that makes the executable print its version and exit."""
     version: str
     platforms: dict[str, list[Package]]
 

@@ -27,7 +27,9 @@ def main() -> None:
                 )
             except SolverError:
                 typer.echo(f"{name}: no build for {platform}", err=True)
-    LOCK_FILE.write_text(lock.model_dump_json(indent=1) + "\n", encoding="utf-8")
+    LOCK_FILE.write_text(
+        lock.model_dump_json(indent=1, exclude_defaults=True) + "\n", encoding="utf-8"
+    )
 
 
 if __name__ == "__main__":

@@ -24,7 +24,7 @@ async def resolve_packages(channel: str, server: Server, platform: str) -> list[
     """Return the packages that *server* needs on *platform*; raise ``SolverError`` if it has no build."""
     records = await solve(
         [channel],
-        [f"{server.program}=={server.version}"],
+        [f"{server.package or server.program}=={server.version}"],
         platforms=[Subdir(platform), Subdir("noarch")],
         virtual_packages=[
             GenericVirtualPackage(PackageName(name), Version(version), BuildString("0"))

@@ -253,6 +253,6 @@ def test_the_lock_pins_each_server_itself_and_names_no_host():
     for server in Lock.read().servers.values():
         assert "linux-64" in server.platforms
         for platform, packages in server.platforms.items():
-            wanted = f"{platform}/{server.program}-{server.version}-"
+            wanted = f"{platform}/{server.package or server.program}-{server.version}-"
             assert any(package.path.startswith(wanted) for package in packages)
     assert "://" not in LOCK_FILE.read_text()
