@@ -27,6 +27,7 @@ from services.reporting.database import all_generations, has_bookkeeping_tables,
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
 from thidua.clock import WallClock
+from thidua.service._sentinel import is_sentinel_url
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Coroutine, Sequence
@@ -126,7 +127,9 @@ class ArchiveComponent:
         self._metrics, self._engine, self._log = metrics, engine, side.log
         self._own_policy = settings.self_verification_policy(policy)
         self._position_poller = None if projected is not None else ReadModelPositionPoller(engine)
-        recent = settings.redis_entries
+        # A host that was down needs the entries in Redis: its own archive does not have them.
+        has_several_hosts = is_sentinel_url(settings.redis_url.get_secret_value())
+        recent = 0 if has_several_hosts else settings.redis_entries
         self._cosigners = [] if policy is None else [_create_cosigner(self.archive, policy)]
         self.sealing = LogArchiver(
             side.broker,

@@ -16,6 +16,7 @@ from redis.exceptions import RedisError
 from services.archive.store import archived_page_reader
 from thidua.errors import RetryError
 from thidua.log import EntryError
+from thidua.log.redis_log import RedisLog
 
 if TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping, Sequence
@@ -59,6 +60,11 @@ async def compare_log_with_archive(archive: SealedLog, event_log: EventLog) -> s
     return None
 
 
+async def has_commit_point(event_log: EventLog) -> bool:
+    """Return whether entries are stored in a bucket before they are appended to *event_log*."""
+    return isinstance(event_log, RedisLog) and await event_log.has_commit_point()
+
+
 def _first_differing_position(
     after: int, entries: Sequence[Entry], sealed: Sequence[bytes]
 ) -> int | None:
@@ -97,6 +103,7 @@ class WriteGateController:
         self._history = history
         self._trimming = trimming
         self._patrol_position = 0
+        self._closed_for: tuple[str, str] | None = None
 
     async def open_gate_if_safe(self) -> bool:
         """Allow writes to the log if that is safe, and return whether they are allowed."""
@@ -128,9 +135,14 @@ class WriteGateController:
                 self.archive.store_gate_state, run_id, is_open=True, reason=None
             )
             await self.log.open_gate(run_id)
+            self._closed_for = None
             log.info("gate_opened", run_id=run_id, sealed=self.archive.position)
             return True
-        await self.log.open_gate(CLOSED)
+        # With a commit point the log cannot fork, so this host's fault need not stop the others: the gate
+        # is closed once, and stays closed unless another host's archive finds the log in order.
+        if self._closed_for != (run_id, reason) or not await has_commit_point(self.log):
+            await self.log.open_gate(CLOSED)
+        self._closed_for = run_id, reason
         stored_gate = self.archive.read_gate_state()
         if (stored_gate.run_id, stored_gate.is_open, stored_gate.reason) != (run_id, False, reason):
             await asyncio.to_thread(

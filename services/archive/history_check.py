@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
 
+from services.archive.gatekeeper import has_commit_point
 from services.reporting.database import has_bookkeeping_tables
 from services.reporting.projections.timeline import timeline
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
@@ -32,7 +33,9 @@ async def check_read_model_history(
     try:
         last = await asyncio.to_thread(_last_projected_entry, engine)
     except SQLAlchemyError:
-        # Without this check, the log could grow at positions that the read models have already passed.
+        # Without a commit point, the log could grow at positions that the read models have already passed.
+        if await has_commit_point(event_log):
+            return None
         return "the database of the read models does not answer"
     if last is None:
         return None

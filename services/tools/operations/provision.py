@@ -119,7 +119,7 @@ def redis_write_permissions(role: str) -> Grants:
         case _:
             own = n.inbox(role)
             named = (n.log, n.open, n.heads, n.chains, n.offsets, own, n.answers, n.said, n.clock)
-            written = (n.heads, n.chains, n.ids("*"), n.offsets, n.said, n.clock)
+            written = (n.heads, n.chains, n.ids("*"), n.offsets, n.said, n.clock, n.meta)
             return (
                 ("+eval +evalsha", named),
                 ("+xadd", (n.log, own, n.answers, n.receipts("*"))),

@@ -1,6 +1,7 @@
 -- Append a judged batch: all checks first, then only writes that cannot fail (Lua has no rollback).
 -- KEYS 1 log, 2 open, 3 heads, 4 chains, 5 offsets, 6 inbox, 7 answers, 8 said
 -- ARGV prefix, service, expected offset, new offset, position followed to,
+--      step, the commit point's identity, the position before the first entry, lines 'SERVICE EARLIEST-ARRIVAL' (see below),
 --      n, n x (subject, head), n, n x (chain, before, after),
 --      n, n entries and n lines 'ID-KEY PUBLISHER HASH OUTCOME CODE CHAIN SUBJECT…' with '-' for absent values,
 --      each entry and line ends with a line feed, which entries never contain,
@@ -9,9 +10,18 @@
 --      n, n x (number of the entry, traceparent): kept outside the log in a ring buffer of 4096,
 --      n, n x (service, ms): the time from which its arrivals continue after a clock correction,
 --      further id keys that must be unused, each ended by a line feed
-local prefix, service, at = ARGV[1], ARGV[2], 6
+-- The step is '' for a log without a commit point. Otherwise it is one of:
+--      'reserve': only check, and keep other judges from the next positions while the caller commits the batch,
+--      'finish': append the caller's committed batch,
+--      'answer': consume inbox items that produced no entries,
+--      'replay': append a batch that was committed through another server; 'take over' does so despite a reservation.
+-- The offsets field 'committed' holds '<identity> <last position>'. The field 'reserved' holds the reservation's end in ms;
+-- it only spares the bucket slow races, and no guarantee depends on it.
+local RESERVED_MS = 3000
+local prefix, service, step, identity, at = ARGV[1], ARGV[2], ARGV[6], ARGV[7], 10
+local is_replay = step == 'replay' or step == 'take over'
 local run = string.match(redis.call('INFO', 'server'), 'run_id:(%w+)')
-if redis.call('GET', KEYS[2]) ~= run then return {'gate'} end
+if not is_replay and redis.call('GET', KEYS[2]) ~= run then return {'gate'} end
 
 local last = 0
 if redis.call('EXISTS', KEYS[1]) == 1 then
@@ -22,8 +32,15 @@ if redis.call('EXISTS', KEYS[1]) == 1 then
 end
 if last < tonumber(ARGV[5]) then return {'shrunk', last} end
 
-local offset = redis.call('HGET', KEYS[5], 'inbox:' .. service) or '0-0'
-if offset ~= ARGV[3] then return {'fenced', offset} end
+local committed = redis.call('HGET', KEYS[5], 'committed')
+if step == '' and committed then return {'unmarked'} end
+if (step == 'reserve' or step == 'finish') and committed ~= identity .. ' ' .. last then return {'unmarked'} end
+if (step == 'finish' or is_replay) and last ~= tonumber(ARGV[8]) then return {'moved'} end
+if not is_replay then
+  if committed and redis.call('HGET', KEYS[5], 'numbered:' .. service) ~= run then return {'unnumbered'} end
+  local offset = redis.call('HGET', KEYS[5], 'inbox:' .. service) or '0-0'
+  if offset ~= ARGV[3] then return {'fenced', offset} end
+end
 
 local n = tonumber(ARGV[at]); at = at + 1
 for i = 1, n do
@@ -35,14 +52,25 @@ local chains_at = at
 n = tonumber(ARGV[at]); at = at + 1
 for i = 1, n do
   local have = redis.call('HGET', KEYS[4], ARGV[at]) or ''
-  if have ~= ARGV[at + 1] then return {'chain', ARGV[at], have} end
+  if have ~= ARGV[at + 1] and not is_replay then return {'chain', ARGV[at], have} end
   at = at + 3
 end
 n = tonumber(ARGV[at])
 local entries, lines = ARGV[at + 1], ARGV[at + 2]
 for id in string.gmatch(lines .. ARGV[#ARGV], '(%S+)[^\n]*\n') do
-  if id ~= '-' and redis.call('HEXISTS', prefix .. 'ids:' .. string.sub(id, 1, 3), string.sub(id, 4)) == 1 then
+  if id ~= '-' and not is_replay and redis.call('HEXISTS', prefix .. 'ids:' .. string.sub(id, 1, 3), string.sub(id, 4)) == 1 then
     return {'id', id}
+  end
+end
+if step == 'reserve' or step == 'replay' then
+  local time = redis.call('TIME')
+  local now = tonumber(time[1]) * 1000 + math.floor(tonumber(time[2]) / 1000)
+  -- A reservation from a server with another clock may end too far in the future.
+  local remaining = tonumber(redis.call('HGET', KEYS[5], 'reserved') or '0') - now
+  if remaining > 0 and remaining <= RESERVED_MS then return {'reserved'} end
+  if step == 'reserve' then
+    redis.call('HSET', KEYS[5], 'reserved', string.format('%.0f', now + RESERVED_MS))
+    return {'free', last}
   end
 end
 local erasable_at = at + 3
@@ -90,9 +118,15 @@ for i = 1, tonumber(ARGV[answers_at]) do
   end
   at = at + 3
 end
-redis.call('HSET', KEYS[5], 'inbox:' .. service, ARGV[4])
-local consumed = tonumber(string.match(ARGV[4], '^(%d+)'))
-redis.call('XTRIM', KEYS[6], 'MINID', (consumed + 1) .. '-0')
+if step == 'finish' or is_replay then redis.call('HSET', KEYS[5], 'committed', identity .. ' ' .. last, 'reserved', 0) end
+if is_replay then
+  -- These services must renumber their inboxes before they append again; see renumber_inbox.lua.
+  for name, ms in string.gmatch(ARGV[9], '(%S+) (%d+)\n') do redis.call('HSET', KEYS[5], 'numbered:' .. name, 'after ' .. ms) end
+else
+  redis.call('HSET', KEYS[5], 'inbox:' .. service, ARGV[4])
+  local consumed = tonumber(string.match(ARGV[4], '^(%d+)'))
+  redis.call('XTRIM', KEYS[6], 'MINID', (consumed + 1) .. '-0')
+end
 n = tonumber(ARGV[at]); at = at + 1
 local corrected_at = at + 2 * n
 for i = 1, tonumber(ARGV[corrected_at]) do

@@ -41,7 +41,7 @@ from thidua.log.event_log import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Mapping, Sequence
 
     from redis.asyncio import Redis
 
@@ -80,35 +80,33 @@ class RedisLog:
 
     async def append(self, request: AppendRequest) -> AppendAnswer:
         """Append the entries of *request* atomically if its preconditions are met."""
+        return _parse_append_reply(await self._run_append(request))
+
+    async def _run_append(
+        self,
+        request: AppendRequest,
+        step: str = "",
+        identity: str = "",
+        after: int = 0,
+        earliest: Mapping[str, int] | None = None,
+    ) -> list[Any]:
+        """Run append.lua and return its reply. The script describes the arguments, which only a commit point needs."""
         names = self.names
-        keys = (
-            names.log,
-            names.open,
-            names.heads,
-            names.chains,
-            names.offsets,
-            names.inbox(request.service),
-            names.answers,
-            names.said,
-        )
-        answer = await _APPEND_SCRIPT(
-            self.client, keys, _build_append_script_arguments(names.prefix, request)
-        )
-        match answer:
-            case [b"ok", first, last]:
-                return Appended(first, last)
-            case [b"behind", subject, have]:
-                return Behind(subject.decode(), int(have))
-            case [b"fenced", have]:
-                return Fenced(have.decode())
-            case [b"chain", chain, have]:
-                return ChainMoved(chain.decode(), have.decode())
-            case [b"id", used]:
-                return IdUsed(used.decode())
-            case [b"shrunk", tail]:
-                return Shrunk(tail)
-            case _:
-                return GateClosed()
+        # A replay changes no inbox, and a judge's Redis user may not name another service's inbox.
+        inbox = names.inbox(request.service) if request.service else names.log
+        keys = (names.log, names.open, names.heads, names.chains, names.offsets, inbox)
+        arrivals = "".join(f"{name} {rx_ms}\n" for name, rx_ms in (earliest or {}).items())
+        commit = (step, identity, after, arrivals)
+        arguments = _build_append_script_arguments(names.prefix, request, commit)
+        return await _APPEND_SCRIPT(self.client, (*keys, names.answers, names.said), arguments)
+
+    async def _commit_mark(self) -> str:
+        """Return ``<identity> <position>`` of the commit point that this log is bound to, or an empty string."""
+        return str((await self.client.hget(self.names.offsets, "committed") or b"").decode())
+
+    async def has_commit_point(self) -> bool:
+        """Return whether every entry is stored in a bucket (the commit point) before it is appended."""
+        return bool(await self._commit_mark())
 
     async def admit(
         self,
@@ -355,13 +353,36 @@ class RedisLog:
         return (await self.client.hget(self.names.offsets, field) or b"0-0").decode()
 
 
-def _build_append_script_arguments(prefix: str, request: AppendRequest) -> list[bytes | str | int]:
+def _parse_append_reply(reply: list[Any]) -> AppendAnswer:
+    match reply:
+        case [b"ok", first, last]:
+            return Appended(first, last)
+        case [b"behind", subject, have]:
+            return Behind(subject.decode(), int(have))
+        case [b"fenced", have]:
+            return Fenced(have.decode())
+        case [b"chain", chain, have]:
+            return ChainMoved(chain.decode(), have.decode())
+        case [b"id", used]:
+            return IdUsed(used.decode())
+        case [b"shrunk", tail]:
+            return Shrunk(tail)
+        case [b"unmarked"]:
+            return GateClosed("it has a commit point, but THIDUA_COMMIT_POINT_URL is not set here")
+        case _:
+            return GateClosed()
+
+
+def _build_append_script_arguments(
+    prefix: str, request: AppendRequest, commit: Sequence[str | int]
+) -> list[bytes | str | int]:
     arguments: list[bytes | str | int] = [
         prefix,
         request.service,
         request.expected_offset,
         request.new_offset,
         request.followed,
+        *commit,
         len(request.heads),
     ]
     for subject, head in request.heads.items():

@@ -15,10 +15,11 @@ from redis.exceptions import RedisError
 
 from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
-from thidua.errors import RetryError
+from thidua.errors import RetryError, ThiduaError
 from thidua.log import Names
 from thidua.log.clock_watch import keep_watch
 from thidua.log.entry_index import EntryIndex
+from thidua.service._committing_log import CommittingLog, open_log
 from thidua.service.garbage_collection import collect_seldom
 from thidua.service.loop import PAGE, Judging, inbox_item
 from thidua.service.metrics import CONTENT_TYPE, DecidingMetrics
@@ -37,7 +38,6 @@ from thidua.service.stream_reader import (
 )
 from thidua.service.tasks import ended
 from thidua.service.tracing import Tracing, stop
-from thidua.service.whole_log import whole_log
 from thidua.signing import SigningKey
 
 if TYPE_CHECKING:
@@ -140,6 +140,19 @@ class Deciding:
             with suppress(RedisError, OSError, RetryError):
                 await self.tick()
 
+    async def _keep_up_with_commit_point(self, event_log: CommittingLog) -> None:
+        """Repair Redis from the commit point after each failover, until cancelled."""
+        judging, renumberings = self.judging, 0
+        while True:
+            # The log records a failure of the commit point, and readiness reports an unreachable Redis.
+            with suppress(RedisError, OSError, ThiduaError):
+                await event_log.keep_up(judging.judge.service, judging.offset, judging.position)
+            if renumberings != event_log.renumberings:
+                renumberings = event_log.renumberings
+                async with self._lock:
+                    judging.repeat_wake_ups()
+            await asyncio.sleep(TICK_SECONDS)
+
 
 def deciding_app(
     judge: Judge[S],
@@ -160,8 +173,12 @@ def deciding_app(
     url = settings.redis_url.get_secret_value()
     broker = new_broker(url, service)
     client = new_client(url)
-    event_log = whole_log(client, settings)
+    event_log = open_log(client, settings)
+    committing = event_log if isinstance(event_log, CommittingLog) else None
     metrics = DecidingMetrics()
+    if committing is not None:
+        gauge = metrics.gauge("commit_point_up", "1 while entries can be committed to the bucket")
+        gauge.set_function(lambda: committing.fault is None)
     signer = settings.signer(service)
     tracing = Tracing.of(settings, service)
     judging = Judging(
@@ -195,7 +212,9 @@ def deciding_app(
         entries.rewind()
         collect_seldom()
         await progress.tell()
-        background = (deciding.keep_time(), progress.keep(), keep_watch(event_log))
+        background = [deciding.keep_time(), progress.keep(), keep_watch(event_log)]
+        if committing is not None:
+            background.append(deciding._keep_up_with_commit_point(committing))
         tasks = [asyncio.create_task(job) for job in background]
         log.info(
             "service_started", service=service, position=judging.position, offset=judging.offset
@@ -209,7 +228,12 @@ def deciding_app(
             log.info("service_stopped", service=service, position=judging.position)
 
     async def readiness_errors() -> list[str]:
-        return await why_not_ready(broker, event_log, judging.position, (inbox, entries))
+        errors = await why_not_ready(broker, event_log, judging.position, (inbox, entries))
+        return (
+            errors
+            if committing is None or committing.fault is None
+            else [committing.fault, *errors]
+        )
 
     @get
     async def serve_readiness(_scope: object) -> AsgiResponse:

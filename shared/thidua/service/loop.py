@@ -273,6 +273,12 @@ class Judging(Generic[S]):
         if not waiting:
             self.settled = self.position
 
+    def repeat_wake_ups(self) -> None:
+        """Make the next call of ``wake`` repeat the wake-ups that have had no effect, because a failover may have lost them."""
+        heads = self.knowledge.heads
+        self._dirty.update(s for s, head in self._woken.items() if head == heads.get(s, 0))
+        self._woken.clear()
+
     def clock_ms(self) -> int:
         """
         Return the simulated time of a sandbox (a test log), in milliseconds.
@@ -358,6 +364,9 @@ class Judging(Generic[S]):
             return
         if first > self.position + 1:
             await self.catch_up(first - 1)
+            if first > self.position + 1:
+                # A failover has taken place since the append. The batch is read back once Redis has it again.
+                raise GateClosedError(f"Redis lacks the entries before position {first}")
         knowledge.fold.adopt(draft.fold)
         changed: set[str] = set()
         for position, (new, kid, event_hash, event) in enumerate(draft.entries, first):

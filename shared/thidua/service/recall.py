@@ -35,7 +35,7 @@ SPARE: Final = 8
 
 
 class NotRecalledError(RetryError):
-    """The error raised when old log entries are needed, but they exist only in an archive that is unreachable."""
+    """The error raised when old log entries are needed, but the archive is unreachable or Redis is behind."""
 
     remedy = (
         "Sự kiện đó chờ đến khi đọc được kho lưu. / The event waits until the archive can be read."
@@ -165,19 +165,29 @@ class Recall(Generic[S]):
     def _max_cycles_in_memory(self) -> int:
         return len(tuple(self._knowledge.fold.active())) + SPARE
 
+    async def _complete_index(self) -> None:
+        """Index the whole log. Raise :class:`NotRecalledError` while a failover has left Redis behind this service."""
+        known, indexed = self._knowledge.position, await complete(self._log, self._index)
+        if indexed is not None and indexed < known:
+            raise NotRecalledError(f"Redis ends at position {indexed}, before {known}")
+
     async def _replay_cycle(self, subject: str) -> None:
         """Rebuild the state of one cycle (a cluster's year) from the log, including entries that are added meanwhile."""
         heads, folded, until = self._knowledge.heads, Knowledge(self._judge), -1
         while until != heads[subject]:
             folded, until = Knowledge(self._judge), heads[subject]
-            await complete(self._log, self._index)
+            await self._complete_index()
+            last = 0
             async for entry in entries_under(self._log, self._index, (subject,), until):
                 folded.refold(entry, (subject,))
+                last = entry.position
+            if last != until:
+                raise NotRecalledError(f"the index of {subject} ends before position {until}")
         self._knowledge.fold.hold(subject, folded.fold.cycle(subject))
 
     async def _load_event_hashes_by_sequence(self, links: Sequence[tuple[str, int]]) -> None:
         """Load the hash and position of the logged events with the given (key id, sequence number) pairs."""
-        await complete(self._log, self._index)
+        await self._complete_index()
         service = self._judge.service
         positions = [await self._index.link(f"{service}/{kid}", seq) for kid, seq in links]
         entries = {
@@ -193,6 +203,7 @@ class Recall(Generic[S]):
         if not self._has_arrivals:
             replayed = Knowledge(self._judge)
             while replayed.position < self._knowledge.position:
+                await self._complete_index()
                 remaining = self._knowledge.position - replayed.position
                 for entry in await self._log.read(replayed.position, min(PAGE, remaining)):
                     replayed.take(entry)

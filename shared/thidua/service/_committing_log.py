@@ -1,0 +1,275 @@
+"""
+The event log with a commit point: a batch is stored in the bucket first and appended to Redis afterwards.
+
+Every entry in Redis is therefore already durable, and no reader needs to know about the bucket. After a
+failover Redis can be behind the commit point but never differ from it, so adding the missing batches repairs
+it. See docs/decisions/0014.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import time
+from contextlib import contextmanager
+from dataclasses import replace
+from itertools import chain
+from typing import TYPE_CHECKING, Any, Final
+
+import structlog
+
+from thidua.errors import StopError
+from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed, Shrunk
+from thidua.log.names import order
+from thidua.log.redis_log import Script, _parse_append_reply
+from thidua.service._bucket import BucketUnavailableError
+from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
+from thidua.service._replayed_append import describe_batch
+from thidua.service.whole_log import WholeLog, whole_log
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+
+    from redis.asyncio import Redis
+
+    from thidua.log import Names
+    from thidua.service.settings import Settings
+    from thidua.service.whole_log import Sealed
+
+log = structlog.get_logger(__name__)
+
+POLL_SECONDS: Final = 5.0
+"""The interval at which an idle judge looks for batches that were committed through another Redis server."""
+RESERVED_SECONDS: Final = 0.004
+"""The pause while another judge has reserved the next positions."""
+UPLOAD_ENTRIES: Final = 250
+_RENUMBER_SCRIPT: Final = Script("renumber_inbox.lua")
+
+
+class CommittingLog(WholeLog):
+    """
+    A Redis log that commits each batch to *commit_point* before appending it.
+
+    The attribute ``fault`` is the reason why nothing can be committed at present, or ``None``. The attribute
+    ``renumberings`` counts how often this process found that its inbox had moved to another Redis server.
+    """
+
+    def __init__(
+        self, client: Redis, names: Names, sealed: Sealed | None, commit_point: CommitPoint
+    ) -> None:
+        super().__init__(client, names, sealed)
+        self.commit_point = commit_point
+        self.fault: str | None = "the commit point has not been compared with the log yet"
+        self.renumberings = 0
+        self._identity = ""
+        self._next_poll = 0.0
+        self._synchronising = asyncio.Lock()
+
+    async def append(self, request: AppendRequest) -> AppendAnswer:
+        """Commit and append the entries of *request* if its preconditions are met. Nothing is appended while the bucket fails."""
+        try:
+            with self._recording_faults():
+                answer = await self._commit_and_append(request)
+        except (BucketUnavailableError, StopError):
+            return GateClosed(self.fault or "")
+        if isinstance(answer, Fenced) and order(answer.have) < order(request.expected_offset):
+            return Fenced(await self.renumber_inbox(request.service, request.expected_offset))
+        return answer
+
+    async def keep_up(self, service: str, offset: str, position: int) -> None:
+        """
+        Repair Redis if a failover has left it behind a judge or the commit point. Call this frequently.
+
+        The judge of *service* has consumed its inbox up to *offset* and read the log up to *position*.
+        """
+        renumberings = self.renumberings
+        await self.renumber_inbox(service, offset)
+        if (
+            renumberings != self.renumberings
+            or time.monotonic() >= self._next_poll
+            or await self.tail() < position
+        ):
+            await self.synchronise()
+
+    async def renumber_inbox(self, service: str, offset: str) -> str:
+        """Renumber a service's pending items if another Redis server may have used their ids, and return the inbox offset."""
+        keys = (self.names.inbox(service), self.names.offsets, self.names.clock)
+        renumbered, new_offset = await _RENUMBER_SCRIPT(self.client, keys, (service, offset))
+        self.renumberings += renumbered
+        return str(new_offset.decode())
+
+    async def synchronise(self) -> None:
+        """
+        Make Redis and the commit point hold the same log, by copying what either lacks.
+
+        Raise :class:`CommitPointError` if the bucket is unsuitable or holds other entries.
+        """
+        async with self._synchronising:
+            with self._recording_faults():
+                self._next_poll = time.monotonic() + POLL_SECONDS
+                # A bucket that has failed may have lost data or become read-only, so it is checked as at the start.
+                if self.fault is not None:
+                    await asyncio.to_thread(self.commit_point.probe)
+                mark, tail = await self._mark_and_tail()
+                if self.fault is not None or mark != f"{self._identity} {tail}":
+                    await self._compare_and_upload(mark, tail)
+                else:
+                    await self._add_batches_after(tail)
+            if self.fault is not None:
+                log.info("commit_point_ready", position=await self.tail())
+            self.fault = None
+
+    async def _commit_and_append(self, request: AppendRequest) -> AppendAnswer:
+        if not request.entries:
+            # A Redis that is behind would tell a publisher that its recorded events are missing.
+            if request.answers and self.fault is None:
+                await self.synchronise()
+            return await self._handle_reply(request, await self._run_append(request, "answer"))
+        if self.fault is not None:
+            await self.synchronise()
+        reply = await self._reserve_positions(request)
+        if reply[0] != b"free":
+            return await self._handle_reply(request, reply)
+        batch = Batch(reply[1] + 1, tuple(new.raw for new in request.entries), request.clock)
+        stored = await asyncio.to_thread(self.commit_point.commit, batch)
+        if stored == batch:
+            reply = await self._run_append(request, "finish", self._identity, batch.first - 1)
+            if isinstance(answer := _parse_append_reply(reply), Appended):
+                self._next_poll = time.monotonic() + POLL_SECONDS
+                return answer
+        # The judge reads these entries from the log, and finds that it has already decided any events among them.
+        if await self._replay(stored, "take over"):
+            await self._add_batches_after(stored.last)
+        return Behind("", stored.last)
+
+    async def _reserve_positions(self, request: AppendRequest) -> list[Any]:
+        """Wait until no other judge is committing, check the preconditions, and return the script's reply."""
+        # The preconditions need no entry's bytes.
+        outline = replace(request, entries=[new._replace(raw=b"") for new in request.entries])
+        while True:
+            reply = await self._run_append(outline, "reserve", self._identity)
+            if reply != [b"reserved"]:
+                return reply
+            await asyncio.sleep(RESERVED_SECONDS)
+
+    async def _handle_reply(self, request: AppendRequest, reply: list[Any]) -> AppendAnswer:
+        match reply:
+            case [b"unnumbered"]:
+                return Fenced(await self.renumber_inbox(request.service, request.expected_offset))
+            case [b"unmarked"]:
+                await self.synchronise()
+                return GateClosed("Redis was compared with the commit point again")
+            case [b"shrunk", tail]:
+                await self.synchronise()
+                last = await asyncio.to_thread(self.commit_point.last_batch_from, request.followed)
+                if last is None or last.last < request.followed:
+                    return Shrunk(tail)
+                return GateClosed("Redis was behind the commit point")
+        return _parse_append_reply(reply)
+
+    async def _mark_and_tail(self) -> tuple[str, int]:
+        """Return the commit point's mark in Redis and the log's last position, both from the same moment."""
+        while True:
+            mark, tail = await self._commit_mark(), await self.tail()
+            if mark == await self._commit_mark():
+                return mark, tail
+
+    async def _compare_and_upload(self, mark: str, tail: int) -> None:
+        store = self.commit_point
+        identity = await asyncio.to_thread(store.identity)
+        marked_identity, _, marked_position = mark.partition(" ")
+        if mark and identity != marked_identity:
+            raise CommitPointError(
+                f"sổ đang chốt ở kho khác, không phải {store.bucket.address}; muốn đổi kho: thidua commit-point disable",
+                "the log is committed to another bucket; to move it, run thidua commit-point disable",
+            )
+        if identity is None and not tail:
+            return
+        self._identity = identity or await asyncio.to_thread(store.set_up)
+        if not tail:
+            await self._add_batches_after(0)
+            return
+        batch = await asyncio.to_thread(store.last_batch_from, tail) or Batch(1, ())
+        await self._check_same_entries(batch, tail)
+        while batch.last < tail:
+            if mark and tail > int(marked_position):
+                raise CommitPointError(
+                    f"Redis có mục chưa chốt sau vị trí {marked_position}",
+                    f"Redis has entries after position {marked_position} that were never committed",
+                )
+            page = await self.read(batch.last, min(UPLOAD_ENTRIES, tail - batch.last))
+            if not page or (page[0].position, page[-1].position) != (
+                batch.last + 1,
+                batch.last + len(page),
+            ):
+                raise _differs(batch.last + 1)
+            upload = Batch(batch.last + 1, tuple(entry.raw for entry in page))
+            batch = await asyncio.to_thread(store.commit, upload)
+            await self._check_same_entries(batch, tail)
+        # This marks Redis even if nothing follows its last entry.
+        if mark == f"{self._identity} {batch.last}" or await self._replay(batch.after(tail)):
+            await self._add_batches_after(batch.last)
+
+    async def _check_same_entries(self, batch: Batch, tail: int) -> None:
+        common = min(batch.last, tail) - batch.first + 1
+        in_redis = await self.read(batch.first - 1, common) if common > 0 else []
+        for entry, committed in zip(in_redis, batch.entries, strict=False):
+            if entry.raw != committed:
+                raise _differs(entry.position)
+
+    async def _add_batches_after(self, position: int) -> None:
+        """Append to Redis the batches that follow *position*, which must be the end of a batch."""
+        following = await asyncio.to_thread(self.commit_point.batch_at, position + 1)
+        if following is None:
+            return
+        batches = chain([following], self.commit_point.batches(following.last))
+        while (batch := await asyncio.to_thread(next, batches, None)) is not None:
+            if not await self._replay(batch):
+                return
+
+    async def _replay(self, batch: Batch, step: str = "replay") -> bool:
+        """Append a committed batch to Redis. Return ``False`` if another process has done so or is about to."""
+        entries, chains, service_arrivals, subject_arrivals = describe_batch(batch)
+        clock, earliest = dict(batch.clock), {**service_arrivals, **batch.clock}
+        is_sandbox = self.commit_point.origin.startswith("sandbox/")
+        if is_sandbox:
+            # A sandbox orders arrivals by subject, and takes their times from the publishers.
+            known = await self.client.hgetall(self.names.clock)
+            clock = {
+                subject: max(rx_ms, int(known.get(subject.encode(), 0)))
+                for subject, rx_ms in subject_arrivals.items()
+            }
+            earliest = {}
+        if batch.first == 1 and not await self.meta():
+            meta = {"origin": self.commit_point.origin, "sandbox": int(is_sandbox)}
+            await self.client.hset(self.names.meta, mapping=meta)
+        heads = {name: ("", head) for name, head in chains.items()}
+        request = AppendRequest("", "", "", 0, chains=heads, entries=entries, clock=clock)
+        reply = await self._run_append(request, step, self._identity, batch.first - 1, earliest)
+        if reply[0] == b"ok" and entries:
+            log.info("batch_recovered", first=batch.first, last=batch.last)
+        return bool(reply[0] == b"ok")
+
+    @contextmanager
+    def _recording_faults(self) -> Iterator[None]:
+        try:
+            yield
+        except (BucketUnavailableError, StopError) as error:
+            fault = str(error) if isinstance(error, CommitPointError) else f"commit point: {error}"
+            if fault != self.fault:
+                log.error("commit_point_failed", reason=fault, remedy=error.diagnostics())  # noqa: TRY400 - an expected fault needs no traceback
+            self.fault = fault
+            raise
+
+
+def open_log(client: Redis, settings: Settings) -> WholeLog:
+    """Return the log to append to: a :class:`CommittingLog` if *settings* name a commit point."""
+    plain, commit_point = whole_log(client, settings), CommitPoint.from_settings(settings)
+    if commit_point is None:
+        return plain
+    return CommittingLog(client, plain.names, plain.sealed, commit_point)
+
+
+def _differs(position: int) -> CommitPointError:
+    return CommitPointError(
+        f"vị trí {position} trong Redis khác với kho", f"position {position} differs in Redis"
+    )
