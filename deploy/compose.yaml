@@ -58,6 +58,16 @@ x-access: &access
   THIDUA_ACCESS_FILE: /run/secrets/access
   THIDUA_PUBLISHER_TOKENS_FILE: /run/secrets/publisher_tokens
 
+# The file is empty unless a commit point is configured; see docs/failover.md.
+x-commit-point: &commit_point
+  THIDUA_COMMIT_POINT_URL_FILE: /run/secrets/commit_point_url
+
+x-evidence-bucket: &evidence_bucket
+  THIDUA_EVIDENCE_BUCKET: ${THIDUA_EVIDENCE_BUCKET:-}
+  THIDUA_EVIDENCE_ENDPOINT: ${THIDUA_EVIDENCE_ENDPOINT:-}
+  THIDUA_EVIDENCE_ACCESS_KEY_FILE: /run/secrets/evidence_access_key
+  THIDUA_EVIDENCE_SECRET_KEY_FILE: /run/secrets/evidence_secret_key
+
 services:
   redis:
     <<: *guarded
@@ -106,6 +116,29 @@ services:
       timeout: 3s
       retries: 3
       start_period: 120s
+      start_interval: 500ms
+
+  # Runs only on three hosts, where compose.hosts.yaml enables it. The Sentinels replace a failed Redis primary.
+  sentinel:
+    <<: *guarded
+    profiles: [hosts]
+    image: ${REDIS_IMAGE:-redis:8.8}
+    user: "999:999"
+    entrypoint: [/etc/thidua-hosts/start-sentinel]
+    volumes:
+      - sentinel-data:/data
+      - ./hosts:/etc/thidua-hosts:ro
+      - ${THIDUA_SECRETS:-./secrets}/mounts/replication:/run/replication:ro
+    depends_on: *provisioned
+    networks: [backend]
+    mem_limit: 64m
+    pids_limit: 32
+    healthcheck:
+      test: [CMD-SHELL, "redis-cli -p 26379 --user health --pass x --no-auth-warning ping | grep -q PONG"]
+      interval: 10s
+      timeout: 3s
+      retries: 3
+      start_period: 60s
       start_interval: 500ms
 
   postgres:
@@ -167,7 +200,7 @@ services:
     entrypoint: [thidua]
     command: [log, set-up, --home, /founding, --host, 0.0.0.0, --port, "8000", --public-url, "http://127.0.0.1:${PAGES_PORT:-8080}"]
     environment:
-      <<: *environment
+      <<: [*environment, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_init
       THIDUA_AUTHORITY: ${THIDUA_AUTHORITY:-}
       THIDUA_AUTHORITY_NAME: ${THIDUA_AUTHORITY_NAME:-}
@@ -186,7 +219,7 @@ services:
     scale: ${DOOR_CONTAINERS:-1}
     command: [run, door, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: [*environment, *access]
+      <<: [*environment, *access, *commit_point, *evidence_bucket]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_door
       THIDUA_MAX_BATCH: ${THIDUA_MAX_BATCH:-100}
       THIDUA_MAX_BODY: ${THIDUA_MAX_BODY:-4194304}
@@ -214,7 +247,7 @@ services:
     <<: *service
     command: [run, units, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: *environment
+      <<: [*environment, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_units
       THIDUA_SIGNING_KEY_FILE: /run/secrets/units.pem
     volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/units:/run/secrets:ro"]
@@ -224,7 +257,7 @@ services:
     <<: *service
     command: [run, ballots, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: [*environment, *access]
+      <<: [*environment, *access, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_ballots
       THIDUA_SIGNING_KEY_FILE: /run/secrets/ballots.pem
       THIDUA_DOOR_URL: ${THIDUA_DOOR_URL:-}
@@ -236,7 +269,7 @@ services:
     <<: *service
     command: [run, pledges, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: *environment
+      <<: [*environment, *commit_point]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_pledges
       THIDUA_SIGNING_KEY_FILE: /run/secrets/pledges.pem
     volumes: ["archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/mounts/pledges:/run/secrets:ro"]
@@ -403,6 +436,9 @@ services:
       THIDUA_ACCESS: ${THIDUA_ACCESS:-}
       REDIS_ADDRESS: ${REDIS_ADDRESS:-}
       POSTGRES_ADDRESS: ${POSTGRES_ADDRESS:-}
+      STORES_INTERNAL: ${STORES_INTERNAL:-true}
+      THIDUA_HOSTS: ${THIDUA_HOSTS:-}
+      THIDUA_HOST_ADDRESS: ${THIDUA_HOST_ADDRESS:-}
     volumes: ["${THIDUA_SECRETS:-./secrets}:/secrets"]
     network_mode: none
     mem_limit: ${THIDUA_MEMORY:-512m}
@@ -469,6 +505,7 @@ services:
     entrypoint: [thidua]
     working_dir: /backups
     environment:
+      <<: [*commit_point, *evidence_bucket]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_operator
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url
       THIDUA_ARCHIVE_DIR: /archive
@@ -477,7 +514,7 @@ services:
       TMPDIR: /var/tmp
       # Lets `status` know whether to probe the TLS proxy.
       COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
-    secrets: [redis_url_operator, database_url]
+    secrets: [redis_url_operator, database_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities
     volumes:
       - archive:/archive
@@ -522,7 +559,7 @@ services:
       start_interval: 1s
 
 networks:
-  # Outbound access is needed only if a store is external.
+  # Outbound access is needed only for an external store, a commit point or other hosts.
   backend: {internal: "${STORES_INTERNAL:-true}"}
   database: {internal: "${STORES_INTERNAL:-true}"}
   edge: {}
@@ -530,6 +567,7 @@ networks:
 
 volumes:
   redis-data: {}
+  sentinel-data: {}
   postgres-17-data: {}
   archive: {}
   evidence: {}
@@ -546,3 +584,6 @@ secrets:
   redis_url_operator: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_operator"}
   redis_url_vault: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_vault"}
   database_url: {file: "${THIDUA_SECRETS:-./secrets}/database_url"}
+  commit_point_url: {file: "${THIDUA_SECRETS:-./secrets}/commit_point_url"}
+  evidence_access_key: {file: "${THIDUA_SECRETS:-./secrets}/evidence_access_key"}
+  evidence_secret_key: {file: "${THIDUA_SECRETS:-./secrets}/evidence_secret_key"}

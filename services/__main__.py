@@ -123,6 +123,7 @@ def run(
 @app.command()
 def provision(
     folder: Annotated[Path, typer.Argument(help="Folder of the secrets.")],
+    *,
     owned: Annotated[
         bool, typer.Option(help="Make each container's user the owner of its files; requires root.")
     ] = True,
@@ -139,22 +140,39 @@ def provision(
     postgres: Annotated[
         str, typer.Option(help="Address of an external PostgreSQL.", envvar="POSTGRES_ADDRESS")
     ] = "",
+    hosts: Annotated[
+        str,
+        typer.Option(
+            help="Private addresses of all hosts, comma-separated.", envvar="THIDUA_HOSTS"
+        ),
+    ] = "",
+    host_address: Annotated[
+        str, typer.Option(help="This host's private address.", envvar="THIDUA_HOST_ADDRESS")
+    ] = "",
+    internal: Annotated[
+        bool,
+        typer.Option(help="The judges' network has no outbound access.", envvar="STORES_INTERNAL"),
+    ] = False,
     mounts: Annotated[
         bool, typer.Option(help="Also fill the folder that each container mounts.")
     ] = False,
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
-    from services.tools.operations.provision import SecretsFolder, check_log_name  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.failover_settings import check_failover_settings  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.provision import SecretsFolder, check_log_name  # noqa: PLC0415 - as above
+    from services.tools.operations.replication import Hosts  # noqa: PLC0415 - as above
     from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
 
     try:
         if origin:
             check_log_name(folder, origin)
         stores = redis_address(redis), postgres_address(postgres)
-    except RejectError as error:
+        replicated = Hosts.parse(hosts, host_address)
+        check_failover_settings(folder, replicated, stores[0], is_internal=internal)
+    except (RejectError, SettingsError) as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(1) from None
-    secrets = SecretsFolder(folder, owned, *stores)
+    secrets = SecretsFolder(folder, owned, *stores, replicated)
     for name in secrets.create_missing_secrets():
         typer.echo(name)
     if mounts:

@@ -19,7 +19,7 @@ SERVICES: dict[str, dict[str, Any]] = COMPOSE["services"]
 ONE_SHOT = {"init", "provision", "access", "vault", "operator", "certificate"}
 LASTING = sorted(SERVICES.keys() - ONE_SHOT)
 STORES = {"redis", "postgres"}
-OPTIONAL = {"prometheus", "proxy"}
+OPTIONAL = {"prometheus", "proxy", "sentinel"}
 SITE = {"site"}
 HEALTHY_IF_HERE = {"condition": "service_healthy", "required": False}
 HANDS_OUT = {"provision", "certificate"}
@@ -114,6 +114,7 @@ def test_the_stores_are_reached_by_who_needs_them_alone_and_never_by_what_the_wo
     assert on("database") == {"postgres", "web", "notifications", "operator", *follow}
     assert on("backend") == {
         *("redis", "init", "door", "access", "vault", "operator", "prometheus", "notifications"),
+        "sentinel",
         *DECIDING,
         *follow,
     }
@@ -148,6 +149,7 @@ def test_redis_answers_after_the_fsync_and_evicts_nothing() -> None:
 def test_nobody_runs_as_root_but_who_hands_out_the_secrets_and_who_backs_up() -> None:
     assert {name: one["user"] for name, one in SERVICES.items() if "user" in one} == {
         "redis": "999:999",
+        "sentinel": "999:999",
         "postgres": "999:999",
         "provision": "0:0",
         "access": "999:999",
@@ -189,6 +191,10 @@ def test_a_service_gets_its_own_key_and_address_and_nobody_elses() -> None:
             expected.add(f"redis_url_{name}")
         if name in ("door", "ballots", "web"):
             expected |= {"access", "publisher_tokens"}
+        if name in (*DECIDING, "door"):
+            expected.add("commit_point_url")
+        if name == "door":
+            expected |= {"evidence_access_key", "evidence_secret_key"}
         if name == "archive":
             expected |= {"root_spki", "witnesses"}
         if name == "notifications":

@@ -77,7 +77,9 @@ def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
     empty = ["publisher_tokens", "signature_roots.pem", "store_authorities.pem", "witnesses"]
     empty += ["notification_roots.pem", "webhooks.toml"]
     assert all(one[name].startswith(b"#") for name in empty)
-    assert sorted(name for name in one if one[name] == two[name]) == sorted([*empty, "smtp_url"])
+    assert sorted(name for name in one if one[name] and one[name] == two[name]) == sorted(empty)
+    unset = {"smtp_url", "commit_point_url", "evidence_access_key", "evidence_secret_key"}
+    assert {name for name in one if not one[name]} == unset
 
 
 def test_only_their_owner_reads_them(tmp_path: Path) -> None:

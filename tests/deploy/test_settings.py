@@ -46,6 +46,8 @@ ONLY_COMPOSE = {
     "THIDUA_DOMAIN",
     "THIDUA_BACKUPS",
     "THIDUA_BACKUP_KEYS",
+    "THIDUA_HOSTS",
+    "THIDUA_HOST_ADDRESS",
 }
 OF_PUBLISHERS = {"THIDUA_URL", "THIDUA_OUTBOX"}
 """What the commands of publishers read, of which the vault's container sends one."""

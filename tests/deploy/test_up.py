@@ -19,7 +19,10 @@ echo "$*" >> "$TOLD"
 case $* in
   *"$REFUSED"*) echo "refused" >&2; exit 1 ;;
   *" config --services") printf 'proxy\n'; for _ in $(seq 1 20000); do echo "another-service"; done ;;
-  *" config --format json") printf '  "file": "%s/secrets/redis_url_operator"\n' "$HERE" ;;
+  *" config --format json")
+    printf '  "%s": "%s",\n' name thidua file "$HERE/secrets/redis_url_operator" STORES_INTERNAL "${STORES_INTERNAL:-true}" \
+      THIDUA_HOSTS "${THIDUA_HOSTS:-}" THIDUA_HOST_ADDRESS "${THIDUA_HOST_ADDRESS:-}" ;;
+  "network inspect "*" thidua_backend") echo true ;;
   *" ps --quiet $ELSEWHERE") ;;
   *" ps --quiet "*) echo 0a1b2c ;;
   *" port "*) echo 127.0.0.1:8443 ;;
@@ -29,7 +32,7 @@ esac
 
 
 def up(
-    folder: Path, refused: str = "nothing of that", elsewhere: str = "none"
+    folder: Path, refused: str = "nothing of that", elsewhere: str = "none", **settings: str
 ) -> tuple[subprocess.CompletedProcess[str], list[str]]:
     """``deploy/up`` with a Compose that refuses one command; what came of it, and what Compose was told."""
     (folder / "docker").write_text(DOCKER, encoding="utf-8")
@@ -43,6 +46,7 @@ def up(
         "REFUSED": refused,
         "ELSEWHERE": elsewhere,
         "THIDUA_ENV_FILE": str(folder / "settings"),
+        **settings,
     }
     done = subprocess.run(
         [DEPLOY / "up"], env=given, capture_output=True, text=True, check=False, timeout=60
@@ -88,3 +92,22 @@ def test_a_store_without_a_container_here_has_its_users_from_whoever_runs_it(
     done, lines = up(tmp_path, elsewhere=store)
     assert done.returncode == 0, done.stderr
     assert not [line for line in lines if given in line or "restart" in line]
+
+
+@pytest.mark.parametrize(("internal", "is_recreated"), [("true", False), ("false", True)])
+def test_the_stack_is_recreated_only_when_its_outbound_access_changes(
+    tmp_path: Path, internal: str, is_recreated: bool
+) -> None:
+    _, lines = up(tmp_path, STORES_INTERNAL=internal)
+    assert any(" down" in line for line in lines) == is_recreated
+    assert not [line for line in lines if "compose.hosts.yaml" in line or "--volumes" in line]
+
+
+@pytest.mark.parametrize(("own", "notifies"), [("10.0.0.1", True), ("10.0.0.12", False)])
+def test_every_host_gets_the_same_override_and_only_the_first_sends_notifications(
+    tmp_path: Path, own: str, notifies: bool
+) -> None:
+    _, lines = up(tmp_path, THIDUA_HOSTS="10.0.0.1,10.0.0.12,10.0.0.3", THIDUA_HOST_ADDRESS=own)
+    [start] = [line for line in lines if "--wait-timeout" in line]
+    assert "compose.hosts.yaml" in start
+    assert ("notifications=0" not in start) == notifies

@@ -11,7 +11,7 @@ import hashlib
 import os
 import re
 import secrets
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
@@ -28,7 +28,21 @@ from services.tools.operations.init import (
     SIGNING_SERVICES,
     load_or_create_key,
 )
-from services.tools.operations.secret_mounts import ACCESS_FILE, MOUNTS, ORIGIN_FILE, link_mounts
+from services.tools.operations.replication import (
+    DISCOVERY_USER,
+    Hosts,
+    derive_passwords,
+    render_replication_users,
+    render_server_files,
+)
+from services.tools.operations.secret_mounts import (
+    ACCESS_FILE,
+    COMMIT_POINT_FILE,
+    EVIDENCE_KEY_FILES,
+    MOUNTS,
+    ORIGIN_FILE,
+    link_mounts,
+)
 from services.tools.operations.store_address import StoreAddress, postgres_address, redis_address
 from thidua.contracts import SERVICES
 from thidua.errors import RejectError
@@ -46,6 +60,7 @@ PRIVATE: Final = 0o600
 READABLE: Final = 0o644
 FOUNDING: Final = "founding"
 ACCESS_LIST: Final = "redis_users.acl"
+REPLICATION_MOUNT: Final = f"{MOUNTS}/replication"
 PUBLISHERS: Final = "publishers"
 """The subfolder for the publishers' passwords that ``thidua access grant`` creates."""
 TOKENS: Final = (
@@ -55,7 +70,7 @@ TOKENS: Final = (
 WITNESSES: Final = "# Witnesses of the log (C2SP tlog-policy): log, witness, group and quorum lines; without them nobody cosigns.\n"
 
 AUTHORITIES: Final = (
-    "# Certificates (PEM) of the CAs used to verify an external Redis or PostgreSQL.\n"
+    "# Certificates (PEM) of the CAs used to verify an external Redis, PostgreSQL or S3 server.\n"
 )
 
 SIGNATURE_ROOTS: Final = (
@@ -275,28 +290,33 @@ class SecretsFolder:
     owned: bool = True
     redis: StoreAddress = field(default_factory=redis_address)
     postgres: StoreAddress = field(default_factory=postgres_address)
+    hosts: Hosts | None = None
 
     def create_missing_secrets(self) -> list[str]:
         """Create any missing secrets and return the names of the files that were created or changed."""
         before = self._read_all_files()
         self._create_keys()
-        passwords = {
-            role: self._role_password(f"redis_url_{role}", self.redis, role) for role in ROLES
-        }
         operator = self._read_or_create("redis_operator_password", STORE_UID, new_password)
+        replication = derive_passwords(operator)
+        redis = self._redis_address(replication[DISCOVERY_USER])
+        passwords = {role: self._role_password(f"redis_url_{role}", redis, role) for role in ROLES}
         publishers_folder = self.folder / PUBLISHERS
         publishers_folder.mkdir(mode=0o700, exist_ok=True)
         self._chown(publishers_folder, STORE_UID)
-        operator_url = self.redis.url_with_credentials("operator", operator)
+        operator_url = redis.url_with_credentials("operator", operator)
         stored_url = self._read_or_create("redis_url_operator", STORE_UID, lambda: operator_url)
-        if self.redis.is_given or urlsplit(stored_url).password != operator:
+        if redis.is_given or urlsplit(stored_url).password != operator:
             self._write_if_changed("redis_url_operator", STORE_UID, operator_url)
         acl_file = self.folder / ACCESS_LIST
         stored = acl_file.read_text("utf-8") if acl_file.exists() else ""
         granted = parse_acl_publishers(stored), parse_acl_subscribers(stored)
-        self._write_if_changed(
-            ACCESS_LIST, STORE_UID, render_redis_acl(passwords, operator, *granted)
-        )
+        acl = render_redis_acl(passwords, operator, *granted)
+        if self.hosts:
+            acl += render_replication_users(replication)
+            self._write_replication_files(render_server_files(self.hosts, replication))
+        self._write_if_changed(ACCESS_LIST, STORE_UID, acl)
+        for name in (COMMIT_POINT_FILE, *EVIDENCE_KEY_FILES):
+            self._read_or_create(name, APPLICATION_UID, lambda: "")
         self._read_or_create("publisher_tokens", APPLICATION_UID, lambda: TOKENS)
         self._read_or_create("witnesses", APPLICATION_UID, lambda: WITNESSES)
         self._read_or_create("smtp_url", APPLICATION_UID, lambda: "")
@@ -338,6 +358,21 @@ class SecretsFolder:
         stored_access = self._read_or_create(access_file, APPLICATION_UID, lambda: "public")
         self._write_if_changed(access_file, APPLICATION_UID, access or stored_access)
         link_mounts(self.folder)
+
+    def _redis_address(self, discovery_password: str) -> StoreAddress:
+        """Return the address of Redis. A host that becomes a single machine again returns to its own container."""
+        if self.hosts:
+            return StoreAddress(self.hosts.redis_address(discovery_password), is_given=True)
+        stored = self.folder / "redis_url_operator"
+        if stored.exists() and discovery_password in stored.read_text(encoding="utf-8"):
+            return replace(self.redis, is_given=True)
+        return self.redis
+
+    def _write_replication_files(self, files: dict[str, str]) -> None:
+        # These files differ between hosts, so they exist only in the mounted folder, which is not backed up.
+        (self.folder / REPLICATION_MOUNT).mkdir(parents=True, exist_ok=True)
+        for name, content in files.items():
+            self._write_if_changed(f"{REPLICATION_MOUNT}/{name}", STORE_UID, content)
 
     def _create_keys(self) -> None:
         home = self.folder / FOUNDING

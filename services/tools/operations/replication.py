@@ -6,6 +6,7 @@ Replication only shortens an outage. The commit point is what prevents a failove
 
 from __future__ import annotations
 
+import hmac
 from dataclasses import dataclass
 from hashlib import sha256
 from ipaddress import IPv4Address
@@ -82,6 +83,22 @@ class Hosts:
         sentinels = ",".join(f"{address}:{SENTINEL_PORT}" for address in self.addresses)
         login = f"sentinel_username={DISCOVERY_USER}&sentinel_password={discovery_password}"
         return f"redis+sentinel://{sentinels}/{PRIMARY_NAME}/0?{login}"
+
+
+def derive_passwords(operator_password: str) -> dict[str, str]:
+    """Return the password of each of ``USERS``. Every host derives the same ones from its copy of the secrets."""
+    key = operator_password.encode()
+    return {user: hmac.new(key, user.encode(), sha256).hexdigest() for user in USERS}
+
+
+def render_server_files(hosts: Hosts, passwords: dict[str, str]) -> dict[str, str]:
+    """Return, by name, the files that the scripts in ``deploy/hosts`` read."""
+    return {
+        "redis.conf": render_replication_settings(hosts, passwords),
+        "sentinel.conf": render_sentinel_settings(hosts, passwords),
+        "sentinel_users.acl": render_sentinel_users(passwords),
+        "sentinel_password": passwords[SENTINEL_USER],
+    }
 
 
 def render_replication_settings(hosts: Hosts, passwords: dict[str, str]) -> str:

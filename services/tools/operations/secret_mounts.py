@@ -18,23 +18,27 @@ ORIGIN_FILE: Final = "origin"
 ACCESS_FILE: Final = "access"
 """The access mode. It is kept in the log's home folder, because the set-up form can write only there."""
 _COMMON: Final = (ORIGIN_FILE, "store_authorities.pem")
+COMMIT_POINT_FILE: Final = "commit_point_url"
+EVIDENCE_KEY_FILES: Final = ("evidence_access_key", "evidence_secret_key")
 _GUARDED: Final = (*_COMMON, f"founding/{ACCESS_FILE}", "publisher_tokens")
 SECRETS_BY_MOUNT: Final = {
     "redis": ("redis_users.acl", "redis_operator_password"),
     "postgres": ("postgres_password",),
     "postgres-init": ("postgres_roles.sql",),
-    "init": (*_COMMON, "redis_url_init"),
+    "init": (*_COMMON, "redis_url_init", COMMIT_POINT_FILE),
     "door": (
         *_GUARDED,
         "redis_url_door",
         "founding/keys/door.pem",
         "signature_roots.pem",
+        COMMIT_POINT_FILE,
+        *EVIDENCE_KEY_FILES,
     ),
     **{
-        name: (*_COMMON, f"redis_url_{name}", f"founding/keys/{name}.pem")
+        name: (*_COMMON, f"redis_url_{name}", f"founding/keys/{name}.pem", COMMIT_POINT_FILE)
         for name in ("units", "pledges")
     },
-    "ballots": (*_GUARDED, "redis_url_ballots", "founding/keys/ballots.pem"),
+    "ballots": (*_GUARDED, "redis_url_ballots", "founding/keys/ballots.pem", COMMIT_POINT_FILE),
     "projector": (*_COMMON, "redis_url_projector", "database_url"),
     "archive": (
         *_COMMON,

@@ -1,0 +1,61 @@
+"""Checks of the commit point and host settings, which run before Compose stops or starts anything."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from services.tools.operations.init import RECORD
+from services.tools.operations.provision import FOUNDING
+from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
+from thidua.errors import RejectError, SettingsError
+from thidua.service._bucket import BucketAddress
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+    from services.tools.operations.replication import Hosts
+    from services.tools.operations.store_address import StoreAddress
+
+
+class HostsNotReadyError(RejectError):
+    """The installation lacks something that it needs before it can run on several hosts."""
+
+    remedy = (
+        "Khởi động một máy có điểm chốt trước, rồi chép deploy/secrets sang các máy khác: docs/vi/mat-may.md. / "
+        "Start one machine with a commit point first, then copy deploy/secrets to the other hosts: docs/failover.md."
+    )
+
+
+def check_failover_settings(
+    folder: Path, hosts: Hosts | None, redis: StoreAddress, *, is_internal: bool
+) -> None:
+    """
+    Check the commit point's URL in *folder*, and that the installation is ready for *hosts*.
+
+    *is_internal* is whether the judges' network lacks outbound access. Raises :class:`HostsNotReadyError` or
+    :class:`SettingsError`.
+    """
+    path = folder / COMMIT_POINT_FILE
+    url = path.read_text(encoding="utf-8").strip() if path.exists() else ""
+    if hosts and redis.is_given:
+        raise SettingsError(
+            "REDIS_ADDRESS",
+            "để trống khi có THIDUA_HOSTS / leave it empty when THIDUA_HOSTS is set",
+        )
+    if hosts and not url:
+        raise HostsNotReadyError(
+            f"THIDUA_HOSTS cần điểm chốt trong secrets/{COMMIT_POINT_FILE}, nếu không sẽ mất sự kiện khi chuyển máy / "
+            f"THIDUA_HOSTS needs a commit point in secrets/{COMMIT_POINT_FILE}, or a failover would lose events"
+        )
+    if hosts and not (folder / FOUNDING / RECORD).exists():
+        raise HostsNotReadyError(
+            "THIDUA_HOSTS cần các khóa của một sổ đã khởi tạo / THIDUA_HOSTS needs the secrets of an initialised log"
+        )
+    if not url:
+        return
+    BucketAddress.parse(url, f"secrets/{COMMIT_POINT_FILE}")
+    if is_internal:
+        raise SettingsError(
+            "STORES_INTERNAL",
+            "đặt là false để các dịch vụ đến được điểm chốt / set it to false, so that the services can reach the commit point",
+        )
