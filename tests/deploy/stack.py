@@ -159,6 +159,14 @@ class Stack:
                 raise StackError(f"{service} did not come back: {json.dumps(state)[-800:]}")
             time.sleep(0.2)
 
+    def print_logs(self) -> None:
+        """Print the state of the containers and the end of their output."""
+        try:
+            print(self.compose("ps", "--all"), file=sys.stderr)
+            print(self.compose("logs", "--no-color", "--tail", "40"), file=sys.stderr)
+        except StackError as error:
+            print(error, file=sys.stderr)
+
     def remove(self) -> None:
         """Remove the containers, networks, volumes, secrets and images."""
         # The containers' users own the files in these folders, so delete them from inside a container.

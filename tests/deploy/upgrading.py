@@ -1,4 +1,4 @@
-"""The manual's upgrade and rollback, run on a clone that goes from the first release to this one and back."""
+"""The manual's upgrade and rollback, run on a clone that goes from an earlier release to this one and back."""
 
 from __future__ import annotations
 
@@ -19,14 +19,12 @@ if TYPE_CHECKING:
     from tests.deploy.stack import Stack
     from tests.deploy.steps import Steps
 
-FIRST: Final = "0eb6764"
-"""The commit of the first release, whose logs every later release must open."""
 SECTION: Final = "Upgrade"
 
 
-def prove_upgrade(stack: Stack, steps: Steps) -> None:
+def prove_upgrade(stack: Stack, steps: Steps, *, release: str) -> None:
     """
-    Create a log with the first release, upgrade and roll back, checking that no entry is lost.
+    Create a log with the commit *release*, upgrade and roll back, checking that no entry is lost.
 
     *stack* must have no containers yet.
     """
@@ -35,9 +33,9 @@ def prove_upgrade(stack: Stack, steps: Steps) -> None:
     clone = stack.folder / "clone"
     run("git", "clone", "--quiet", "--no-checkout", str(ROOT), str(clone))
     newest = run("git", "-C", str(ROOT), "rev-parse", "HEAD").strip()
-    run("git", "-C", str(clone), "switch", "--quiet", "--detach", FIRST)
+    run("git", "-C", str(clone), "switch", "--quiet", "--detach", release)
     forward, back = (text for text in _blocks() if "upgrade" in text)
-    with steps.step(f"a log of {FIRST}"):
+    with steps.step(f"a log of {release}"):
         stack.write_settings(clone / "deploy")
         _run_in_clone(stack, "make up")
         _register_unit(stack, "DVA")
@@ -49,7 +47,7 @@ def prove_upgrade(stack: Stack, steps: Steps) -> None:
         notes.append(_status(stack))
     with steps.step("the manual: and back") as notes:
         before = _entries(stack)
-        _run_in_clone(stack, back.replace("RELEASE-COMMIT", FIRST))
+        _run_in_clone(stack, back.replace("RELEASE-COMMIT", release))
         require(_entries(stack) == before, "the log has changed")
         _register_unit(stack, "DVC")
         notes.append(_status(stack))
