@@ -114,6 +114,35 @@ async def test_a_replica_stands_by_and_seals_on_where_the_writer_ended(
         await client.aclose()
 
 
+@pytest.mark.parametrize("has_commit_point", [True, False])
+async def test_one_hosts_fault_keeps_the_log_closed_only_without_a_commit_point(
+    redis_url: str, tmp_path: Path, year: Entries, has_commit_point: bool
+) -> None:
+    client, names = new_client(redis_url), Names()
+    log = RedisLog(client, names)
+    await client.xadd(names.log, {"e": year.raw[0][1]}, id="1-0")
+    if has_commit_point:
+        await client.hset(names.offsets, "committed", "00ff 1")
+    archives = [
+        Archive(tmp_path / host, signer(), lambda: AcceptAllAuthenticity(ORIGIN)) for host in "ab"
+    ]
+    for archive in archives:
+        archive.start()
+    archives[0].seal([(1, year.raw[1][1])])
+    broken, sound = (WriteGateController(archive, log) for archive in archives)
+    try:
+        assert await sound.open_gate_if_safe()
+        assert not await broken.open_gate_if_safe()
+        assert not (await log.gate()).is_open
+        assert await sound.open_gate_if_safe()
+        assert not await broken.open_gate_if_safe()
+        assert (await log.gate()).is_open == has_commit_point
+    finally:
+        for archive in archives:
+            archive.stop()
+        await client.aclose()
+
+
 def sealing_in(
     folder: Path, broker: Any, log: RedisLog, others: dict[str, Callable[[], int]]
 ) -> LogArchiver:
