@@ -6,6 +6,9 @@ import fcntl
 import hashlib
 import os
 import shutil
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final, Self
 
@@ -21,6 +24,7 @@ from thidua.errors import RejectError, RetryError, StopError
 from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
     from types import TracebackType
 
     from services.tools.backup.manifest import KeysManifest, Manifest
@@ -63,6 +67,17 @@ class ReadBackError(StopError):
         super().__init__(f"{path}: đĩa trả về byte khác / differs from what was written")
 
 
+@dataclass(frozen=True, slots=True)
+class DiskUse:
+    """How a new folder saves space: it shares unchanged files with ``previous``, and leaves ``reserve`` bytes free."""
+
+    previous: Path | None = None
+    reserve: int = 0
+
+
+INDEPENDENT: Final = DiskUse()
+
+
 class AtomicFolderWriter:
     """
     A context manager that writes the folder *target* under a temporary name, readable only by its owner.
@@ -71,8 +86,9 @@ class AtomicFolderWriter:
     the draft.
     """
 
-    def __init__(self, target: Path) -> None:
+    def __init__(self, target: Path, disk_use: DiskUse = INDEPENDENT) -> None:
         self.target = target
+        self._disk_use = disk_use
         self.folder = target.with_name(f".{target.name}.part")
         self.files: list[ManifestFile] = []
         self._lock: int | None = None
@@ -105,17 +121,34 @@ class AtomicFolderWriter:
             os.close(self._lock)
 
     def check_space(self, needed: int) -> None:
-        """Raise :class:`DiskSpaceError` unless the disk has room for the given number of bytes plus a 10 % margin."""
-        free = shutil.disk_usage(self.folder).free
-        if free < needed + needed // 10:
-            raise DiskSpaceError(self.target, needed, free)
+        """Raise :class:`DiskSpaceError` unless the disk has room for *needed* bytes, a 10 % margin and the reserve."""
+        free, reserve = shutil.disk_usage(self.folder).free, self._disk_use.reserve
+        if free < needed + needed // 10 + reserve:
+            raise DiskSpaceError(self.target, needed + reserve, free)
+
+    def check_space_for_copies(self, sources: Mapping[str, Path]) -> None:
+        """Check the space for copying files, given by their paths in the folder. Those that can be shared need none."""
+        self.check_space(
+            sum(
+                _file_size(source)
+                for relative, source in sources.items()
+                if self._previous_version(source, relative) is None
+            )
+        )
 
     def copy(self, source: Path, relative: str) -> str:
-        """Copy a file into the temporary folder and return its SHA-256."""
+        """Copy a file into the temporary folder, or link the previous folder's identical one, and return its SHA-256."""
+        if (sha256 := self._link_unchanged(source, relative)) is not None:
+            return sha256
+        with source.open("rb") as reader:
+            return self.write_chunks(relative, iter(partial(reader.read, CHUNK_BYTES), b""))
+
+    def write_chunks(self, relative: str, chunks: Iterable[bytes]) -> str:
+        """Write a new file in the temporary folder and return its SHA-256."""
         path = self._prepare_path(relative)
         digest, size = hashlib.sha256(), 0
-        with source.open("rb") as reader, path.open("xb", buffering=0) as file:
-            while chunk := reader.read(CHUNK_BYTES):
+        with path.open("xb") as file:
+            for chunk in chunks:
                 file.write(chunk)
                 digest.update(chunk)
                 size += len(chunk)
@@ -129,9 +162,7 @@ class AtomicFolderWriter:
 
     def write(self, relative: str, content: bytes) -> None:
         """Write a new file in the temporary folder."""
-        path = self._prepare_path(relative)
-        path.write_bytes(content)
-        self._record_file(path, relative, len(content), hashlib.sha256(content).hexdigest())
+        self.write_chunks(relative, [content])
 
     def finish(self, manifest: Manifest | KeysManifest) -> str:
         """Sync and verify every file, rename the folder to its final name, and return the manifest's SHA-256."""
@@ -153,6 +184,28 @@ class AtomicFolderWriter:
         sync_folders([self.target.parent])
         return hashlib.sha256(raw).hexdigest()
 
+    def _previous_version(self, source: Path, relative: str) -> Path | None:
+        """Return the previous folder's file at the same path, if it has the size of *source*."""
+        if self._disk_use.previous is None:
+            return None
+        path = self._disk_use.previous / relative
+        return path if path.is_file() and _file_size(path) == _file_size(source) else None
+
+    def _link_unchanged(self, source: Path, relative: str) -> str | None:
+        """Link the previous folder's file if it has the content of *source*, and return its SHA-256."""
+        if (previous := self._previous_version(source, relative)) is None:
+            return None
+        # The file system may have no hard links, and the previous file may be unreadable.
+        with suppress(OSError):
+            # Its content is read, not taken from its manifest, so that damage is not passed on.
+            size, sha256 = size_and_sha256(previous)
+            if (size, sha256) == size_and_sha256(source):
+                path = self._prepare_path(relative)
+                path.hardlink_to(previous)
+                self._record_file(path, relative, size, sha256)
+                return sha256
+        return None
+
     def _prepare_path(self, relative: str) -> Path:
         path = self.folder / relative
         path.parent.mkdir(mode=FOLDER, parents=True, exist_ok=True)
@@ -161,3 +214,11 @@ class AtomicFolderWriter:
     def _record_file(self, path: Path, relative: str, size: int, sha256: str) -> None:
         path.chmod(FILE)
         self.files.append(ManifestFile(path=relative, bytes=size, sha256=sha256))
+
+
+def _file_size(path: Path) -> int:
+    """Return a file's size in bytes, or 0 if it was moved or deleted."""
+    try:
+        return path.stat().st_size
+    except FileNotFoundError:
+        return 0

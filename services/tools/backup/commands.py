@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+from contextlib import asynccontextmanager
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated
 
@@ -13,7 +14,7 @@ from redis.exceptions import NoPermissionError, ReadOnlyError
 from sqlalchemy import make_url
 
 from services.reporting.database import open_engine
-from services.tools.backup.atomic_folder import TargetExistsError
+from services.tools.backup.atomic_folder import INDEPENDENT, DiskUse, TargetExistsError
 from services.tools.backup.checking import VerifiedBackup, verify_backup
 from services.tools.backup.create import (
     BackupSources,
@@ -41,7 +42,7 @@ from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.tlog.faults import ArchiveFaultError
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import AsyncIterator, Iterator
 
     from sqlalchemy import Engine
 
@@ -182,11 +183,23 @@ async def back_up_from_settings(
     configuration: tuple[Path, ...] = (),
 ) -> tuple[Manifest, str]:
     """Back up the system that *settings* describe to *folder*; return the manifest and its SHA-256."""
-    client = new_client(settings.redis_url.get_secret_value())
-    try:
-        await wait_for_redis(client, seconds=ANSWER_SECONDS)
+    manifest, sha256 = await write_backup(settings, policy, folder, engine, configuration)
+    await allow_trimming(settings, manifest)
+    return manifest, sha256
+
+
+async def write_backup(
+    settings: BackupSettings,
+    policy: Policy,
+    folder: Path,
+    engine: Engine | None,
+    configuration: tuple[Path, ...],
+    disk_use: DiskUse = INDEPENDENT,
+) -> tuple[Manifest, str]:
+    """Write a backup like :func:`back_up_from_settings`, without allowing the log to be trimmed up to it."""
+    async with _open_log(settings) as log:
         sources = BackupSources(
-            log=RedisLog(client, Names(settings.partition)),
+            log=log,
             archive=settings.archive_dir,
             policy=policy,
             engine=engine,
@@ -196,14 +209,26 @@ async def back_up_from_settings(
             configuration=configuration,
             notifications=settings.notifications_dir,
         )
-        manifest, sha256 = await create_backup(
-            sources, folder, WallClock().now(), _print_waiting_message
+        return await create_backup(
+            sources, folder, WallClock().now(), _print_waiting_message, disk_use
         )
+
+
+async def allow_trimming(settings: BackupSettings, manifest: Manifest) -> None:
+    """Record in Redis that the entries in a backup may be trimmed."""
+    async with _open_log(settings) as log:
         try:
-            await sources.log.note_backup(manifest.log.checkpoint)
+            await log.note_backup(manifest.log.checkpoint)
         except (NoPermissionError, ReadOnlyError):
             typer.echo(_NOT_RECORDED, err=True)
-        return manifest, sha256
+
+
+@asynccontextmanager
+async def _open_log(settings: BackupSettings) -> AsyncIterator[RedisLog]:
+    client = new_client(settings.redis_url.get_secret_value())
+    try:
+        await wait_for_redis(client, seconds=ANSWER_SECONDS)
+        yield RedisLog(client, Names(settings.partition))
     finally:
         await client.aclose()
 

@@ -35,8 +35,8 @@ from services.reporting.fingerprint import fingerprints_of_snapshot, is_built_by
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
 from services.reporting.snapshot import ReadSnapshot
-from services.tools.backup.atomic_folder import AtomicFolderWriter
-from services.tools.backup.evidence_copy import EvidenceBackupCopier, file_size
+from services.tools.backup.atomic_folder import INDEPENDENT, AtomicFolderWriter, DiskUse
+from services.tools.backup.evidence_copy import EvidenceBackupCopier
 from services.tools.backup.manifest import (
     MANIFEST,
     SUM,
@@ -149,6 +149,7 @@ async def create_backup(
     target: Path,
     now: datetime,
     on_wait: Callable[[Path], None] = lambda _archive: None,
+    disk_use: DiskUse = INDEPENDENT,
 ) -> tuple[Manifest, str]:
     """
     Write a backup to *target* atomically; return the manifest and its SHA-256.
@@ -164,7 +165,7 @@ async def create_backup(
     if origin != sources.policy.log.name:
         raise LogMismatchError(sources.policy.log.name, origin)
     await _wait_for_checkpoint(sources.archive, on_wait)
-    with AtomicFolderWriter(target) as draft:
+    with AtomicFolderWriter(target, disk_use) as draft:
         evidence = EvidenceBackupCopier(draft, sources.evidence)
         await asyncio.to_thread(evidence.copy_contents)
         # Before the checkpoint, so that no webhook's cursor is ahead of the log in the backup.
@@ -205,7 +206,7 @@ def _write_backup(
     checkpoint, final = sealed
     public = archive_folder(sources.archive)
     members = list(archive_paths(public, checkpoint.size))
-    draft.check_space(sum(file_size(public / member) for member in members))
+    draft.check_space_for_copies({f"{ARCHIVE}/{member}": public / member for member in members})
     copy_archive_files(draft, public, members)
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
     check_merkle_tree(draft.folder / ARCHIVE, checkpoint)

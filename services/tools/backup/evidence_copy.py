@@ -49,7 +49,7 @@ class EvidenceBackupCopier:
             for name, path in self._list_store_files("files").items()
             if name not in self._copied
         }
-        self._draft.check_space(sum(map(file_size, new.values())))
+        self._draft.check_space_for_copies(new)
         self._damaged.clear()
         for name, path in new.items():
             try:
@@ -88,11 +88,3 @@ class EvidenceBackupCopier:
             for path in sorted((self._folder / kind).rglob("*"))
             if path.is_file()
         }
-
-
-def file_size(path: Path) -> int:
-    """Return a file's size in bytes, or 0 if it was moved or deleted."""
-    try:
-        return path.stat().st_size
-    except FileNotFoundError:
-        return 0

@@ -113,8 +113,13 @@ def checksum_file_content(manifest: bytes) -> str:
 
 def read_manifest(folder: Path) -> Manifest:
     """Read a backup's manifest; raise :class:`InvalidBackupError` if invalid, ``ArchiveUnreadableError`` if missing."""
+    return parse_manifest(_manifest_bytes(folder))
+
+
+def parse_manifest(content: bytes) -> Manifest:
+    """Parse a backup's manifest; raise :class:`InvalidBackupError` if it is invalid."""
     try:
-        return Manifest.model_validate_json(_manifest_bytes(folder))
+        return Manifest.model_validate_json(content)
     except ValidationError as error:
         raise _invalid_manifest_error(error) from None
 

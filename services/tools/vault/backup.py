@@ -50,7 +50,13 @@ def backup(
     ],
 ) -> None:
     """Sao lưu kho dữ liệu cá nhân. / Back up the vault. Keep the backup on an encrypted disk for at most 30 days."""
-    store = Vault(vault)
+    copy = write_vault_backup(vault, folder)
+    typer.echo(f"{folder}: {len(copy.rows)} giữ / kept, {len(copy.erased)} đã xóa / erased")
+
+
+def write_vault_backup(url: str, folder: Path) -> VaultBackup:
+    """Back up the vault at *url* to the new *folder*, and return what was written."""
+    store = Vault(url)
     try:
         copy = VaultBackup(rows=store.stored_rows(), erased=store.erasure_records())
     finally:
@@ -59,7 +65,7 @@ def backup(
         draft.write(FILE, copy.model_dump_json().encode())
         created = format_instant(WallClock().now())
         draft.finish(KeysManifest(origin="vault", made=created, files=draft.files))
-    typer.echo(f"{folder}: {len(copy.rows)} giữ / kept, {len(copy.erased)} đã xóa / erased")
+    return copy
 
 
 def restore(

@@ -1,0 +1,269 @@
+"""``thidua backups``: commands to run, list and fetch scheduled backups, and to record copies off the machine."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+from contextlib import closing, suppress
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Any, Final
+
+import structlog
+import typer
+
+from services.tools.backup.bucket_copy import BackupBucket, BackupNotInBucketError
+from services.tools.backup.create import back_up_keys, check_folders_separate
+from services.tools.backup.manifest import (
+    InvalidBackupError,
+    Manifest,
+    check_files,
+    read_keys_manifest,
+    read_manifest,
+)
+from services.tools.backup.retention import BackupName
+from services.tools.caretaker.backup_scheduler import BackupScheduler, list_backups, log_identifier
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.backup_state import (
+    COPIES_FILE,
+    BackupCopy,
+    Copies,
+    KeysCopy,
+    read_record,
+    write_record,
+)
+from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.init import RECORD
+from services.tools.operations.key_digests import key_digests
+from services.tools.operations.log_commands import HOME, Home, exit_on_error
+from thidua.cli.answers import AsJson, Exit, show
+from thidua.clock import WallClock, parse_instant
+from thidua.errors import RejectError, SettingsError
+from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+MIB: Final = 1 << 20
+LATEST: Final = "latest"
+
+app = typer.Typer(
+    no_args_is_help=True,
+    help="Sao lưu tự động và bản sao ở ngoài máy. / Manage scheduled backups and their copies off the machine.",
+)
+
+
+class CopyRejectedError(RejectError):
+    """A folder is not a current copy of this log's backup or keys."""
+
+    def __init__(self, folder: Path, reason: str) -> None:
+        super().__init__(f"{folder}: {reason}")
+
+
+class BackupChoiceError(RejectError):
+    """The given name does not select backups that the command can use."""
+
+    remedy = "Xem danh sách bằng / list the backups with: thidua backups list"
+
+
+@app.command()
+def run() -> None:
+    """Sao lưu ngay, không chờ đến giờ. / Run the scheduled backups now; exit 1 if one fails."""
+    with exit_on_error():
+        settings = BackupScheduleSettings.from_environment()
+        folder, scheduler = settings.require_backup_dir(), BackupScheduler(settings)
+        GenesisRecord.read(settings.home)
+        # The caretaker could neither share nor delete another user's files.
+        if folder.exists() and folder.stat().st_uid != os.geteuid():
+            raise SettingsError(
+                "THIDUA_BACKUP_DIR",
+                "thuộc người dùng khác; hãy dùng / belongs to another user; use: docker compose exec caretaker thidua backups run",
+            )
+        schedule = scheduler.schedule(WallClock().now())
+        if schedule is None or not schedule.tasks:
+            raise SettingsError("THIDUA_BACKUP_HOURS", "0: sao lưu tự động đang tắt / turned off")
+        structlog.configure(logger_factory=structlog.ReturnLoggerFactory())
+        has_failed = False
+        for task in schedule.tasks:
+            failure = asyncio.run(scheduler.run(task))
+            has_failed |= failure is not None
+            typer.echo(f"{task}\t{f'LỖI / FAILED: {failure.reason}' if failure else 'xong / done'}")
+    raise typer.Exit(Exit.FAILED if has_failed else Exit.GOOD)
+
+
+@app.command("list")
+def list_all(as_json: AsJson = False) -> None:
+    """Liệt kê các bản sao lưu trên máy và trong kho S3. / List the scheduled backups on this machine and in the bucket."""
+    with exit_on_error():
+        settings = BackupScheduleSettings.from_environment()
+        folder, rows = settings.backup_dir, []
+        if folder is not None:
+            rows += [
+                _describe("local", name, lambda name: read_manifest(folder / str(name)))
+                for name in list_backups(folder)
+            ]
+        if folder is None or settings.bucket_address is not None:
+            with closing(BackupBucket(settings.require_bucket_address())) as bucket:
+                rows += [_describe("bucket", name, bucket.read_manifest) for name in bucket.names()]
+    lines = [
+        f"{row['place']}\t{row['name']}\t"
+        + (
+            f"{row['origin']}\tvị trí / position {row['position']}\t{row['bytes'] / MIB:.1f} MiB"
+            if row["origin"]
+            else "HỎNG / DAMAGED"
+        )
+        for row in rows
+    ]
+    show({"backups": rows}, lines or ["không có / none"], as_json=as_json)
+
+
+@app.command()
+def fetch(
+    name: Annotated[str, typer.Argument(help=f"A name from `backups list`, or {LATEST}.")],
+    folder: Annotated[Path, typer.Argument(help="New folder for the backup.")],
+) -> None:
+    """Tải một bản sao lưu từ kho S3 về để khôi phục. / Download a backup from the bucket, for `thidua restore`."""
+    with exit_on_error():
+        address = BackupScheduleSettings.from_environment().require_bucket_address()
+        with closing(BackupBucket(address)) as bucket:
+            chosen = _latest_backup(bucket) if name == LATEST else BackupName.parse(name)
+            if chosen is None:
+                raise BackupNotInBucketError(name, address)
+            manifest, sha256 = bucket.fetch(chosen, folder)
+    typer.echo(f"ĐÃ TẢI VỀ / FETCHED   {chosen} → {folder}")
+    typer.echo(f"sổ / log              {manifest.origin}")
+    typer.echo(f"vị trí / position     {manifest.log.position}")
+    typer.echo(f"mã băm / fingerprint  {sha256}")
+
+
+@app.command("delete-series")
+def delete_series(
+    series: Annotated[str, typer.Argument(help="The last 8 characters of the backups' names.")],
+    *,
+    yes: Annotated[bool, typer.Option("--yes", help="Delete; otherwise only list.")] = False,
+) -> None:
+    """Xóa khỏi kho S3 các bản sao lưu của một máy đã ngừng dùng. / Delete a retired machine's backups from the bucket."""
+    with exit_on_error():
+        address = BackupScheduleSettings.from_environment().require_bucket_address()
+        with closing(BackupBucket(address)) as bucket:
+            names = bucket.names()
+            doomed = [name for name in names if name.series == series]
+            if not doomed:
+                raise BackupNotInBucketError(series, address)
+            if names[-1].series == series:
+                raise BackupChoiceError(
+                    f"{series}: có bản sao lưu mới nhất nên không xóa / has the newest backup, so it is not deleted"
+                )
+            if yes:
+                bucket.delete_series(series)
+    verdict = "đã xóa / deleted" if yes else "sẽ xóa nếu có / would be deleted with --yes"
+    typer.echo("\n".join(f"{name}\t{verdict}" for name in doomed))
+
+
+@app.command("copy-keys")
+def copy_keys(
+    folder: Annotated[Path, typer.Argument(help="New folder, separate from all backups.")],
+    secrets: Annotated[
+        Path | None,
+        typer.Option(
+            help="Folder of keys and passwords. Default: HOME.", envvar="THIDUA_SECRETS_DIR"
+        ),
+    ] = None,
+    home: Home = HOME,
+) -> None:
+    """Sao khóa ra một thư mục mới để cất ở nơi khác. / Copy the keys, unencrypted, to a new folder to take off the machine."""
+    with exit_on_error():
+        for other in (BackupScheduleSettings.from_environment().backup_dir, secrets or home):
+            if other is not None:
+                check_folders_separate(other, folder)
+        manifest = back_up_keys(secrets or home, folder, GenesisRecord.read(home).origin)
+    typer.echo(f"{folder}: {len(manifest.files)} tệp / files")
+    typer.echo(
+        "Hãy cất ở ngoài máy này, rồi chạy / store it off this machine, then run: thidua backups confirm-copy"
+    )
+
+
+@app.command("confirm-copy")
+def confirm_copy(
+    folder: Annotated[
+        Path,
+        typer.Argument(help="The copy of a backup or of the keys, or the folder that was copied."),
+    ],
+    place: Annotated[str, typer.Option(help="Where the copy is stored, for whoever must find it.")],
+    home: Home = HOME,
+) -> None:
+    """
+    Ghi nhận đã cất bản sao lưu hoặc khóa ở ngoài máy. / Record that a backup or the keys are stored off this machine.
+
+    The folder is checked against its manifest. Where it is stored cannot be checked: that is your statement.
+    """
+    if not place.strip():
+        raise typer.BadParameter("không được để trống / must not be empty", param_hint="--place")
+    with exit_on_error():
+        path = BackupScheduleSettings.from_environment().require_backup_dir() / COPIES_FILE
+        GenesisRecord.read(home)
+        identifier = log_identifier(home) or ""
+        copies = read_record(Copies, path, identifier) or Copies(log=identifier)
+        copy = _check_copy(folder, home, identifier, place.strip())
+        if isinstance(copy, KeysCopy):
+            copies = copies.model_copy(update={"keys": copy})
+        elif copies.backup is None or not copy.made < copies.backup.made <= WallClock().now():
+            copies = copies.model_copy(update={"backup": copy})
+        write_record(path, copies)
+        # The caretaker runs as another user than the operator's container.
+        path.chmod(0o644)
+    typer.echo("ĐÃ GHI NHẬN / RECORDED")
+    if copies.backup is not None:
+        typer.echo(f"sao lưu / backup  {copies.backup.made:%Y-%m-%d}: {copies.backup.place}")
+    if copies.keys is not None:
+        typer.echo(f"khóa / keys       {copies.keys.place}")
+
+
+def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> BackupCopy | KeysCopy:
+    """Check that *folder* is an intact backup of this log, or an intact copy of all its keys."""
+    backup = None
+    with suppress(InvalidBackupError):
+        backup = read_manifest(folder)
+    files = (backup or read_keys_manifest(folder)).files
+    check_files(folder, files)
+    if not any(Path(file.path).name == RECORD and file.sha256 == identifier for file in files):
+        raise CopyRejectedError(
+            folder, f"không có {RECORD} của sổ này / does not contain this log's {RECORD}"
+        )
+    if backup is not None:
+        return BackupCopy(made=parse_instant(backup.made), place=place)
+    digests = frozenset(file.sha256 for file in files if file.path.endswith(".pem"))
+    if not digests.issuperset(key_digests(home).split()):
+        raise CopyRejectedError(
+            folder,
+            "thiếu khóa đang dùng; hãy sao lại / lacks a current key; copy them again: thidua backups copy-keys",
+        )
+    return KeysCopy(digests=digests, place=place)
+
+
+def _latest_backup(bucket: BackupBucket) -> BackupName | None:
+    """Return the newest backup in the bucket, unless the bucket has backups of several logs."""
+    names = bucket.names()
+    newest_by_series = {name.series: name for name in names}
+    origins = {bucket.read_manifest(name).origin for name in newest_by_series.values()}
+    if len(origins) > 1:
+        listed = ", ".join(sorted(origins))
+        raise BackupChoiceError(
+            f"{listed}: kho có bản sao lưu của nhiều sổ, hãy nêu tên / the bucket has backups of several logs; give a name"
+        )
+    return names[-1] if names else None
+
+
+def _describe(
+    place: str, name: BackupName, read: Callable[[BackupName], Manifest]
+) -> dict[str, Any]:
+    row = {"place": place, "name": str(name), "origin": None, "position": None, "bytes": None}
+    try:
+        manifest = read(name)
+    except (ArchiveFaultError, ArchiveUnreadableError, BackupNotInBucketError):
+        return row
+    return {
+        **row,
+        "origin": manifest.origin,
+        "position": manifest.log.position,
+        "bytes": manifest.total_bytes,
+    }

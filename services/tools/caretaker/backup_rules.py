@@ -1,0 +1,128 @@
+"""Pure rules of the backup schedule: when a task is due, when it is overdue, and what to warn about."""
+
+from __future__ import annotations
+
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Final
+
+from services.tools.operations.backup_report import BackupReport
+from thidua.clock import LOCAL
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Set
+
+    from services.tools.backup.retention import BackupName
+    from services.tools.caretaker.backup_state import Copies, Failure, Schedule, Task, TaskState
+    from services.tools.operations.backup_marker import BackupMarker
+
+HOUR: Final = timedelta(hours=1)
+GRACE: Final = 2 * HOUR
+"""The time that a due task has to succeed, including its retries, before it is overdue."""
+FIRST_RETRY: Final = timedelta(minutes=2)
+LONGEST_RETRY: Final = HOUR
+CONFIRMED_COPY_DAYS: Final = 8
+"""The age up to which a backup that the operator copied off the machine counts. It allows for a weekly routine."""
+VAULT_DAYS: Final = 28
+"""The age at which a backup of the vault is deleted. An erased name must be gone from all copies within 30 days."""
+_NIGHT: Final = datetime(2000, 1, 1, 2, tzinfo=LOCAL)
+_LABELS: Final[dict[Task, tuple[str, str]]] = {
+    "backup": ("sao lưu", "the backup"),
+    "bucket": ("chép bản sao lưu lên kho S3", "the copy of the backup to the bucket"),
+    "vault": ("sao lưu kho dữ liệu cá nhân", "the backup of the vault"),
+}
+
+
+def is_due(task: Task, schedule: Schedule, interval: timedelta, now: datetime) -> bool:
+    """
+    Return whether a task should run now.
+
+    Backups are due at 02:00 Vietnam time and at every *interval* from then. One that was missed stays due.
+    The copy to the bucket is due as soon as there is a new backup.
+    """
+    state = schedule.tasks[task]
+    failure = state.failure
+    if failure is not None and failure.at <= now < failure.at + retry_delay(failure):
+        return False
+    if task == "bucket":
+        latest = schedule.tasks["backup"].saved
+        return latest is not None and latest != state.saved
+    period_start = now - (now - _NIGHT) % interval
+    # A time in the future was recorded while the clock was ahead.
+    return state.saved is None or not period_start <= state.saved <= now
+
+
+def retry_delay(failure: Failure) -> timedelta:
+    """Return the pause after a failed attempt, which doubles with each failure."""
+    return min(FIRST_RETRY * (1 << min(failure.count - 1, 10)), LONGEST_RETRY)
+
+
+def select_expired_vault_backups(names: Iterable[BackupName], now: datetime) -> list[BackupName]:
+    """Return the vault's backups to delete. Even the last one expires, because it may hold erased names."""
+    return [name for name in names if now - name.made >= timedelta(days=VAULT_DAYS)]
+
+
+def assess_backups(
+    schedule: Schedule,
+    latest: BackupMarker | None,
+    copies: Copies,
+    key_digests: Set[str],
+    interval: timedelta,
+    now: datetime,
+) -> BackupReport:
+    """Return the report on the tasks in *schedule*. It has none if scheduled backups are off."""
+    problems, warnings = {}, {}
+    if latest is not None and latest.proof == "fails":
+        problems["backup-damaged"] = (
+            f"bản sao lưu {latest.folder} hỏng / the last backup failed verification"
+        )
+    for task, state in schedule.tasks.items():
+        vietnamese, english = _LABELS[task]
+        reason = "" if state.failure is None else f": {state.failure.reason}"
+        if _is_overdue(state, interval, now):
+            age = (now - (state.saved or state.since)) // HOUR
+            problems[f"{task}-overdue"] = (
+                f"đã {age} giờ chưa {vietnamese} được / {english} has not succeeded for {age} hours{reason}"
+            )
+        elif state.failure is not None:
+            (problems if state.failure.is_invalid else warnings)[f"{task}-failed"] = (
+                f"chưa {vietnamese} được, sẽ thử lại / {english} failed and will be retried{reason}"
+            )
+    if not schedule.tasks:
+        warnings["backups-off"] = "sao lưu tự động đang tắt / scheduled backups are turned off"
+    warnings |= _copy_warnings(schedule, copies, key_digests, now)
+    saved = schedule.tasks["backup"].saved if schedule.tasks else None
+    hours = None if saved is None else max(0.0, (now - saved) / HOUR)
+    return BackupReport(latest=latest, hours=hours, problems=problems, warnings=warnings)
+
+
+def _is_overdue(state: TaskState, interval: timedelta, now: datetime) -> bool:
+    return now > (state.since if state.saved is None else state.saved + interval) + GRACE
+
+
+def _copy_warnings(
+    schedule: Schedule, copies: Copies, key_digests: Set[str], now: datetime
+) -> Iterator[tuple[str, str]]:
+    confirm = "thidua backups confirm-copy"
+    # A bucket copy that falls behind is reported as overdue.
+    if "bucket" not in schedule.tasks or schedule.tasks["bucket"].saved is None:
+        if copies.backup is None:
+            yield (
+                "backup-not-copied",
+                f"chưa có bản sao lưu nào ở ngoài máy này / no backup is stored off this machine (THIDUA_BACKUP_BUCKET_URL; {confirm})",
+            )
+        elif (days := (now - copies.backup.made).days) >= CONFIRMED_COPY_DAYS:
+            yield (
+                "backup-not-copied",
+                f"bản sao lưu ở ngoài máy này đã {days} ngày / the backup off this machine is {days} days old ({confirm})",
+            )
+    remedy = f"thidua backups copy-keys; {confirm}"
+    if copies.keys is None:
+        yield (
+            "keys-not-copied",
+            f"chưa có bản sao khóa ở ngoài máy này / the keys are not stored off this machine ({remedy})",
+        )
+    elif not key_digests <= copies.keys.digests:
+        yield (
+            "keys-not-copied",
+            f"khóa đã thay đổi sau lần sao gần nhất / the keys have changed since they were copied ({remedy})",
+        )

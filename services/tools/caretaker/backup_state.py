@@ -1,0 +1,98 @@
+"""The files in the backup folder that record the scheduler's progress and the copies made by the operator."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Annotated, Final, Literal, TypeVar
+
+from pydantic import AwareDatetime, BaseModel, ConfigDict, Field, ValidationError
+
+from thidua.tlog.writing import write_whole
+
+if TYPE_CHECKING:
+    from pathlib import Path
+
+SCHEDULE_FILE: Final = "schedule.json"
+COPIES_FILE: Final = "copies.json"
+WORK_FOLDER: Final = ".work"
+"""The subfolder for everything unfinished. It is deleted before and after each task."""
+UNVERIFIED_FOLDER: Final = "unverified"
+"""The latest backup that failed verification. It is kept until one passes, as it may hold the only copy of new entries."""
+
+Task = Literal["backup", "bucket", "vault"]
+"""Backing up the log, copying that backup to the bucket, or backing up the vault."""
+
+
+class _Record(BaseModel):
+    model_config = ConfigDict(frozen=True)
+
+
+class Failure(_Record):
+    """The latest of ``count`` consecutive failed attempts. ``is_invalid`` means that a backup failed verification."""
+
+    at: AwareDatetime
+    count: int
+    reason: str
+    is_invalid: bool = False
+
+
+class TaskState(_Record):
+    """
+    The progress of a task that has written to ``target`` from the time ``since``.
+
+    ``saved`` is the time of the newest data that the task has stored there.
+    """
+
+    target: str
+    since: AwareDatetime
+    saved: AwareDatetime | None = None
+    failure: Failure | None = None
+
+
+class Schedule(_Record):
+    """The progress of the tasks for the log whose genesis record has the hash ``log``."""
+
+    log: str
+    series: Annotated[str, Field(pattern=r"^[0-9a-f]{8}$")]
+    tasks: dict[Task, TaskState] = {}
+
+    def with_task(self, task: Task, state: TaskState) -> Schedule:
+        return self.model_copy(update={"tasks": {**self.tasks, task: state}})
+
+
+class BackupCopy(_Record):
+    """The operator's statement that the backup made at ``made`` is stored at ``place``."""
+
+    made: AwareDatetime
+    place: str
+
+
+class KeysCopy(_Record):
+    """The operator's statement that the key files with these hashes are stored at ``place``."""
+
+    digests: frozenset[str]
+    place: str
+
+
+class Copies(_Record):
+    """The copies off this machine that the operator has confirmed for the log whose genesis record has the hash ``log``."""
+
+    log: str
+    backup: BackupCopy | None = None
+    keys: KeysCopy | None = None
+
+
+R = TypeVar("R", Schedule, Copies)
+
+
+def read_record(kind: type[R], path: Path, log: str) -> R | None:
+    """Read a record, or return ``None`` if it is missing, invalid or about another log."""
+    try:
+        record = kind.model_validate_json(path.read_bytes())
+    except (OSError, ValidationError):
+        return None
+    return record if record.log == log else None
+
+
+def write_record(path: Path, record: Schedule | Copies) -> None:
+    """Replace a record atomically."""
+    write_whole(path, record.model_dump_json(indent=1).encode())
