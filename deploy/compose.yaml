@@ -353,6 +353,42 @@ services:
       <<: *projected
       projector: {condition: service_healthy}
 
+  # Scheduled backups and alerts; see docs/backup.md. It has no private key, and waits for no store, because it reports their failures.
+  caretaker:
+    <<: *service
+    command: [run, caretaker, --host, 0.0.0.0, --port, "8000"]
+    environment:
+      <<: *environment
+      THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_caretaker
+      THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
+      THIDUA_HOME: /founding
+      THIDUA_KEY_DIGESTS_FILE: /run/secrets/key_digests
+      THIDUA_EVIDENCE_FOLDER: /evidence
+      THIDUA_NOTIFICATIONS_DIR: /notifications
+      THIDUA_VAULT_URL: sqlite:////vault/vault.sqlite3
+      THIDUA_VAULT_BACKUP_DIR: /vault-backups
+      THIDUA_BACKUP_DIR: /backups/scheduled
+      THIDUA_BACKUP_BUCKET_URL_FILE: /run/secrets/backup_bucket_url
+      THIDUA_BACKUP_HOURS: ${THIDUA_BACKUP_HOURS:-24}
+      THIDUA_BACKUP_KEEP_DAYS: ${THIDUA_BACKUP_KEEP_DAYS:-7}
+      THIDUA_BACKUP_KEEP_WEEKS: ${THIDUA_BACKUP_KEEP_WEEKS:-4}
+      THIDUA_BACKUP_KEEP_MONTHS: ${THIDUA_BACKUP_KEEP_MONTHS:-0}
+      THIDUA_BACKUP_RESERVE: ${THIDUA_BACKUP_RESERVE:-2GiB}
+    volumes:
+      - archive:/archive:ro
+      - evidence:/evidence:ro
+      # SQLite needs write access to lock these two databases.
+      - notifications:/notifications
+      - vault:/vault
+      - ${THIDUA_BACKUPS:-./backups}/scheduled:/backups/scheduled
+      - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups
+      - ${THIDUA_SECRETS:-./secrets}/founding:/founding:ro
+      - ${THIDUA_SECRETS:-./secrets}/mounts/caretaker:/run/secrets:ro
+    # The second one hides the keys, which are stored beside the genesis record.
+    tmpfs: ["/tmp:size=64m,mode=1777", "/founding/keys:size=4k,ro"]
+    networks: [backend, database, edge]
+    depends_on: *provisioned
+
   # A single address for the pages, the desk, the voting page and their requests to the door. It has no access to the stores.
   site: &site
     <<: *guarded
@@ -429,7 +465,7 @@ services:
     restart: "no"
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE]
-    command: [provision, /secrets, --mounts]
+    command: [provision, /secrets, --mounts, --backup-folder, /backups/scheduled, --backup-folder, /vault-backups]
     environment:
       # Empty keeps the name of an existing log, and gives a new log a random one.
       THIDUA_ORIGIN: ${THIDUA_ORIGIN:-}
@@ -439,7 +475,10 @@ services:
       STORES_INTERNAL: ${STORES_INTERNAL:-true}
       THIDUA_HOSTS: ${THIDUA_HOSTS:-}
       THIDUA_HOST_ADDRESS: ${THIDUA_HOST_ADDRESS:-}
-    volumes: ["${THIDUA_SECRETS:-./secrets}:/secrets"]
+    volumes:
+      - ${THIDUA_SECRETS:-./secrets}:/secrets
+      - ${THIDUA_BACKUPS:-./backups}:/backups
+      - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups
     network_mode: none
     mem_limit: ${THIDUA_MEMORY:-512m}
     pids_limit: 64
@@ -487,7 +526,11 @@ services:
       THIDUA_OUTBOX: /vault/outbox
     secrets: [redis_url_vault, origin]
     configs: *authorities
-    volumes: ["vault:/vault", "archive:/archive:ro", "${THIDUA_SECRETS:-./secrets}/founding:/founding:ro"]
+    volumes:
+      - vault:/vault
+      - archive:/archive:ro
+      - ${THIDUA_SECRETS:-./secrets}/founding:/founding:ro
+      - ${THIDUA_VAULT_BACKUPS:-./vault-backups}:/vault-backups:ro
     networks: [backend]
     mem_limit: ${THIDUA_MEMORY:-512m}
     pids_limit: 64
@@ -511,10 +554,12 @@ services:
       THIDUA_ARCHIVE_DIR: /archive
       THIDUA_EVIDENCE_FOLDER: /evidence
       THIDUA_NOTIFICATIONS_DIR: /notifications
+      THIDUA_BACKUP_DIR: /backups/scheduled
+      THIDUA_BACKUP_BUCKET_URL_FILE: /run/secrets/backup_bucket_url
       TMPDIR: /var/tmp
       # Lets `status` know whether to probe the TLS proxy.
       COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
-    secrets: [redis_url_operator, database_url, commit_point_url, evidence_access_key, evidence_secret_key]
+    secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities
     volumes:
       - archive:/archive
@@ -583,6 +628,7 @@ secrets:
   origin: {file: "${THIDUA_SECRETS:-./secrets}/origin"}
   redis_url_operator: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_operator"}
   redis_url_vault: {file: "${THIDUA_SECRETS:-./secrets}/redis_url_vault"}
+  backup_bucket_url: {file: "${THIDUA_SECRETS:-./secrets}/backup_bucket_url"}
   database_url: {file: "${THIDUA_SECRETS:-./secrets}/database_url"}
   commit_point_url: {file: "${THIDUA_SECRETS:-./secrets}/commit_point_url"}
   evidence_access_key: {file: "${THIDUA_SECRETS:-./secrets}/evidence_access_key"}

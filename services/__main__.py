@@ -156,10 +156,18 @@ def provision(
     mounts: Annotated[
         bool, typer.Option(help="Also fill the folder that each container mounts.")
     ] = False,
+    backup_folder: Annotated[
+        list[Path] | None,
+        typer.Option(help="A folder to give to the caretaker's user. May be repeated."),
+    ] = None,
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
     from services.tools.operations.failover_settings import check_failover_settings  # noqa: PLC0415 - not needed to run a service
-    from services.tools.operations.provision import SecretsFolder, check_log_name  # noqa: PLC0415 - as above
+    from services.tools.operations.provision import (  # noqa: PLC0415 - as above
+        SecretsFolder,
+        check_log_name,
+        prepare_application_folder,
+    )
     from services.tools.operations.replication import Hosts  # noqa: PLC0415 - as above
     from services.tools.operations.store_address import postgres_address, redis_address  # noqa: PLC0415 - as above
 
@@ -177,6 +185,14 @@ def provision(
         typer.echo(name)
     if mounts:
         secrets.populate_container_folders(origin, os.environ.get("THIDUA_ACCESS"))
+    for path in backup_folder or ():
+        try:
+            prepare_application_folder(path)
+        except OSError as error:
+            # A network share may refuse this. The system must start anyway; a failed backup is reported.
+            typer.echo(
+                f"không chuẩn bị được thư mục / cannot prepare the folder: {error}", err=True
+            )
 
 
 def _run_all_processes() -> int:

@@ -203,6 +203,7 @@ class Stack:
             "THIDUA_SECRETS": str(self.folder / "secrets"),
             "THIDUA_BACKUPS": str(self.folder / "backups"),
             "THIDUA_BACKUP_KEYS": str(self.folder / "backup-keys"),
+            "THIDUA_VAULT_BACKUPS": str(self.folder / "vault-backups"),
             "THIDUA_IMAGE": self.image,
             "PROXY_IMAGE": f"{self.image}-proxy",
             "COMPOSE_PROFILES": "tls" if self.tls else "",

@@ -111,22 +111,23 @@ def test_the_stores_are_reached_by_who_needs_them_alone_and_never_by_what_the_wo
         return {name for name, one in SERVICES.items() if network in one.get("networks", [])}
 
     follow = {"projector", "archive"}
-    assert on("database") == {"postgres", "web", "notifications", "operator", *follow}
+    assert on("database") == {"postgres", "web", "notifications", "caretaker", "operator", *follow}
     assert on("backend") == {
         *("redis", "init", "door", "access", "vault", "operator", "prometheus", "notifications"),
         "sentinel",
+        "caretaker",
         *DECIDING,
         *follow,
     }
     assert on("edge") == {
         *("door", "ballots", "web", "archive", "operator", "prometheus"),
-        *("site", "proxy", "notifications"),
+        *("site", "proxy", "notifications", "caretaker"),
     }
     assert on("setup") == {"init", "site"}
 
 
 def test_no_container_starts_before_what_it_needs_is_healthy_and_the_log_is_founded() -> None:
-    for name in PROCESSES:
+    for name in set(PROCESSES) - {"caretaker"}:
         needed = SERVICES[name]["depends_on"]
         assert needed["redis"] == HEALTHY_IF_HERE
         assert needed["init"] == {"condition": "service_completed_successfully"}
@@ -136,7 +137,7 @@ def test_no_container_starts_before_what_it_needs_is_healthy_and_the_log_is_foun
         assert SERVICES["proxy"]["depends_on"][name] == {"condition": "service_healthy"}
     provisioned = {"provision": {"condition": "service_completed_successfully"}}
     assert SERVICES["init"]["depends_on"] == {"redis": HEALTHY_IF_HERE, **provisioned}
-    assert all(SERVICES[name]["depends_on"] == provisioned for name in STORES)
+    assert all(SERVICES[name]["depends_on"] == provisioned for name in (*STORES, "caretaker"))
 
 
 def test_redis_answers_after_the_fsync_and_evicts_nothing() -> None:
@@ -180,6 +181,7 @@ DATABASE = {
     "archive": "database_url_reader",
     "web": "database_url_reader",
     "notifications": "database_url_reader",
+    "caretaker": "database_url_reader",
 }
 
 
@@ -199,11 +201,19 @@ def test_a_service_gets_its_own_key_and_address_and_nobody_elses() -> None:
             expected |= {"root_spki", "witnesses"}
         if name == "notifications":
             expected |= {"publisher_tokens", "smtp_url", "webhooks.toml", "notification_roots.pem"}
+        if name == "caretaker":
+            expected |= {"backup_bucket_url", "key_digests"}
         assert given == expected
 
 
+def test_the_caretaker_reads_what_it_backs_up_but_not_the_keys() -> None:
+    caretaker = SERVICES["caretaker"]
+    assert {"archive:/archive:ro", "evidence:/evidence:ro"} <= set(caretaker["volumes"])
+    assert any(mount.startswith("/founding/keys:") for mount in caretaker["tmpfs"])
+
+
 def test_one_process_writes_the_archive_and_everybody_else_only_reads_it() -> None:
-    for name in PROCESSES:
+    for name in set(PROCESSES) - {"caretaker"}:
         volumes = {"archive:/archive" if name == "archive" else "archive:/archive:ro"}
         if name == "door":
             volumes.add("evidence:/evidence")

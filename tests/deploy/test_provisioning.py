@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
 DECIDING = ("units", "ballots", "pledges")
-READS = ("init", "door", *DECIDING, "projector", "archive", "notifications", "vault")
+READS = ("init", "door", *DECIDING, "projector", "archive", "notifications", "caretaker", "vault")
 
 
 def contents(folder: Path) -> dict[str, bytes]:
@@ -208,6 +208,7 @@ FORBIDDEN = [
     ("door", "HSET", "{p0}:heads", "x", "1"),
     ("archive", "DEL", "{p0}:log"),
     ("archive", "SET", "{p0}:backup", "x"),
+    ("caretaker", "SET", "{p0}:open", "x"),
     ("vault", "HSET", "{p0}:said", "1", "x"),
     ("units", "SET", "{p0}:open", "x"),
     ("units", "XADD", "{p0}:inbox:ballots", "*", "rx", "1"),
@@ -266,6 +267,7 @@ MAY = {
     ("xadd", "{p0}:answers"): {*DECIDING},
     ("hset", "{p0}:said"): {*DECIDING},
     ("hdel", "{p0}:said"): {"vault"},
+    ("set", "{p0}:backup"): {"caretaker"},
     ("hset", "{p0}:followed"): {*DECIDING, "projector", "archive"},
     ("hset", "{p0}:traces"): {*DECIDING},
     ("hset", "{p0}:indexed"): {*DECIDING},

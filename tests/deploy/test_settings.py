@@ -16,6 +16,7 @@ from services.ballots.app import BallotsSettings
 from services.door.app import DoorSettings
 from services.notifications.settings import NotificationSettings
 from services.tools.backup.commands import backup
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.operations.doctor import doctor
 from services.tools.operations.init import init
 from services.tools.operations.redis_access import grant
@@ -36,6 +37,7 @@ FIELDS = {
         BallotsSettings,
         ReportingSettings,
         NotificationSettings,
+        BackupScheduleSettings,
     )
     for name in kind.model_fields
 }
@@ -48,6 +50,7 @@ ONLY_COMPOSE = {
     "THIDUA_BACKUP_KEYS",
     "THIDUA_HOSTS",
     "THIDUA_HOST_ADDRESS",
+    "THIDUA_VAULT_BACKUPS",
 }
 OF_PUBLISHERS = {"THIDUA_URL", "THIDUA_OUTBOX"}
 """What the commands of publishers read, of which the vault's container sends one."""

@@ -6,7 +6,6 @@ import fcntl
 import hashlib
 import os
 import shutil
-from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -138,10 +137,30 @@ class AtomicFolderWriter:
 
     def copy(self, source: Path, relative: str) -> str:
         """Copy a file into the temporary folder, or link the previous folder's identical one, and return its SHA-256."""
-        if (sha256 := self._link_unchanged(source, relative)) is not None:
-            return sha256
+        if self._previous_version(source, relative) is not None:
+            _, sha256 = size_and_sha256(source)
+            if self.link_previous(relative, sha256):
+                return sha256
         with source.open("rb") as reader:
             return self.write_chunks(relative, iter(partial(reader.read, CHUNK_BYTES), b""))
+
+    def link_previous(self, relative: str, sha256: str) -> bool:
+        """Link the previous folder's file at the same path if it has the given hash, and return whether it did."""
+        if self._disk_use.previous is None:
+            return False
+        previous = self._disk_use.previous / relative
+        try:
+            # Its content is read, not taken from its manifest, so that damage is not passed on.
+            size, actual = size_and_sha256(previous)
+            if actual != sha256:
+                return False
+            path = self._prepare_path(relative)
+            path.hardlink_to(previous)
+        except OSError:
+            # The file is missing or unreadable, or the file system has no hard links.
+            return False
+        self._record_file(path, relative, size, sha256)
+        return True
 
     def write_chunks(self, relative: str, chunks: Iterable[bytes]) -> str:
         """Write a new file in the temporary folder and return its SHA-256."""
@@ -190,21 +209,6 @@ class AtomicFolderWriter:
             return None
         path = self._disk_use.previous / relative
         return path if path.is_file() and _file_size(path) == _file_size(source) else None
-
-    def _link_unchanged(self, source: Path, relative: str) -> str | None:
-        """Link the previous folder's file if it has the content of *source*, and return its SHA-256."""
-        if (previous := self._previous_version(source, relative)) is None:
-            return None
-        # The file system may have no hard links, and the previous file may be unreadable.
-        with suppress(OSError):
-            # Its content is read, not taken from its manifest, so that damage is not passed on.
-            size, sha256 = size_and_sha256(previous)
-            if (size, sha256) == size_and_sha256(source):
-                path = self._prepare_path(relative)
-                path.hardlink_to(previous)
-                self._record_file(path, relative, size, sha256)
-                return sha256
-        return None
 
     def _prepare_path(self, relative: str) -> Path:
         path = self.folder / relative

@@ -127,8 +127,7 @@ class BackupBucket:
     def _store(self, name: str, source: Path, sha256: str) -> None:
         # Objects are never overwritten, so a damaged one is deleted before the second attempt.
         for _ in range(2):
-            with source.open("rb") as content:
-                self._bucket.create(name, content)
+            self._bucket.create_from_file(name, source)
             if self._sha256(name) == sha256:
                 return
             self._bucket.delete(name)

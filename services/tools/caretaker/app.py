@@ -7,28 +7,41 @@ It connects to nothing when it starts, because it must keep working while Redis 
 from __future__ import annotations
 
 import asyncio
+import os
 from contextlib import asynccontextmanager
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 import structlog
 from fastapi import FastAPI
 from prometheus_client import CollectorRegistry, generate_latest
 
+from services.tools.caretaker.backup_metrics import BackupMetrics
+from services.tools.caretaker.backup_scheduler import BackupScheduler
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.jobs import Job
+from thidua.clock import WallClock
 from thidua.service.health_routes import tell_health
 from thidua.service.tasks import ended
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
 
-    from services.tools.caretaker.jobs import Job
-
 log = structlog.get_logger(__name__)
+
+BACKUP_POLL_SECONDS: Final = 30.0
+BACKUP_DELAY_SECONDS: Final = 120.0
+"""The time that the services get to start before a backup that is due."""
 
 
 def create_app() -> FastAPI:
     """Create the process from the settings in the environment."""
     registry = CollectorRegistry()
-    jobs: list[Job] = []
+    environment = os.environ  # noqa: TID251 - this is the composition root
+    backups = BackupScheduler(
+        BackupScheduleSettings.from_environment(), environment, WallClock().now
+    )
+    registry.register(BackupMetrics(backups))
+    jobs = [Job("backups", backups.run_due_tasks, BACKUP_POLL_SECONDS, BACKUP_DELAY_SECONDS)]
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:

@@ -70,7 +70,8 @@ def run() -> None:
     """Sao lưu ngay, không chờ đến giờ. / Run the scheduled backups now; exit 1 if one fails."""
     with exit_on_error():
         settings = BackupScheduleSettings.from_environment()
-        folder, scheduler = settings.require_backup_dir(), BackupScheduler(settings)
+        folder = settings.require_backup_dir()
+        scheduler = BackupScheduler(settings, os.environ, WallClock().now)  # noqa: TID251 - passed on to the tasks
         GenesisRecord.read(settings.home)
         # The caretaker could neither share nor delete another user's files.
         if folder.exists() and folder.stat().st_uid != os.geteuid():

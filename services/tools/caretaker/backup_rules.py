@@ -9,7 +9,7 @@ from services.tools.operations.backup_report import BackupReport
 from thidua.clock import LOCAL
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Set
+    from collections.abc import Iterable, Iterator
 
     from services.tools.backup.retention import BackupName
     from services.tools.caretaker.backup_state import Copies, Failure, Schedule, Task, TaskState
@@ -65,7 +65,7 @@ def assess_backups(
     schedule: Schedule,
     latest: BackupMarker | None,
     copies: Copies,
-    key_digests: Set[str],
+    key_digests: set[str],
     interval: timedelta,
     now: datetime,
 ) -> BackupReport:
@@ -84,7 +84,8 @@ def assess_backups(
                 f"đã {age} giờ chưa {vietnamese} được / {english} has not succeeded for {age} hours{reason}"
             )
         elif state.failure is not None:
-            (problems if state.failure.is_invalid else warnings)[f"{task}-failed"] = (
+            is_serious = state.failure.is_invalid or (task == "backup" and state.saved is None)
+            (problems if is_serious else warnings)[f"{task}-failed"] = (
                 f"chưa {vietnamese} được, sẽ thử lại / {english} failed and will be retried{reason}"
             )
     if not schedule.tasks:
@@ -100,7 +101,7 @@ def _is_overdue(state: TaskState, interval: timedelta, now: datetime) -> bool:
 
 
 def _copy_warnings(
-    schedule: Schedule, copies: Copies, key_digests: Set[str], now: datetime
+    schedule: Schedule, copies: Copies, key_digests: set[str], now: datetime
 ) -> Iterator[tuple[str, str]]:
     confirm = "thidua backups confirm-copy"
     # A bucket copy that falls behind is reported as overdue.

@@ -40,11 +40,10 @@ from services.tools.caretaker.backup_state import (
 from services.tools.operations.backup_marker import FILE as MARKER_FILE
 from services.tools.operations.backup_marker import read_marker
 from services.tools.operations.backup_report import BackupReport
-from thidua.clock import WallClock
 from thidua.errors import RetryError, ThiduaError
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator
+    from collections.abc import Callable, Iterable, Iterator, Mapping
     from datetime import datetime
     from pathlib import Path
 
@@ -90,12 +89,16 @@ def log_identifier(home: Path) -> str | None:
 
 
 class BackupScheduler:
-    """The scheduled backups of one machine. The tasks read their settings from this process's environment."""
+    """The scheduled backups of one machine. The tasks read the same settings from *environment*."""
 
     def __init__(
-        self, settings: BackupScheduleSettings, now: Callable[[], datetime] = WallClock().now
+        self,
+        settings: BackupScheduleSettings,
+        environment: Mapping[str, str],
+        now: Callable[[], datetime],
     ) -> None:
         self._settings = settings.checked()
+        self._environment = environment
         self._now = now
         self._interval = timedelta(hours=settings.backup_hours)
         self._last_seen: Schedule | None = None
@@ -221,7 +224,7 @@ class BackupScheduler:
 
     async def _run_child(self, arguments: tuple[str, ...], lock: int, folder: Path | None) -> None:
         """Run a task's process, and stop it if the disk of the *folder* that it writes to gets too full."""
-        environment = dict(os.environ)
+        environment = dict(self._environment)
         with ExitStack() as stack:
             if folder is not None:
                 environment["TMPDIR"] = str(stack.enter_context(_work_folder(folder)))

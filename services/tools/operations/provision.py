@@ -28,6 +28,7 @@ from services.tools.operations.init import (
     SIGNING_SERVICES,
     load_or_create_key,
 )
+from services.tools.operations.key_digests import key_digests
 from services.tools.operations.replication import (
     DISCOVERY_USER,
     Hosts,
@@ -129,6 +130,8 @@ def redis_write_permissions(role: str) -> Grants:
             )
         case "notifications":
             return subscriber_grants(role)
+        case "caretaker":
+            return (("+set", (n.backup,)), ("+scan +multi +exec", ()))
         case "vault":
             return (("+hdel", (n.said,)),)
         case _:
@@ -189,7 +192,16 @@ def parse_acl_subscribers(access: str) -> dict[str, str]:
     return dict(_SUBSCRIBER_LINE.findall(access))
 
 
-ROLES: Final = ("init", "door", *SERVICES, "projector", "archive", "notifications", "vault")
+ROLES: Final = (
+    "init",
+    "door",
+    *SERVICES,
+    "projector",
+    "archive",
+    "notifications",
+    "caretaker",
+    "vault",
+)
 
 
 def parse_acl_publishers(access: str) -> dict[str, str]:
@@ -319,6 +331,7 @@ class SecretsFolder:
             self._read_or_create(name, APPLICATION_UID, lambda: "")
         self._read_or_create("publisher_tokens", APPLICATION_UID, lambda: TOKENS)
         self._read_or_create("witnesses", APPLICATION_UID, lambda: WITNESSES)
+        self._read_or_create("backup_bucket_url", APPLICATION_UID, lambda: "")
         self._read_or_create("smtp_url", APPLICATION_UID, lambda: "")
         self._read_or_create("webhooks.toml", APPLICATION_UID, lambda: WEBHOOKS)
         self._read_or_create(
@@ -388,6 +401,7 @@ class SecretsFolder:
         load_or_create_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
         for key in keys.glob("*.pem"):
             self._chown(key, APPLICATION_UID)
+        self._write_if_changed("key_digests", APPLICATION_UID, key_digests(home))
         if (keys / "root.pem").exists():
             root = SigningKey.from_pem((keys / "root.pem").read_bytes())
             self._write_if_changed("root_spki", APPLICATION_UID, root.verifying_key.spki)
@@ -442,6 +456,16 @@ class SecretsFolder:
             for path in self.folder.rglob("*")
             if path.is_file() and not path.is_relative_to(self.folder / MOUNTS)
         }
+
+
+def prepare_application_folder(folder: Path) -> None:
+    """Create a folder that only the services' user can open, or give an existing one to that user."""
+    folder.mkdir(mode=0o700, exist_ok=True)
+    if folder.stat().st_uid != APPLICATION_UID:
+        # Docker creates a missing folder for a bind mount as root, and readable by everybody.
+        if folder.stat().st_uid == os.geteuid():
+            folder.chmod(0o700)
+        os.chown(folder, APPLICATION_UID, APPLICATION_UID)
 
 
 def write_private_file(path: Path, content: str) -> None:

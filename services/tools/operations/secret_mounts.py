@@ -57,6 +57,13 @@ SECRETS_BY_MOUNT: Final = {
         "webhooks.toml",
         "notification_roots.pem",
     ),
+    "caretaker": (
+        *_COMMON,
+        "redis_url_caretaker",
+        "database_url_reader",
+        "backup_bucket_url",
+        "key_digests",
+    ),
     "web": (*_GUARDED, "database_url_reader"),
 }
 

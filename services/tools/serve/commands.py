@@ -24,6 +24,7 @@ from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUs
 from services.tools.serve.deployment import deployment
 from services.tools.serve.genesis import ensure_log
 from services.tools.serve.settings import (
+    format_process_urls,
     has_notifications,
     operator_environment,
     read_settings,
@@ -44,6 +45,7 @@ if TYPE_CHECKING:
     from services.tools.scenarios.processes import System
     from services.tools.setup.link import InvitationLink
 
+CARETAKER: Final = "caretaker"
 DEFAULT_DATA: Final = Path("thidua-data")
 Data = Annotated[
     Path, typer.Option(help="Thư mục dữ liệu / the data folder.", envvar="THIDUA_DATA")
@@ -129,6 +131,8 @@ def serve(
         system.environment = service_environment(folder) | {PUBLIC_URL: site}
         if has_notifications(os.environ | system.environment):
             system.ports[NOTIFICATIONS] = free_port()
+        system.ports[CARETAKER] = free_port()
+        system.environment["THIDUA_PROCESS_URLS"] = format_process_urls(_process_urls(system))
         write_whole(folder.public_url_file, site.encode())
         write_whole(folder.addresses_file, json.dumps(_process_urls(system)).encode())
         stack.callback(folder.addresses_file.unlink, missing_ok=True)
@@ -220,7 +224,8 @@ def _welcome_lines(folder: DataFolder, site: str, link: InvitationLink | None) -
     yield f"  sổ / log:                 {record.origin}"
     yield f"  cơ quan / authority:      {record.authority}"
     yield f"  kiểm tra / check:         {command} status"
-    yield f"  sao lưu / back up:        {command} backup BACKUP --keys KEYS"
+    yield f"  sao lưu / backups:        {command} backups list"
+    yield f"  sao khóa / copy the keys: {command} backups copy-keys KEYS"
     yield f"  đường dẫn mới / new link: {command} log invite"
     yield from prepare_paper_record(folder.keys_dir)
     if link is not None:

@@ -88,6 +88,16 @@ class DataFolder:
         return self.path / "notifications"
 
     @property
+    def backups_dir(self) -> Path:
+        """The default folder of the scheduled backups."""
+        return self.path / "backups"
+
+    @property
+    def vault_backups_dir(self) -> Path:
+        """The default folder of the vault's scheduled backups."""
+        return self.path / "vault-backups"
+
+    @property
     def logs_dir(self) -> Path:
         return self.path / "logs"
 

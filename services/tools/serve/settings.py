@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import os
+from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
 from dotenv import dotenv_values
 from sqlalchemy import URL
 
 from services.tools.operations.founding_record import GenesisRecord
+from services.tools.operations.key_digests import key_digests
 from services.tools.serve.data_folder import FolderError
 
 if TYPE_CHECKING:
@@ -22,6 +24,7 @@ OPTIONAL_SECRETS: Final = {
     "THIDUA_PUBLISHER_TOKENS_FILE": "publisher_tokens",
     "THIDUA_SIGNATURE_ROOTS": "signature_roots.pem",
     "THIDUA_SMTP_URL_FILE": "smtp_url",
+    "THIDUA_BACKUP_BUCKET_URL_FILE": "backup_bucket_url",
     "THIDUA_WEBHOOKS_FILE": "webhooks.toml",
     "THIDUA_NOTIFICATION_ROOTS_FILE": "notification_roots.pem",
 }
@@ -54,6 +57,10 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_EVIDENCE_FOLDER": str(folder.evidence_dir),
         "THIDUA_NOTIFICATIONS_DIR": str(folder.notifications_dir),
         "THIDUA_REDIS_FOLDER": str(folder.redis_dir),
+        "THIDUA_HOME": str(folder.keys_dir),
+        "THIDUA_CONFIGURATION": str(folder.settings_file) if folder.settings_file.exists() else "",
+        "THIDUA_KEY_DIGESTS": key_digests(folder.keys_dir),
+        **_backup_folders(folder),
     }
     if folder.genesis_record_file.exists():
         record = GenesisRecord.read(folder.keys_dir)
@@ -79,13 +86,29 @@ def operator_environment(folder: DataFolder, addresses: Mapping[str, str]) -> di
     )
     return service_environment(folder) | {
         "THIDUA_PUBLIC_URL": site,
-        "THIDUA_HOME": str(folder.keys_dir),
         "THIDUA_SECRETS_DIR": str(folder.secrets_dir),
-        "THIDUA_CONFIGURATION": str(folder.settings_file) if folder.settings_file.exists() else "",
         "THIDUA_OPERATOR_URL_FILE": str(folder.redis_url_file),
         "THIDUA_URL": addresses["door"],
         "THIDUA_PAGES_URL": addresses["reporting"],
-        "THIDUA_PROCESS_URLS": " ".join(f"{name}={url}" for name, url in addresses.items()),
+        "THIDUA_PROCESS_URLS": format_process_urls(addresses),
+    }
+
+
+def format_process_urls(addresses: Mapping[str, str]) -> str:
+    """Return the value of ``THIDUA_PROCESS_URLS`` for the processes' addresses."""
+    return " ".join(f"{name}={url}" for name, url in addresses.items())
+
+
+def _backup_folders(folder: DataFolder) -> dict[str, str]:
+    """Return the folders of the scheduled backups. A relative path in the settings starts at the data folder."""
+    given = os.environ | read_settings(folder)
+    defaults = {
+        "THIDUA_BACKUP_DIR": folder.backups_dir,
+        "THIDUA_VAULT_BACKUP_DIR": folder.vault_backups_dir,
+    }
+    return {
+        name: str(folder.path / Path(given.get(name) or default).expanduser())
+        for name, default in defaults.items()
     }
 
 
