@@ -358,7 +358,7 @@ services:
     <<: *service
     command: [run, caretaker, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: *environment
+      <<: [*environment, *commit_point, *evidence_bucket]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_caretaker
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
       THIDUA_HOME: /founding

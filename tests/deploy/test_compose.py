@@ -202,7 +202,8 @@ def test_a_service_gets_its_own_key_and_address_and_nobody_elses() -> None:
         if name == "notifications":
             expected |= {"publisher_tokens", "smtp_url", "webhooks.toml", "notification_roots.pem"}
         if name == "caretaker":
-            expected |= {"backup_bucket_url", "key_digests"}
+            expected |= {"backup_bucket_url", "key_digests", "commit_point_url"}
+            expected |= {"evidence_access_key", "evidence_secret_key"}
         assert given == expected
 
 

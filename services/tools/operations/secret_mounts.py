@@ -63,6 +63,8 @@ SECRETS_BY_MOUNT: Final = {
         "database_url_reader",
         "backup_bucket_url",
         "key_digests",
+        COMMIT_POINT_FILE,
+        *EVIDENCE_KEY_FILES,
     ),
     "web": (*_GUARDED, "database_url_reader"),
 }
