@@ -36,9 +36,14 @@ BLOCK: Final = re.compile(
     r"^(?:<!-- not run in the test: (?P<why>[^\n]*) -->\n)?```(?P<language>\w*)\n(?P<text>.*?)^```",
     re.MULTILINE | re.DOTALL,
 )
+RESETTING_DATABASE: Final = ("make down", "docker volume rm thidua_postgres-17-data")
 NOT_RUN: Final = {
     "make down": "in the table of commands: what follows needs the stack; it is run with the lost database",
     "make test-deploy": "this very test",
+    "docker compose up": "it does not end; tests/deploy/fresh_clone.py runs it",
+    "docker volume rm thidua_postgres-17-data": "it needs a stopped stack; it is run with the lost database",
+    "thidua verify": "a command's name; tests/deploy/named_faults.py runs it on the archive",
+    "thidua outbox flush": "a publisher's command, which needs its key and outbox",
     "docker compose down -v": "what nobody may do",
     "thidua status --at door=https://…": "an example of an option",
     "docker system df": "of the whole machine",
@@ -76,7 +81,7 @@ def commands() -> Iterator[Command]:
 def _spans(title: str, text: str) -> Iterator[Command]:
     for span in SPAN.findall(text):
         if LOOKS.match(span):
-            why_not = None if title == LOST and span == "make down" else NOT_RUN.get(span)
+            why_not = None if title == LOST and span in RESETTING_DATABASE else NOT_RUN.get(span)
             yield Command(title, span, why_not)
 
 
@@ -84,17 +89,16 @@ def run_manual(
     stack: Stack, scratch: Path, *, only: str | None = None, but: tuple[str, ...] = ()
 ) -> int:
     """Run the commands of the section *only*, or of all sections except *but*, and return how many were run."""
-    count = 0
-    done: set[str] = set()
+    done: list[str] = []
     for command in commands():
         wanted = command.section == only if only is not None else command.section not in but
-        # Run a repeated command only once, except in the data-loss section, where every occurrence is a step.
-        again = command.text in done and command.section != LOST
+        text = re.sub(r" +# .*", "", command.text).strip()
+        # Run a repeated command only once, except in the data-loss section, where it may follow another step.
+        again = text in (done[-1:] if command.section == LOST else done)
         if command.why_not is None and wanted and not again:
             type_in(stack, scratch, command.text)
-            done.add(command.text)
-            count += 1
-    return count
+            done.append(text)
+    return len(done)
 
 
 def type_in(stack: Stack, scratch: Path, text: str) -> str:
