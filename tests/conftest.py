@@ -10,7 +10,9 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from hypothesis import settings
 
+from services.tools.scenarios import processes
 from services.tools.servers.installer import InstallError, ensure_server
+from tests.forking.processes import fork_service
 from thidua.deciding import Facts, Judgement, Refused
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import said
@@ -108,13 +110,22 @@ def made_once(
     return build
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="session", autouse=True)
+def services_are_forked() -> Iterator[None]:
+    """Make every ``System`` in this process fork its services, which saves their imports."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(processes, "spawn_service", fork_service)
+        yield
+
+
+# An idle system uses a tenth of a core, so these two do not run for the whole session.
+@pytest.fixture(scope="module")
 def seed_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
     """Provide a running system in which the seed year has been played."""
     yield from _play_scenario(SEED, tmp_path_factory.mktemp("seed"))
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def three_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
     """Provide a running system in which the three-member scenario has been played."""
     yield from _play_scenario(THREE, tmp_path_factory.mktemp("three"))

@@ -47,7 +47,7 @@ def copy(sealed_year: Copy, tmp_path: Path) -> Copy:
     return sealed_year.copied(tmp_path / "archive")
 
 
-@pytest.fixture(scope="session")
+@pytest.fixture(scope="module")
 def real_year(seed_year: Sandbox, tmp_path_factory: pytest.TempPathFactory) -> Copy:
     """Return the archive that the running services sealed for the seed year, once its figures are published."""
     folder = seed_year.system.folder

@@ -38,7 +38,8 @@ SLOW_SECONDS: Final = 10.0
 """The interval between reports of the processes that are not ready yet."""
 
 
-def _spawn(_name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
+def spawn_service(_name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
+    """Start a service in a new interpreter."""
     return subprocess.Popen(command, **options)  # noqa: S603 - our own module
 
 
@@ -60,7 +61,8 @@ class System:
     say: Callable[[str], None] = lambda _text: None
     keys: Path | None = None
     """The folder of the signing keys, if it is not ``folder/keys``."""
-    spawn: Callable[..., subprocess.Popen[bytes]] = _spawn
+    # Looked up for each system, so that the tests can replace the default.
+    spawn: Callable[..., subprocess.Popen[bytes]] = field(default_factory=lambda: spawn_service)
     """The function that starts a process, given its name, its command and the options of ``Popen``."""
 
     def url(self, name: str) -> str:
