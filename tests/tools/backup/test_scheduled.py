@@ -1,0 +1,87 @@
+"""Scheduled backups of a running system, with the real tasks."""
+
+import json
+import shutil
+from datetime import UTC, datetime
+
+import pytest
+import redis
+from typer.testing import CliRunner
+
+from services.tools.backup.manifest import InvalidBackupError, manifest_sha256
+from services.tools.backup.retention import BackupName
+from services.tools.caretaker.backup_commands import app
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.backup_tasks import back_up_log
+from services.tools.operations.backup_marker import FILE, read_marker
+from services.tools.operations.provision import render_redis_acl
+from tests.tools.backup.houses import restored
+from thidua.log import Names
+from thidua.testing.servers import own_redis
+
+pytestmark = pytest.mark.system
+
+
+@pytest.fixture
+def store(played):
+    with redis.Redis.from_url(played.house.box.system.redis_url) as client:
+        noted = client.getdel(Names().backup)
+        yield client
+        client.set(Names().backup, noted)
+
+
+@pytest.fixture
+def folder(played, store, tmp_path, monkeypatch):
+    """Set the caretaker's environment, with its Redis permissions under Compose, and return the backup folder."""
+    system = played.house.box.system
+    [_, *rule] = render_redis_acl({"caretaker": "secret"}, "x", {}).splitlines()[-1].split()
+    store.execute_command("ACL", "SETUSER", *rule)
+    (tmp_path / "settings.env").write_text("THIDUA_SMTP_URL=smtp://user:password@127.0.0.1:1\n")
+    for name, value in {
+        "REDIS_URL": system.redis_url.replace("://", "://caretaker:secret@"),
+        "DATABASE_URL": f"sqlite:///{system.folder / 'reporting.sqlite3'}",
+        "ARCHIVE_DIR": system.folder / "archive",
+        "EVIDENCE_FOLDER": system.folder / "evidence",
+        "HOME": played.house.home,
+        "CONFIGURATION": tmp_path / "settings.env",
+        "BACKUP_DIR": tmp_path / "backups",
+        "BACKUP_RESERVE": 0,
+    }.items():
+        monkeypatch.setenv(f"THIDUA_{name}", str(value))
+    yield tmp_path / "backups"
+    store.acl_deluser("caretaker")
+
+
+def test_a_scheduled_backup_is_restored_from_the_bucket_alone(
+    played, store, folder, bucket_url, tmp_path, monkeypatch
+):
+    monkeypatch.setenv("THIDUA_BACKUP_BUCKET_URL", bucket_url)
+    result = CliRunner().invoke(app, ["run"])
+    assert result.exit_code == 0, result.output
+    marker = read_marker(folder / FILE)
+    assert marker.proof == "whole"
+    assert store.get(Names().backup), "the log may be trimmed"
+    assert not list(folder.rglob("settings.env")), "it contains a password"
+    shutil.rmtree(folder)
+
+    [listed] = json.loads(CliRunner().invoke(app, ["list", "--json"]).stdout)["backups"]
+    assert (listed["name"], listed["position"]) == (marker.folder, marker.position)
+    result = CliRunner().invoke(app, ["fetch", listed["name"], str(tmp_path / "fetched")])
+    assert manifest_sha256(tmp_path / "fetched") == marker.sha256, result.output
+    with own_redis() as server:
+        options = ("--keys", str(played.keys))
+        result = restored(tmp_path / "fetched", tmp_path / "new", server.url, *options)
+        assert result.exit_code == 0, result.output
+        with redis.Redis.from_url(server.url) as client:
+            assert client.xlen(Names().log) == marker.position + 1, "with the restore's own entry"
+
+
+def test_a_backup_that_fails_verification_is_set_aside_and_allows_no_trimming(
+    store, folder, tmp_path, monkeypatch
+):
+    monkeypatch.setenv("THIDUA_EVIDENCE_FOLDER", str(tmp_path / "emptied"))
+    name = BackupName(datetime(2026, 11, 25, tzinfo=UTC), "0000000a")
+    with pytest.raises(InvalidBackupError, match="evidence"):
+        back_up_log(BackupScheduleSettings.from_environment(), name, None)
+    assert {path.name for path in folder.iterdir()} == {".work", "unverified"}
+    assert store.get(Names().backup) is None

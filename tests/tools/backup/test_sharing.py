@@ -1,0 +1,33 @@
+"""A backup shares unchanged files with the previous one, and leaves a reserve of disk space."""
+
+import shutil
+from types import SimpleNamespace
+
+import pytest
+
+from services.tools.backup.atomic_folder import AtomicFolderWriter, DiskSpaceError, DiskUse
+
+
+@pytest.mark.parametrize(
+    ("previous", "is_shared"),
+    [(b"content", True), (b"damaged", False), (b"short", False), (None, False)],
+)
+def test_only_an_identical_file_is_shared(tmp_path, previous, is_shared):
+    (tmp_path / "source").write_bytes(b"content")
+    (tmp_path / "old").mkdir()
+    if previous is not None:
+        (tmp_path / "old" / "file").write_bytes(previous)
+    with AtomicFolderWriter(tmp_path / "new", DiskUse(tmp_path / "old")) as draft:
+        draft.copy(tmp_path / "source", "file")
+        copy = draft.folder / "file"
+        assert (copy.read_bytes(), copy.stat().st_nlink == 2) == (b"content", is_shared)
+
+
+def test_shared_files_need_no_space_and_the_reserve_is_not_used(tmp_path, monkeypatch):
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=1050))
+    source = tmp_path / "known"
+    source.write_bytes(bytes(100))
+    with AtomicFolderWriter(tmp_path / "new", DiskUse(tmp_path, reserve=1000)) as draft:
+        draft.check_space_for_copies({"known": source})
+        with pytest.raises(DiskSpaceError):
+            draft.check_space_for_copies({"unknown": source})

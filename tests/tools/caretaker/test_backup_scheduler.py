@@ -1,0 +1,278 @@
+"""The backup scheduler, with a clock that the test sets and a short script in place of the tasks."""
+
+import fcntl
+import json
+import os
+import shutil
+from datetime import datetime, timedelta
+from types import SimpleNamespace
+
+import pytest
+from prometheus_client import CollectorRegistry
+from typer.testing import CliRunner
+
+from services.tools.backup.marker import record_verification
+from services.tools.backup.retention import BackupName
+from services.tools.caretaker import backup_scheduler
+from services.tools.caretaker.backup_commands import app
+from services.tools.caretaker.backup_metrics import BackupMetrics
+from services.tools.caretaker.backup_scheduler import BackupScheduler, list_backups
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.backup_tasks import VaultMissingError, back_up_vault
+from services.tools.operations.key_digests import key_digests
+from services.tools.vault.backup import read_vault_backup
+from services.tools.vault.store import Vault
+from tests.audit.persons import row
+from tests.tools.backup.small_backups import write_small_backup
+from thidua.clock import LOCAL, format_instant
+from thidua.errors import SettingsError
+
+TASK = """
+echo "$1" >> "$ROOT/runs"
+[ -e "$ROOT/hang" ] && { touch "$TMPDIR/partial"; exec sleep 600; }
+[ -e "$ROOT/fail-$1" ] && { echo "the reason" >&2; exit "$(cat "$ROOT/fail-$1")"; }
+[ "$1" = bucket ] || mkdir "$TMPDIR/../$2"
+[ "$1" != backup ] || printf \
+  '{"folder":"%s","made":"","position":1,"sealed":1,"sha256":"","proof":"whole","proved":""}' \
+  "$2" > "$TMPDIR/../last-backup.json"
+"""
+BUCKET = "http://key:secret@127.0.0.1:1/bucket"
+NOT_COPIED = {"backup-not-copied", "keys-not-copied"}
+
+
+class Machine:
+    def __init__(self, root):
+        self.root, self.home, self.folder = root, root / "home", root / "backups"
+        self.now = datetime(2020, 11, 25, 15, tzinfo=LOCAL)
+        (self.home / "keys").mkdir(parents=True)
+        (self.home / "keys" / "units.pem").write_text("first key")
+        self.initialise_log("first")
+        self.start()
+
+    def initialise_log(self, root_key):
+        record = {"origin": "thidua.test/p0", "root_spki": root_key, "archive_vkey": "key"}
+        (self.home / "founded.json").write_text(json.dumps(record))
+
+    def start(self, **settings):
+        defaults = {"backup_dir": self.folder, "backup_reserve": 1, "home": self.home}
+        parsed = BackupScheduleSettings(**defaults | settings, key_digests=key_digests(self.home))
+        environment = {"ROOT": str(self.root), "PATH": os.environ["PATH"]}
+        self.scheduler = BackupScheduler(parsed, environment, lambda: self.now)
+
+    async def tasks_after(self, **time):
+        """Advance the clock and return the tasks that then run."""
+        self.now += timedelta(**time)
+        (self.root / "runs").write_text("")
+        await self.scheduler.run_due_tasks()
+        return (self.root / "runs").read_text().split()
+
+    def fail(self, task, code=1):
+        (self.root / f"fail-{task}").write_text(str(code))
+
+    def repair(self, task):
+        (self.root / f"fail-{task}").unlink()
+
+    @property
+    def report(self):
+        return self.scheduler.report(self.now)
+
+    def command(self, *arguments):
+        environment = {"THIDUA_BACKUP_DIR": str(self.folder), "THIDUA_HOME": str(self.home)}
+        return CliRunner().invoke(app, list(map(str, arguments)), env=environment)
+
+
+@pytest.fixture
+def machine(tmp_path, monkeypatch):
+    monkeypatch.setattr(backup_scheduler, "TASK_COMMAND", ("/bin/sh", "-c", TASK, "task"))
+    return Machine(tmp_path)
+
+
+async def test_the_first_backup_is_made_at_once_and_the_next_at_two_in_the_morning(machine):
+    assert await machine.tasks_after() == ["backup"]
+    machine.start()
+    assert await machine.tasks_after(hours=10, minutes=59) == []
+    assert await machine.tasks_after(minutes=1) == ["backup"]
+    assert await machine.tasks_after(hours=23) == []
+    assert (machine.report.hours, machine.report.problems) == (23, {})
+    registry = CollectorRegistry()
+    registry.register(BackupMetrics(machine.scheduler))
+    saved = registry.get_sample_value("thidua_backup_success_timestamp_seconds", {"task": "backup"})
+    assert saved == (machine.now - timedelta(hours=23)).timestamp()
+
+
+async def test_a_missed_backup_is_overdue_and_is_made_once(machine):
+    await machine.tasks_after()
+    machine.now += timedelta(days=3)
+    machine.start()
+    assert "72 hours" in machine.report.problems["backup-overdue"]
+    assert [await machine.tasks_after(), await machine.tasks_after(minutes=1)] == [["backup"], []]
+    assert machine.report.problems == {}
+
+
+async def test_a_clock_that_was_ahead_does_not_stop_the_backups(machine):
+    await machine.tasks_after(days=3000)
+    assert await machine.tasks_after(days=-3000) == ["backup"]
+
+
+async def test_a_failure_is_retried_ever_later_warns_and_then_fails_the_status(machine):
+    await machine.tasks_after(hours=11)
+    machine.fail("backup")
+    runs = [await machine.tasks_after(minutes=minutes) for minutes in (24 * 60, 1, 1, 3, 1)]
+    assert runs == [["backup"], [], ["backup"], [], ["backup"]]
+    machine.start()
+    assert machine.report.warnings["backup-failed"].endswith(": the reason")
+    assert machine.report.problems == {}
+    await machine.tasks_after(hours=2)
+    assert machine.report.problems["backup-overdue"].endswith(": the reason")
+    machine.repair("backup")
+    await machine.tasks_after(hours=1)
+    assert (machine.report.problems, machine.report.warnings.keys()) == ({}, NOT_COPIED)
+
+
+async def test_a_failed_first_backup_or_verification_fails_the_status_at_once(machine):
+    machine.fail("backup")
+    await machine.tasks_after()
+    assert machine.report.problems.keys() == {"backup-failed"}
+    machine.repair("backup")
+    await machine.tasks_after(hours=1)
+    machine.fail("backup", 4)
+    await machine.tasks_after(hours=11)
+    assert machine.report.problems.keys() == {"backup-failed"}
+
+
+async def test_a_backup_that_was_deleted_or_found_damaged_is_replaced(machine):
+    await machine.tasks_after()
+    record_verification(machine.folder / machine.report.latest.folder, "fails", machine.now)
+    assert "backup-damaged" in machine.report.problems
+    assert await machine.tasks_after(minutes=1) == ["backup"]
+    shutil.rmtree(machine.folder / machine.report.latest.folder)
+    assert await machine.tasks_after(minutes=1) == ["backup"]
+
+
+async def test_rotation_spares_the_last_good_backup_manual_ones_and_another_logs(machine):
+    await machine.tasks_after()
+    other_log = machine.report.latest.folder
+    (machine.folder / "2020-11-25").mkdir()
+    machine.initialise_log("second")
+    assert await machine.tasks_after(minutes=1) == ["backup"]
+    await machine.tasks_after(days=2)
+    last_good = machine.report.latest.folder
+    machine.fail("backup")
+    await machine.tasks_after(days=60)
+    folders = {path.name for path in machine.folder.iterdir() if path.is_dir()}
+    assert folders == {other_log, "2020-11-25", last_good}
+
+
+async def test_a_backup_is_stopped_and_removed_when_the_disk_reaches_its_reserve(
+    machine, monkeypatch
+):
+    partial = machine.folder / ".work" / "partial"
+    monkeypatch.setattr(
+        shutil, "disk_usage", lambda _: SimpleNamespace(free=0 if partial.exists() else 10)
+    )
+    (machine.root / "hang").touch()
+    assert await machine.tasks_after() == ["backup"]
+    assert "THIDUA_BACKUP_RESERVE" in machine.report.problems["backup-failed"]
+    assert not partial.parent.exists()
+    machine.start(backup_reserve=11)
+    assert await machine.tasks_after(hours=1) == []
+
+
+async def test_a_folder_that_cannot_be_written_is_reported(machine):
+    machine.folder.touch()
+    await machine.tasks_after()
+    assert str(machine.folder) in machine.report.problems["backup-failed"]
+    machine.folder.unlink()
+    assert await machine.tasks_after(minutes=2) == ["backup"]
+    assert machine.report.problems == {}
+
+
+async def test_nothing_runs_beside_another_backup_without_a_log_or_when_turned_off(machine):
+    machine.folder.mkdir()
+    lock = os.open(machine.folder, os.O_RDONLY)
+    fcntl.flock(lock, fcntl.LOCK_EX)
+    assert (await machine.tasks_after(), machine.report.problems) == ([], {})
+    os.close(lock)
+    machine.start(backup_hours=0)
+    assert (await machine.tasks_after(days=9), machine.report.problems) == ([], {})
+    assert "backups-off" in machine.report.warnings
+    (machine.home / "founded.json").unlink()
+    machine.start()
+    assert (await machine.tasks_after(), machine.report.warnings) == ([], {})
+
+
+async def test_a_bucket_copy_counts_as_off_the_machine_and_is_retried_on_its_own(machine):
+    machine.start(backup_bucket_url=BUCKET)
+    machine.fail("bucket")
+    assert await machine.tasks_after() == ["backup", "bucket"]
+    assert await machine.tasks_after(hours=3) == ["bucket"]
+    assert machine.report.problems.keys() == {"bucket-overdue"}
+    assert machine.report.warnings.keys() == NOT_COPIED
+    machine.repair("bucket")
+    assert await machine.tasks_after(hours=1) == ["bucket"]
+    assert (machine.report.problems, machine.report.warnings.keys()) == ({}, {"keys-not-copied"})
+    assert "secret" not in (machine.folder / "schedule.json").read_text()
+    machine.start(backup_bucket_url=f"{BUCKET}-2")
+    assert await machine.tasks_after() == ["bucket"]
+
+
+async def test_backups_of_the_vault_expire_even_if_no_new_one_succeeds(machine):
+    folder = machine.root / "vault-backups"
+    machine.start(vault_url="sqlite:///vault", vault_backup_dir=folder)
+    assert await machine.tasks_after() == ["backup", "vault"]
+    machine.fail("vault")
+    await machine.tasks_after(days=27)
+    assert (len(list_backups(folder)), machine.report.problems.keys()) == (1, {"vault-overdue"})
+    await machine.tasks_after(days=1)
+    assert list(folder.iterdir()) == []
+
+
+def test_the_vault_is_backed_up_once_it_exists_and_its_loss_is_an_error(machine, tmp_path):
+    url, folder = f"sqlite:///{tmp_path}/vault.sqlite3", tmp_path / "vault-backups"
+    name = BackupName(machine.now, "0000000a")
+    back_up_vault(url, folder, name)
+    assert (list_backups(folder), (tmp_path / "vault.sqlite3").exists()) == ([], False)
+    vault = Vault(url)
+    vault.put(row())
+    vault.close()
+    back_up_vault(url, folder, name)
+    assert read_vault_backup(folder / str(name)).rows == [row()]
+    (tmp_path / "vault.sqlite3").unlink()
+    with pytest.raises(VaultMissingError):
+        back_up_vault(url, folder, name)
+
+
+def test_the_vaults_backups_must_be_separate_from_the_logs(machine):
+    with pytest.raises(SettingsError, match="THIDUA_VAULT_BACKUP_DIR"):
+        machine.start(vault_backup_dir=machine.folder / "vault")
+
+
+def test_confirmed_keys_count_until_a_key_changes(machine):
+    keys = machine.root / "keys"
+    assert machine.command("copy-keys", machine.folder / "keys").exit_code == 1
+    assert machine.command("copy-keys", keys).exit_code == 0
+    assert "keys-not-copied" in machine.report.warnings
+    assert machine.command("confirm-copy", keys, "--place", " ").exit_code == 2
+    assert machine.command("confirm-copy", keys, "--place", "Két sắt").exit_code == 0
+    assert "keys-not-copied" not in machine.report.warnings
+    (machine.home / "keys" / "units.pem").write_text("second key")
+    machine.start()
+    assert "have changed" in machine.report.warnings["keys-not-copied"]
+    assert "lacks a current key" in machine.command("confirm-copy", keys, "--place", "x").output
+
+
+def test_a_confirmed_backup_counts_for_a_week_if_it_is_intact_and_of_this_log(machine):
+    def confirm(name, record, damage=b""):
+        files = {"configuration/founded.json": record}
+        write_small_backup(machine.root / name, files, made=format_instant(machine.now))
+        (machine.root / name / "configuration" / "founded.json").write_bytes(record + damage)
+        return machine.command("confirm-copy", machine.root / name, "--place", "Ổ USB").exit_code
+
+    record = (machine.home / "founded.json").read_bytes()
+    assert (confirm("foreign", b"{}"), confirm("damaged", record, b" ")) == (1, 4)
+    assert "backup-not-copied" in machine.report.warnings
+    assert confirm("intact", record) == 0
+    machine.now += timedelta(days=7)
+    assert "backup-not-copied" not in machine.report.warnings
+    machine.now += timedelta(days=1)
+    assert "8 days old" in machine.report.warnings["backup-not-copied"]
