@@ -21,7 +21,12 @@ from services.tools.backup.manifest import (
     read_manifest,
 )
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker.backup_scheduler import BackupScheduler, list_backups, log_identifier
+from services.tools.caretaker.backup_scheduler import (
+    BackupRunningError,
+    BackupScheduler,
+    list_backups,
+    log_identifier,
+)
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_state import (
     COPIES_FILE,
@@ -35,13 +40,15 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.operations.key_digests import key_digests
 from services.tools.operations.log_commands import HOME, Home, exit_on_error
-from thidua.cli.answers import AsJson, Exit, show
+from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant
 from thidua.errors import RejectError, SettingsError
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
     from collections.abc import Callable
+
+    from services.tools.caretaker.backup_state import Failure, Task
 
 MIB: Final = 1 << 20
 LATEST: Final = "latest"
@@ -85,7 +92,7 @@ def run() -> None:
         structlog.configure(logger_factory=structlog.ReturnLoggerFactory())
         has_failed = False
         for task in schedule.tasks:
-            failure = asyncio.run(scheduler.run(task))
+            failure = asyncio.run(_run_when_free(scheduler, task))
             has_failed |= failure is not None
             typer.echo(f"{task}\t{f'LỖI / FAILED: {failure.reason}' if failure else 'xong / done'}")
     raise typer.Exit(Exit.FAILED if has_failed else Exit.GOOD)
@@ -217,6 +224,19 @@ def confirm_copy(
         typer.echo(f"sao lưu / backup  {copies.backup.made:%Y-%m-%d}: {copies.backup.place}")
     if copies.keys is not None:
         typer.echo(f"khóa / keys       {copies.keys.place}")
+
+
+async def _run_when_free(scheduler: BackupScheduler, task: Task) -> Failure | None:
+    """Run a task, after the one that another process may be running."""
+    is_reported = False
+    while True:
+        try:
+            return await scheduler.run(task)
+        except BackupRunningError as error:
+            if not is_reported:
+                note(f"{error}; đang chờ / waiting")
+            is_reported = True
+            await asyncio.sleep(1)
 
 
 def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> BackupCopy | KeysCopy:

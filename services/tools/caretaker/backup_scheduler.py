@@ -66,8 +66,6 @@ MIB: Final = 1 << 20
 class BackupRunningError(RetryError):
     """Another process is running a backup task in the same folder."""
 
-    remedy = "Hãy chờ lần sao lưu đó xong. / Wait until it has finished."
-
     def __init__(self, folder: Path) -> None:
         super().__init__(f"{folder}: đang có một lần sao lưu khác / another backup is running")
 
