@@ -18,6 +18,7 @@ from tests.deploy.first_event import prove_first_event
 from tests.deploy.fresh_clone import prove_fresh_clone
 from tests.deploy.from_serve import prove_from_serve
 from tests.deploy.large_uploads import prove_large_uploads
+from tests.deploy.lost_machine import prove_lost_machine
 from tests.deploy.named_faults import prove_named_faults
 from tests.deploy.stack import Stack
 from tests.deploy.steps import Steps
@@ -34,6 +35,7 @@ NO_ENGINE: Final = (
 )
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
+    "lost-machine": prove_lost_machine,
     "named-faults": prove_named_faults,
     "upgrade": partial(prove_upgrade, release="f8ba2268"),
     "upgrade-from-0.1": partial(prove_upgrade, release="0eb6764"),

@@ -54,15 +54,17 @@ READ_MEMORY: Final = (
 def prove_large_uploads(stack: Stack, steps: Steps) -> None:
     """Run the steps on *stack*, which has no containers yet."""
     with steps.step("a members-only stack with an open year"):
-        root = start_year(stack)
+        root = start_year(stack, access="members")
+        status = httpx.get(stack.pages_url + FORM_PAGE).status_code
+        require(status == 401, f"an anonymous visitor gets {status}")
     send_large_uploads(stack, steps, root)
 
 
-def start_year(stack: Stack) -> Publisher:
+def start_year(stack: Stack, *, access: str) -> Publisher:
     """Start the stack, play the seed year up to its first report, and return the authority as a publisher."""
     year = read_scenario(SEED)
     end = next(at for at, line in enumerate(year.lines) if "report-submitted" in line.type)
-    stack.access, stack.founded_at = "members", format_instant(year.lines[0].arrival_time)
+    stack.access, stack.founded_at = access, format_instant(year.lines[0].arrival_time)
     stack.up()
     kid, source = f"{AUTHORITY}/root", f"/authorities/{AUTHORITY}"
     root = Publisher(year.setup.origin, source, kid, stack.root_key())
@@ -70,8 +72,6 @@ def start_year(stack: Stack) -> Publisher:
         door.sign_in(root)
         start = replace(year, lines=year.lines[:end], numbers=year.numbers[:end])
         ScenarioPlayer(start, door, root.key, kid).play()
-    status = httpx.get(stack.pages_url + FORM_PAGE).status_code
-    require(status == 401, f"an anonymous visitor gets {status}")
     return root
 
 

@@ -33,6 +33,7 @@ OURS: Final = (
     "archive",
     "web",
     "notifications",
+    "caretaker",
 )
 
 KILL: Final = "import os, sys; os.kill(int(sys.argv[1]), 9)"
@@ -74,6 +75,7 @@ class Stack:
     ports: dict[str, int] = field(default_factory=lambda: {name: free_port() for name in PORTS})
     tls: bool = True
     access: str = ""
+    overrides: dict[str, str] = field(default_factory=dict)
 
     @property
     def image(self) -> str:
@@ -167,18 +169,27 @@ class Stack:
         except StackError as error:
             print(error, file=sys.stderr)
 
+    def as_root(self, script: str) -> str:
+        """Run a shell script as root in the stack's folder, where the containers' users own the files."""
+        options = (
+            "--rm",
+            "--pull=never",
+            "--network=none",
+            "--user=0",
+            f"--volume={self.folder}:/stack",
+        )
+        shell = ("--workdir=/stack", "--entrypoint=sh", self.image, "-c", script)
+        return run("docker", "run", *options, *shell)
+
     def remove(self) -> None:
         """Remove the containers, networks, volumes, secrets and images."""
-        # The containers' users own the files in these folders, so delete them from inside a container.
-        emptying = ("--entrypoint", "sh", "operator", "-c", "rm -rf /secrets/* /backups/* /keys/*")
-        commands = [("--profile", "*", "down", "--volumes", "--remove-orphans", "--timeout", "5")]
-        if (self.folder / "secrets").exists():
-            commands.insert(0, ("run", "--rm", "--no-TTY", *emptying))
-        for words in commands:
-            try:
-                self.compose(*words)
-            except StackError as error:
-                print(error, file=sys.stderr)
+        try:
+            self.compose(
+                "--profile", "*", "down", "--volumes", "--remove-orphans", "--timeout", "0"
+            )
+            self.as_root("rm -rf ./*")
+        except StackError as error:
+            print(error, file=sys.stderr)
         subprocess.run(
             ["docker", "image", "rm", "--force", self.image, f"{self.image}-proxy"],
             capture_output=True,
@@ -209,6 +220,7 @@ class Stack:
             "COMPOSE_PROFILES": "tls" if self.tls else "",
             "TLS_ADDRESS": LOOPBACK,
             **{name: str(port) for name, port in self.ports.items()},
+            **self.overrides,
         }
         # The environment may override images, for example with a mirror or a newer version.
         values |= {
