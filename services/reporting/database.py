@@ -23,7 +23,6 @@ from sqlalchemy import (
     create_engine,
     event,
     inspect,
-    make_url,
     select,
     text,
     update,
@@ -34,6 +33,7 @@ from sqlalchemy.schema import CreateIndex, conv
 from services.reporting import full_text
 from services.reporting.columns import METADATA, JsonText, integer_column
 from services.reporting.database_errors import install_error_classifier
+from services.reporting.database_url import POSTGRES_TIMEOUTS, parse_database_url
 from thidua.errors import RetryError
 
 State = Literal["live", "building", "kept"]
@@ -53,14 +53,6 @@ generations: Final = Table(
 
 _BEGIN_IMMEDIATE_OPTION: Final = "thidua_immediate"
 _PG_ADVISORY_LOCK_ID: Final = 7_446_438
-_PG_TIMEOUT_OPTIONS: Final = {
-    "connect_timeout": 5,
-    "keepalives_idle": 10,
-    "keepalives_interval": 5,
-    "keepalives_count": 3,
-    "tcp_user_timeout": 15_000,
-}
-"""PostgreSQL connection options that detect a silently dropped connection within half a minute instead of hours."""
 
 
 class FencedError(RetryError):
@@ -89,13 +81,13 @@ def open_engine(url: str) -> Engine:
 
     SQLite runs in WAL mode, so that readers never wait for the projector.
     """
-    parsed = make_url(url)
+    parsed = parse_database_url(url)
     if parsed.get_backend_name() == "postgresql":
         engine = create_engine(
-            parsed.set(drivername="postgresql+psycopg"),
+            parsed,
             pool_pre_ping=True,
             pool_size=8,
-            connect_args=_PG_TIMEOUT_OPTIONS,
+            connect_args=POSTGRES_TIMEOUTS,
         )
         install_error_classifier(engine)
     else:

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Annotated
 import typer
 from pydantic import SecretStr
 from redis.exceptions import NoPermissionError, ReadOnlyError
-from sqlalchemy import make_url
 
 from services.reporting.database import open_engine
+from services.reporting.database_url import parse_database_url
 from services.tools.backup.atomic_folder import INDEPENDENT, DiskUse, TargetExistsError
 from services.tools.backup.checking import VerifiedBackup, verify_backup
 from services.tools.backup.create import (
@@ -89,7 +89,7 @@ class BackupSettings(Settings):
 
     def open_database(self) -> Engine | None:
         """Open the read-model database, or return ``None`` if it is an SQLite file that does not exist."""
-        url = make_url(self.database_url.get_secret_value())
+        url = parse_database_url(self.database_url.get_secret_value())
         is_file = url.get_backend_name() == "sqlite"
         if is_file and not Path(url.database or "").exists():
             return None

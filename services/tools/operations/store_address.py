@@ -8,8 +8,10 @@ from typing import Final
 
 from thidua.errors import RejectError
 
-_REDIS: Final = re.compile(r"rediss?://[^\s/@?]+(/\S*)?")
-_POSTGRES: Final = re.compile(r"postgresql\+psycopg://[^\s/@?]+/\S+")
+_REDIS: Final = re.compile(r"rediss?(\+sentinel)?://[^\s/@?]+(/\S*)?")
+_POSTGRES: Final = re.compile(
+    r"postgres(ql(\+psycopg)?)?://([^\s/@?]+/\S+|/[^\s?]+\?(\S*&)?host=\S+)"
+)
 REDIS_EXAMPLE: Final = "rediss://redis.example.vn:6379/0?ssl_ca_certs=/store_authorities.pem"
 POSTGRES_EXAMPLE: Final = (
     "postgresql+psycopg://db.example.vn:5432/thidua"

@@ -27,12 +27,12 @@ from sqlalchemy import (
     delete,
     event,
     insert,
-    make_url,
     select,
     update,
 )
 from sqlalchemy.exc import ArgumentError, SQLAlchemyError
 
+from services.reporting.database_url import POSTGRES_TIMEOUTS, parse_database_url
 from thidua.client.personal_data import DisclosedRow
 from thidua.errors import RejectError, RetryError
 
@@ -270,9 +270,9 @@ def _convert_database_errors() -> Iterator[None]:
 
 
 def _create_engine(url: str) -> Engine:
-    parsed = make_url(url)
+    parsed = parse_database_url(url)
     if parsed.get_backend_name() == "postgresql":
-        return create_engine(parsed.set(drivername="postgresql+psycopg"), hide_parameters=True)
+        return create_engine(parsed, hide_parameters=True, connect_args=POSTGRES_TIMEOUTS)
     if parsed.get_backend_name() != "sqlite":
         raise ArgumentError(parsed.get_backend_name())
     path = Path(parsed.database or "")
