@@ -27,6 +27,7 @@ from services.reporting.database import all_generations, has_bookkeeping_tables,
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
 from thidua.clock import WallClock
+from thidua.log._replication import ReplicatedRedis
 from thidua.service._sentinel import is_sentinel_url
 
 if TYPE_CHECKING:
@@ -175,6 +176,7 @@ class ArchiveComponent:
 
     async def prepare_to_consume(self) -> None:
         """Become the archive's only writer, and allow writes to the log if the log matches the archive."""
+        self.archive.store_has_peers(has_peers=isinstance(self._log.client, ReplicatedRedis))
         # Query the witnesses first: an archive that was restored from an old copy must not be continued.
         await asyncio.gather(*(cosigner.query_witnesses() for cosigner in self._cosigners))
         if self._position_poller is not None:

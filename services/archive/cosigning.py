@@ -111,9 +111,13 @@ class WitnessPoller:
                     self.diverged.add(name)
                 if seen > checkpoint.size or seen == old:
                     self.ahead[name] = seen
-                    log.critical(
-                        "witness_saw_another_log", witness=name, seen=seen, ours=checkpoint.size
-                    )
+                    if seen != old and self.archive.has_peers:
+                        # Another host was faster. The gate still closes if the log in Redis is shorter too.
+                        log.info("witness_ahead", witness=name, seen=seen, ours=checkpoint.size)
+                    else:
+                        log.critical(
+                            "witness_saw_another_log", witness=name, seen=seen, ours=checkpoint.size
+                        )
                     return None
                 self._seen[name] = seen
                 continue

@@ -54,6 +54,13 @@ class TakedownsPendingError(RetryError):
         super().__init__("the read models have not caught up with the archive")
 
 
+class CursorAheadError(RetryError):
+    """A cursor lies beyond this host's archive, and may come from another host that is a moment ahead."""
+
+    def __init__(self) -> None:
+        super().__init__("this host's archive has not reached the cursor yet")
+
+
 class InvalidCursorError(RejectError):
     """The text is not a cursor, a position or ``latest``."""
 
@@ -148,10 +155,13 @@ class EventSource:
         """
         Return the events that match a filter, starting after a cursor, a log position or the word ``latest``.
 
-        Raise :class:`InvalidCursorError`, or :class:`HistoryLostError` if the archive lacks the cursor.
+        Raise :class:`InvalidCursorError`, or :class:`HistoryLostError` if the archive lacks the cursor. With
+        several hosts, a cursor beyond the archive's end raises :class:`CursorAheadError` instead.
         """
         files = self.archive.tile_folder()
         if after != LATEST and not _is_cursor_in_archive(files, after):
+            if position_of(after) > files.size and self.archive.has_peers:
+                raise CursorAheadError
             raise HistoryLostError(after)
         with read_snapshot(self.engine) as read:
             head = _read_feed_head(read, files.size)

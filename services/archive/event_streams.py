@@ -3,7 +3,8 @@ The publisher that copies outgoing events to the bounded Redis stream of each su
 
 Publishing resumes after the last entry in the stream itself, so a crash can neither skip nor repeat an event.
 An entry's id is ``<epoch>-<position>``. The epoch is a counter that increases if the stream holds events that
-the archive no longer has, such as after a restore.
+the archive no longer has, such as after a restore. Several hosts may write to one stream: they give an event the
+same id, and Redis accepts it once.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from sqlalchemy.exc import SQLAlchemyError
 from services.archive.event_source import position_of
 from services.archive.subscribers import BUILT_IN_SUBSCRIBERS, subscribers_with_redis_user
 from thidua.errors import ThiduaError
+from thidua.log._replication import ReplicatedRedis
 from thidua.log.names import order
 
 if TYPE_CHECKING:
@@ -49,6 +51,7 @@ class StreamPublisher:
         self._source, self._client, self._names, self._length = source, client, names, length
         self._masked: dict[str, frozenset[tuple[str, int]]] = {}
         self._ends: dict[str, tuple[int, str]] = {}
+        self._primary: object = None
 
     async def run(self) -> None:
         """Copy events to the subscribers' streams until cancelled. Failures are retried and never delay the archiving of the log."""
@@ -78,6 +81,8 @@ class StreamPublisher:
 
         This skips the inspection of the streams, whose many round trips are slow in a busy process.
         """
+        if self._current_primary() != self._primary:
+            return await self.publish()
         if not self._ends:
             return self._source.archive.position
         for stream, (epoch, after) in list(self._ends.items()):
@@ -87,6 +92,10 @@ class StreamPublisher:
     async def publish(self) -> int:
         """Inspect every stream, bring it up to date, and return the position reached."""
         self._ends.clear()
+        if (primary := self._current_primary()) != self._primary:
+            # A new primary may lack the latest deletions too.
+            self._masked.clear()
+            self._primary = primary
         streams = await self._existing_streams()
         if not streams or not self._source.archive.position:
             return self._source.archive.position
@@ -102,6 +111,9 @@ class StreamPublisher:
                 self._ends.pop(stream, None)
                 log.warning("event_stream_skipped", stream=stream, reason=str(error))
         return head.position
+
+    def _current_primary(self) -> object:
+        return self._client.primary if isinstance(self._client, ReplicatedRedis) else None
 
     async def _existing_streams(self) -> list[str]:
         subscribers = set(BUILT_IN_SUBSCRIBERS)
@@ -128,9 +140,14 @@ class StreamPublisher:
                     entry_id = f"{epoch}-{event.position}"
                     pipe.xadd(stream, {BODY_FIELD: event.json}, entry_id, nomkstream=True)
                 pipe.xtrim(stream, self._length, approximate=False)
-                await pipe.execute()
+                for reply in await pipe.execute(raise_on_error=False):
+                    if isinstance(reply, Exception) and not self._was_written_by_peer(reply):
+                        raise reply
         self._ends[stream] = epoch, batch.cursor
         return batch
+
+    def _was_written_by_peer(self, error: Exception) -> bool:
+        return "equal or smaller" in str(error) and self._source.archive.has_peers
 
     async def _read_stream_resume_position(self, stream: str) -> tuple[int, int]:
         """
@@ -141,6 +158,9 @@ class StreamPublisher:
         info = await self._client.xinfo_stream(stream)
         epoch, position = order(info["last-generated-id"].decode())
         if info["length"]:
+            archive = self._source.archive
+            if position > (sealed := archive.position) and archive.has_peers:
+                return epoch, sealed
             cursor = json.loads(info["last-entry"][1][BODY_FIELD])["cursor"]
             if await asyncio.to_thread(self._source.contains, cursor):
                 return epoch, position

@@ -59,6 +59,7 @@ _GATE_FILE: Final = "gate.json"
 _STARTUP_SAVE_INTERVAL: Final = 50_000
 """The number of entries between saves of the state while the archive is re-read at startup."""
 _LOCK_FILE: Final = "writer.lock"
+_PEERS_FILE: Final = "several-hosts"
 
 
 class ArchiveLockedError(RetryError):
@@ -97,6 +98,11 @@ class SealedLog:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.public = folder / PUBLIC
+
+    @property
+    def has_peers(self) -> bool:
+        """Whether other hosts keep their own archives of this log, which may be ahead of this one."""
+        return (self.folder / _PEERS_FILE).exists()
 
     def key_fingerprint(self) -> str | None:
         """Return the fingerprint of the archive's keys, or ``None`` if they cannot be read yet."""
@@ -246,6 +252,15 @@ class Archive(SealedLog):
                 )
                 log.critical("archive_alarm", position=self.position + 1, reason=str(fault))
                 raise fault
+
+    def store_has_peers(self, *, has_peers: bool) -> None:
+        """Store whether other hosts archive this log too, for the processes that have no access to Redis."""
+        if has_peers != self.has_peers:
+            self.folder.mkdir(parents=True, exist_ok=True)
+            if has_peers:
+                (self.folder / _PEERS_FILE).touch()
+            else:
+                (self.folder / _PEERS_FILE).unlink(missing_ok=True)
 
     def store_gate_state(self, run_id: str, *, is_open: bool, reason: str | None) -> None:
         """Store whether writes to the log are allowed, after a comparison of the log with the archive."""

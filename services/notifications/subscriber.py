@@ -49,7 +49,8 @@ class InOrder(BaseMiddleware):
         with correlated(position=event.position):
             try:
                 cursor = await asyncio.to_thread(lambda: self._intake.cursor)
-                if event.previous == cursor:
+                # Another host may have published an event that this host's read models do not have yet.
+                if event.previous == cursor and not self._intake.source.archive.has_peers:
                     await call_next(msg)
                 elif event.position > position_of(cursor):
                     await asyncio.to_thread(self._intake.catch_up)

@@ -5,10 +5,12 @@ import json
 import pytest
 from redis.asyncio import Redis
 
+from services.archive.event_source import CursorAheadError
 from services.archive.event_streams import BODY_FIELD, StreamPublisher
 from tests.archive.growing_log import SECRET, growing_log
 from thidua.client.feed import FeedEvent, GapFiller, HistoryLostError
 from thidua.log import Names
+from thidua.log._replication import ReplicatedRedis
 
 STREAM = Names().events("notifications")
 
@@ -105,3 +107,50 @@ async def test_a_group_reads_on_after_a_restore_and_learns_of_the_loss(log, redi
         assert await redis.xlen(STREAM) == len(messages)
         with pytest.raises(HistoryLostError):
             list(GapFiller(restored.source, lost).receive(messages[0]))
+
+
+@pytest.fixture
+def lagging(log, tmp_path):
+    """The same log on a second host, which has not received the latest event."""
+    (tmp_path / "second").mkdir()
+    with growing_log(tmp_path / "second", log.entries) as second:
+        for host in (log, second):
+            host.archive.store_has_peers(has_peers=True)
+        log.adjust()
+        yield second
+
+
+async def test_hosts_share_a_stream_without_repeats_although_one_lags(log, lagging, redis):
+    first, second = publisher(log, redis), publisher(lagging, redis)
+    await first.publish()
+    await second.publish()
+    log.adjust()
+    lagging.commit()
+    await second.continue_streams()
+    await first.continue_streams()
+    assert [event.position for event in await unread(redis)] == log.accepted
+
+
+async def test_a_stream_that_lost_its_end_in_a_failover_gets_no_gap(log, redis, redis_url):
+    async with ReplicatedRedis.from_url(redis_url) as client:
+        streams = publisher(log, client)
+        await streams.publish()
+        replica_state = await redis.dump(STREAM)
+        log.adjust()
+        await streams.continue_streams()
+        await redis.restore(STREAM, 0, replica_state, replace=True)
+        client.connection_pool.master_address = ("new primary", 1)
+        log.adjust()
+        await streams.continue_streams()
+    assert [event.position for event in await unread(redis)] == log.accepted
+
+
+def test_a_cursor_from_a_host_that_is_ahead_is_not_lost_history(log, lagging):
+    cursor = log.source.read("latest").cursor
+    with pytest.raises(CursorAheadError):
+        lagging.source.read(cursor)
+    with pytest.raises(HistoryLostError):
+        lagging.source.read("5-0123456789abcdef")
+    lagging.archive.store_has_peers(has_peers=False)
+    with pytest.raises(HistoryLostError):
+        lagging.source.read(cursor)

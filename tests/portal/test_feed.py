@@ -162,3 +162,8 @@ async def test_the_number_of_waiting_requests_is_limited(app, get, monkeypatch):
     assert positions(await get())
     app.state.leave()
     await poll
+
+
+async def test_a_cursor_beyond_the_archive_is_retried_if_another_host_may_be_ahead(get, log):
+    log.archive.store_has_peers(has_peers=True)
+    assert (await get(503, after="9999"))["code"] == "BUSY"

@@ -12,7 +12,14 @@ from fastapi import APIRouter, FastAPI, Request
 from fastapi.responses import FileResponse, JSONResponse, Response
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
-from services.archive.event_source import CURSOR, EVERYTHING, LATEST, START, TakedownsPendingError
+from services.archive.event_source import (
+    CURSOR,
+    EVERYTHING,
+    LATEST,
+    START,
+    CursorAheadError,
+    TakedownsPendingError,
+)
 from services.portal.api.long_polling import MAX_LIMIT, MAX_WAITING_REQUESTS, LongPollingFeedReader
 from services.portal.api.responses import ERROR_RESPONSES
 from services.portal.rendering.errors import PROBLEM, RETRY_SECONDS
@@ -108,7 +115,7 @@ def add_feed(app: FastAPI, source: EventSource) -> None:
             batch = await polls.read(query.after, wanted, query.limit, query.wait)
         except _UnknownParameterError as error:
             return _problem_response(Code.PARAMETER_INVALID, error.facts)
-        except TakedownsPendingError:
+        except (TakedownsPendingError, CursorAheadError):
             return _problem_response(Code.BUSY, {"seconds": RETRY_SECONDS})
         except HistoryLostError as error:
             return _problem_response(Code.HISTORY_LOST, {"given": error.cursor})
