@@ -24,6 +24,7 @@ from services.door.redis_streams import PublisherStreams
 from services.door.routes import build_openapi, install_error_handlers, publisher_routes
 from services.door.settings import DoorSettings
 from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
+from thidua.errors import ThiduaError
 from thidua.log import Names
 from thidua.log.clock_watch import keep_watch
 from thidua.log.entry_index import EntryIndex
@@ -87,21 +88,25 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     )
     draining = PublisherStreams(broker, client, names, door)
 
-    async def refresh_publishers() -> None:
+    async def refresh_periodically() -> None:
         while True:
             await asyncio.sleep(0.5)
             with suppress(RedisError, OSError):
                 await draining.refresh(start=True)
+            with suppress(RedisError, OSError, ThiduaError):
+                await door.reading.recover_from_failover()
 
     @asynccontextmanager
     async def lifespan(_app: FastAPI) -> AsyncIterator[None]:
-        await wait_for_redis(client)
+        await wait_for_redis(client, until_writable=True)
         await door.reading.load_initial_state(EntryIndex(client, names))
         await door.reading.catch_up()
         await draining.refresh(start=False)
         entries.rewind()
         await broker.start()
-        tasks = [asyncio.create_task(job) for job in (refresh_publishers(), keep_watch(event_log))]
+        tasks = [
+            asyncio.create_task(job) for job in (refresh_periodically(), keep_watch(event_log))
+        ]
         collect_seldom()
         log.info("service_started", position=door.receipts.position)
         try:

@@ -14,6 +14,7 @@ from pydantic import BaseModel, ConfigDict, Field, StringConstraints
 
 from services.door.admission import NotAdmittedError
 from thidua.deciding.log_index import id_key
+from thidua.log._replication import ReplicatedRedis
 from thidua.log.redis_log import Script
 from thidua.refusals import Code
 
@@ -139,6 +140,8 @@ class DraftStore:
         """Save a new version of a draft, or raise :class:`NotAdmittedError`. *by* is the submitter's signing key."""
         await self._require_unsigned(owner, name)
         last = next((item for item in await self.list_pending(owner) if item.id == name), None)
+        if last is not None and self._is_unconfirmed_write(last, submitted, by):
+            return await self._store(owner, last, last.version)
         if last is not None and last.version != submitted.after:
             raise _conflict_error(last.by)
         before = None
@@ -157,23 +160,36 @@ class DraftStore:
             fields=submitted.fields,
             before=before,
         )
-        document = draft.model_dump_json(exclude={"key"}, exclude_none=True)
-        text = f"{name} {draft.version}\n{document}"
-        match await self._run_put_script(owner, name, submitted.after, text):
-            case b"changed":
-                raise _conflict_error(by)
-            case b"full":
-                raise NotAdmittedError(Code.DRAFTS_FULL, {"expected": MAX_DRAFTS})
-            case _:
-                return draft
+        return await self._store(owner, draft, submitted.after)
 
     async def delete(self, owner: str, draft: Draft) -> None:
         """Delete a draft unless it has been changed since it was read."""
         await self._run_put_script(owner, draft.id, draft.version, "")
 
+    def _is_unconfirmed_write(self, last: Draft, submitted: HandedOver, by: str) -> bool:
+        """Return whether a request repeats one that stored *last* and may have failed for lack of a replica."""
+        return (
+            isinstance(self._client, ReplicatedRedis)
+            and (last.version, last.by) == (submitted.after + 1, by)
+            and (last.task, last.title, last.reason, last.fields)
+            == (submitted.task, submitted.title, submitted.reason, submitted.fields)
+        )
+
+    async def _store(self, owner: str, draft: Draft, after: int) -> Draft:
+        document = draft.model_dump_json(exclude={"key"}, exclude_none=True)
+        text = f"{draft.id} {draft.version}\n{document}"
+        match await self._run_put_script(owner, draft.id, after, text):
+            case b"changed":
+                raise _conflict_error(draft.by)
+            case b"full":
+                raise NotAdmittedError(Code.DRAFTS_FULL, {"expected": MAX_DRAFTS})
+            case _:
+                return draft
+
     async def _run_put_script(self, owner: str, name: str, after: int, text: str) -> Any:
         arguments = (name, after, text, MAX_TOTAL_BYTES, RETENTION_DAYS * 24 * 3600)
-        return await _PUT_SCRIPT(self._client, self._redis_keys_for_owner(owner), arguments)
+        slots = self._redis_keys_for_owner(owner)
+        return await _PUT_SCRIPT(self._client, slots, arguments, replicated=True)
 
     async def _require_unsigned(self, owner: str, name: str) -> None:
         if await self._client.hexists(*self._event_id_location(owner, name)):

@@ -57,6 +57,11 @@ class EventIndex:
             self._indexed_position = int(reply)
         return self._indexed_position
 
+    async def stored_position(self) -> int:
+        """Return the last position that the index in Redis covers, which a failover can move back."""
+        self._indexed_position = int(await self._client.get(self._names.placed) or 0)
+        return self._indexed_position
+
     async def find(self, hashes: Iterable[str]) -> dict[str, int]:
         """Return the log position of each indexed event, keyed by hash."""
         valid = [event_hash for event_hash in hashes if _HASH.fullmatch(event_hash)]

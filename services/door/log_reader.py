@@ -13,6 +13,7 @@ from services.door.recent_events import LATEST, RecentEventCache, UnloggedRespon
 from services.door.responses import (
     Answer,
     build_receipt,
+    busy_error,
     error_response,
     logged_event_response,
     pending_response,
@@ -23,6 +24,7 @@ from thidua.clock import format_ms
 from thidua.contracts import SERVICES
 from thidua.deciding.log_index import own_source
 from thidua.log import read_entry
+from thidua.log._replication import ReplicatedRedis
 from thidua.refusals import Code
 from thidua.service.indexing import entries_under, standing
 from thidua.signing import parse_jws
@@ -63,6 +65,7 @@ class LogReader:
         self._key = key
         self._kid: str | None = None
         self._lock = asyncio.Lock()
+        self._primary: object = None
 
     async def load_initial_state(self, index: EntryIndex) -> None:
         """
@@ -99,6 +102,29 @@ class LogReader:
         async with self._lock:
             while page := await self.log.read(self.receipts.position, PAGE):
                 await self._apply_entries(page)
+
+    async def recover_from_failover(self) -> None:
+        """Repair what a new Redis primary may lack: pending events and the end of the index. Call this periodically."""
+        client, position = self.log.client, self.receipts.position
+        if not isinstance(client, ReplicatedRedis):
+            return
+        previous, self._primary = self._primary, client.primary
+        if previous not in (None, self._primary):
+            self.receipts.forget_pending()
+        if await self.places.stored_position() < position:
+            async with self._lock:
+                await self._index_entries(self.receipts.position, [])
+
+    async def require_complete_log(self) -> None:
+        """
+        Raise :class:`NotAdmittedError` (``BUSY``) while a new Redis primary may still lack recorded events.
+
+        Call this before reporting that the log lacks something, which a client would take for a loss.
+        """
+        if isinstance(self.log.client, ReplicatedRedis):
+            position = self.receipts.position
+            if await self.log.tail() < position or not (await self.log.gate()).is_open:
+                raise busy_error()
 
     async def on_log_entries(self, entries: list[RawEntry]) -> None:
         """Apply the new entries delivered by the log stream."""
@@ -282,6 +308,7 @@ class LogReader:
 
     async def last_events_signed_by_key(self, kid: str, service: str | None) -> dict[str, Any]:
         """Return, for each service, the sequence number and hash of the last event sent to it with the given signing key."""
+        await self.require_complete_log()
         services = SERVICES if service is None else (service,)
         heads = {}
         for name in services:

@@ -127,6 +127,10 @@ class RecentEventCache:
         """Return the arrival time of an event that this replica stored, if it is still awaiting a decision."""
         return self._stored.get(event_hash)
 
+    def forget_pending(self) -> None:
+        """Stop reporting events as pending, because their inbox entries may have been lost."""
+        self._stored.clear()
+
     def discard_response(self, event_hash: str) -> None:
         """Discard the previous response to an event, because the event is being submitted again."""
         if self._answers.pop(event_hash, None) is not None:

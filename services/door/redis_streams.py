@@ -104,15 +104,14 @@ class PublisherStreams:
         return [f"{code}: {error}" for code, error in errors.items() if error]
 
     async def _follow_stream(self, publisher: str, *, start: bool) -> None:
+        known = self._offsets.get(publisher, "0-0")
         offset = await self._door.log.drained(publisher)
-        existing = self.followers.get(publisher)
-        follower = existing or self._create_follower(publisher)
-        # If the offset went back, the operator has recreated the stream and its ids start again.
-        if (
-            existing is None
-            or not follower.subscriber.running
-            or order(offset) < order(self._offsets[publisher])
-        ):
+        follower = self.followers.get(publisher) or self._create_follower(publisher)
+        # The offset goes back if the stream was recreated or Redis failed over. A read that is waiting at
+        # the old offset would skip the entries in between.
+        if follower.subscriber.running and order(offset) < order(known):
+            await follower.subscriber.stop()
+        if not follower.subscriber.running:
             self._offsets[publisher] = offset
             self.followers[publisher] = follower
             follower.rewind()
@@ -148,7 +147,8 @@ class PublisherStreams:
             raise StreamPausedError(publisher, error.code) from None
         offset = await self._door.log.drained(publisher)
         self._offsets[publisher] = offset
-        if order(offset) < order(after):
+        # Another replica may have taken only the first of these entries.
+        if offset != fresh[-1][0]:
             self.followers[publisher].rewind()
         await self._publish_responses(
             [

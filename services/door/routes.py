@@ -178,6 +178,7 @@ def publisher_routes(door: Door, settings: DoorSettings) -> APIRouter:  # noqa: 
                 return _response_with_etag(token.encode(), JOSE, if_none_match, VARY)
         result = await door.reading.event_outcome(event_hash)
         if result is None:
+            await door.reading.require_complete_log()
             return json_response(404, problem(Code.RECEIPT_UNKNOWN, {"given": event_hash[:64]}))
         status, document = result
         if status not in (200, REFUSED):

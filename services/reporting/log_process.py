@@ -121,7 +121,7 @@ class LogConsumerProcess:
         position_reporter = Telling(
             event_log, {part.name: _position_getter(part) for part in self.parts}
         )
-        await wait_for_redis(client)
+        await wait_for_redis(client, until_writable=True)
         for part in self.parts:
             await part.prepare_to_consume()
         await position_reporter.tell()

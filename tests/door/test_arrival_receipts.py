@@ -75,3 +75,21 @@ async def test_a_publisher_holds_the_doors_signature_on_the_time_that_the_log_re
         jws.verify(door_key)
     assert "arrival_receipts" not in plain
     assert "signed_receipt" not in plain["results"][0]
+
+
+async def test_a_pending_event_that_redis_lost_is_sent_again_despite_its_arrival_receipt(tmp_path):
+    async with running_stack(tmp_path, origin="so.example.vn/p0") as stack:
+        outbox = Outbox(tmp_path / "outbox")
+        client = PublisherClient(
+            outbox, stack.publishers[AUTHORITY], blocking_client(stack), wait=0
+        )
+        client.queue(UNIT_REGISTERED, AUTHORITY, payload_of(stack.new_unit())["data"])
+        await asyncio.to_thread(client.flush)
+        [arrival] = parse(outbox.evidence()).arrivals
+        await stack.redis.delete(stack.log.names.inbox("units"))
+        await stack.redis.hdel(stack.log.names.offsets, "last:units")
+        async with running_service(stack, "units"):
+            client.wait = 10
+            [item] = (await asyncio.to_thread(client.flush)).recorded
+
+    assert arrival.claims.hashes == (item.signed.hash,)

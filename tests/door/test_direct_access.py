@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import pytest
 import pytest_asyncio
@@ -28,6 +28,7 @@ from tests.door.direct import (
     wait_until_recorded,
 )
 from tests.door.stack import NAMES, REAL, DoorStack, running_service, running_stack
+from thidua.log.redis_log import RedisLog
 from thidua.refusals import Code
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
@@ -187,3 +188,24 @@ async def test_a_unit_without_access_is_not_followed(direct: DoorStack) -> None:
     await direct.goes_on()
     assert set(direct.app.state.draining.followers) == {ONE, TWO}
     assert await direct.redis.xlen(NAMES.incoming("SOC")) == 1
+
+
+async def test_the_rest_of_a_batch_is_read_again_if_another_gateway_took_its_start(
+    direct: DoorStack, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    await grant_direct_access(direct, "SOD")
+    admit = RedisLog.admit
+
+    async def lose_race(self: RedisLog, items: Any, **options: Any) -> Any:
+        if options.get("drain") is not None:
+            monkeypatch.undo()
+            await direct.redis.hset(NAMES.offsets, "in:SOD", "1-0")
+        return await admit(self, items, **options)
+
+    monkeypatch.setattr(RedisLog, "admit", lose_race)
+    jws = sign_appointment(direct, "SOD")
+    async with direct.redis.pipeline(transaction=True) as batch:
+        batch.xadd(NAMES.incoming("SOD"), {"e": "taken by the other gateway"}, "1-0")
+        batch.xadd(NAMES.incoming("SOD"), {"e": jws}, "2-0")
+        await batch.execute()
+    await wait_until_recorded(direct, "SOD", jws)

@@ -117,6 +117,7 @@ def redis_write_permissions(role: str) -> Grants:
                 ("+hset", (n.places("*"),)),
                 ("+xadd", (n.entries("*"),)),
                 ("+eval +evalsha +set +del", (n.draft("*", "*"),)),
+                ("+wait", ()),
             )
         case "projector":
             return (("+hset", (n.followed,)),)

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Annotated, Any, Final
 
 import typer
-from redis.exceptions import ResponseError
+from redis.exceptions import RedisError, ResponseError
 
 from services.archive.subscribers import (
     BUILT_IN_SUBSCRIBERS,
@@ -29,6 +30,7 @@ from services.tools.operations.redis_connection import open_full_log_reader, run
 from thidua.errors import RejectError, StopError
 from thidua.log import Names
 from thidua.log.names import order
+from thidua.service._sentinel_client import PrimaryPool
 
 PAGE: Final = 1000
 LAST_ID: Final = b"18446744073709551615-18446744073709551615"
@@ -88,10 +90,24 @@ class AclNotSavedError(StopError):
         )
 
 
+class ReplicasNotChangedError(StopError):
+    """The ACL change is missing on some replicas, so a failover to one of them would undo it."""
+
+    remedy = "Chạy lại lệnh này khi các máy đó hoạt động. / Run this command again when those servers are up."
+
+    def __init__(self, servers: list[str]) -> None:
+        super().__init__(
+            "đã đổi quyền trên máy chính, chưa đổi hoặc chưa lưu được trên / "
+            f"changed on the primary, but not changed or not saved on: {', '.join(servers)}"
+        )
+
+
 @dataclass(frozen=True, slots=True)
 class RedisAccessManager:
     """
-    A manager of the publishers' and subscribers' users and permissions in one Redis server.
+    A manager of the publishers' and subscribers' users and permissions in Redis.
+
+    Redis does not replicate users, so with Sentinel each change is repeated on every replica.
 
     The field ``kept`` is the path of the ACL file, which this class updates if Redis cannot write the file
     itself.
@@ -155,8 +171,9 @@ class RedisAccessManager:
         """Delete a subscriber's Redis user and stream. Raise :class:`UnknownSubscriberError` if it has neither."""
         had_user = await self.client.execute_command("ACL", "DELUSER", SUBSCRIBER + subscriber)
         had_stream = await self.client.delete(self.names.events(subscriber))
+        had_line = self._is_in_acl_file(SUBSCRIBER + subscriber)
         await self._save_acl(SUBSCRIBER + subscriber, None)
-        if not (had_user or had_stream):
+        if not (had_user or had_stream or had_line):
             raise UnknownSubscriberError(subscriber)
 
     async def subscriber_positions(self) -> dict[str, tuple[int, int]]:
@@ -196,9 +213,40 @@ class RedisAccessManager:
             await pipe.execute()
 
     async def _save_acl(self, user: str, rule: str | None) -> None:
+        unchanged = await self._change_replicas(user, rule)
         if self.kept is not None:
             self._update_acl_file(self.kept, user, rule)
-            return
+        else:
+            await self._save_primary_acl()
+        if unchanged:
+            raise ReplicasNotChangedError(unchanged)
+
+    async def _change_replicas(self, user: str, rule: str | None) -> list[str]:
+        """Set or delete a user on every replica, and return the servers on which that failed."""
+        pool, unchanged = self.client.connection_pool, []
+        if not isinstance(pool, PrimaryPool):
+            return []
+        change = ("DELUSER", user) if rule is None else ("SETUSER", user, "reset", *rule.split())
+        for host, port in await pool.replica_addresses():
+            replica: Any = pool.replica_client((host, port))
+            try:
+                await replica.execute_command("ACL", *change)
+                if self.kept is None:
+                    await replica.execute_command("ACL", "SAVE")
+            except (RedisError, OSError):
+                unchanged.append(f"{host}:{port}")
+            finally:
+                await replica.aclose()
+        return unchanged
+
+    def _is_in_acl_file(self, user: str) -> bool:
+        with suppress(OSError):
+            return self.kept is not None and f"user {user} " in self.kept.read_text(
+                encoding="utf-8"
+            )
+        return False
+
+    async def _save_primary_acl(self) -> None:
         try:
             await self.client.execute_command("ACL", "SAVE")
         except ResponseError as error:
@@ -372,4 +420,13 @@ def list_access(redis_url_file: _UrlFile) -> None:
 def _run_with_access_manager(
     url_file: Path, access_list: Path | None, work: Callable[[RedisAccessManager], Awaitable[None]]
 ) -> None:
-    run_with_redis(url_file, lambda client: work(RedisAccessManager(client, access_list)))
+    async def run(client: Any) -> None:
+        if access_list is not None and isinstance(client.connection_pool, PrimaryPool):
+            typer.echo(
+                "Mỗi máy có danh sách quyền riêng: chạy lệnh này trên từng máy, với cùng tệp mật khẩu. / "
+                "Each host has its own access list: run this command on every host, with the same password file.",
+                err=True,
+            )
+        await work(RedisAccessManager(client, access_list))
+
+    run_with_redis(url_file, run)

@@ -17,6 +17,18 @@ class NotReplicatedError(RedisConnectionError):
 class ReplicatedRedis(Redis):
     """A client of a primary that one of its replicas may replace at any time."""
 
+    @property
+    def primary(self) -> object:
+        """A value that changes when another server becomes the primary."""
+        return getattr(self.connection_pool, "master_address", None)
+
+    async def require_writable(self) -> None:
+        """Raise a connection error if the server refuses writes because of its role or for lack of replicas."""
+        state = await self.info("replication")
+        # Redis reports the number of good replicas only if min-replicas-to-write is set.
+        if state["role"] != "master" or state.get("min_slaves_good_slaves") == 0:
+            raise RedisConnectionError("Redis has no primary with a connected replica")
+
     async def execute_replicated(self, *command: Any) -> Any:
         """Run *command* and return its reply once a replica has the write; otherwise raise :class:`NotReplicatedError`."""
         # WAIT covers only the writes of its own connection, and a pipeline uses one connection.

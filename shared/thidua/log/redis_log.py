@@ -14,6 +14,7 @@ from redis.exceptions import (
     ResponseError,
 )
 
+from thidua.log._replication import ReplicatedRedis
 from thidua.log.clock_watch import MOST_APART_MS, ClockWatch
 from thidua.log.entry import Entry, read_entry
 from thidua.log.event_log import (
@@ -56,12 +57,21 @@ class Script:
         self.sha = hashlib.sha1(self.text.encode()).hexdigest()  # noqa: S324 - Redis identifies scripts by SHA-1
 
     async def __call__(
-        self, client: Redis, keys: Sequence[str], arguments: Sequence[bytes | str | int]
+        self,
+        client: Redis,
+        keys: Sequence[str],
+        arguments: Sequence[bytes | str | int],
+        *,
+        replicated: bool = False,
     ) -> list[Any]:
+        """Run the script. With *replicated*, a client that uses Sentinel also waits until a replica has its writes."""
+        execute: Any = client.execute_command
+        if replicated and isinstance(client, ReplicatedRedis):
+            execute = client.execute_replicated
         try:
-            answer: list[Any] = await client.evalsha(self.sha, len(keys), *keys, *arguments)
+            answer: list[Any] = await execute("EVALSHA", self.sha, len(keys), *keys, *arguments)
         except NoScriptError:
-            answer = await client.eval(self.text, len(keys), *keys, *arguments)
+            answer = await execute("EVAL", self.text, len(keys), *keys, *arguments)
         return answer
 
 
@@ -143,7 +153,10 @@ class RedisLog:
             arguments.append(len(drain.receipts))
             for receipt, position in drain.receipts:
                 arguments += (receipt.hash, position, receipt.outcome, receipt.code or "")
-        match await _ADMIT_SCRIPT(self.client, (names.open, names.clock, names.offsets), arguments):
+        # Only an event sent over HTTP is acknowledged while it is still in an inbox.
+        is_acknowledged = drain is None and any(item.kind == "jws" for item in items)
+        keys = (names.open, names.clock, names.offsets)
+        match await _ADMIT_SCRIPT(self.client, keys, arguments, replicated=is_acknowledged):
             case [b"ok", places, now, arrivals]:
                 self.watch.saw(int(now))
                 return Admitted(

@@ -41,11 +41,15 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 POLL_SECONDS: Final = 0.5
-SENTINEL_TIMEOUT_SECONDS: Final = 2.0
 CONNECT_SECONDS: Final = 2.0
 """Shorter than for a single server, because an attempt to reach a lost primary delays the move to the next one."""
 READ_RETRY_SECONDS: Final = 0.25
 READ_RETRIES: Final = 120
+_SHORT_TIMEOUTS: Final[dict[str, Any]] = {
+    "retry": Retry(NoBackoff(), 0),
+    "socket_timeout": 2.0,
+    "socket_connect_timeout": CONNECT_SECONDS,
+}
 _TEMPORARY_ERROR: Final = re.compile(r"\b(READONLY|NOREPLICAS|MASTERDOWN|UNBLOCKED)\b")
 
 
@@ -126,9 +130,7 @@ class PrimaryPool(SentinelConnectionPool):
             "ssl": url.uses_tls,
             "protocol": 2,
             "decode_responses": True,
-            "retry": Retry(NoBackoff(), 0),
-            "socket_timeout": SENTINEL_TIMEOUT_SECONDS,
-            "socket_connect_timeout": SENTINEL_TIMEOUT_SECONDS,
+            **_SHORT_TIMEOUTS,
         }
         super().__init__(  # type: ignore[no-untyped-call]  # redis-py has no annotations here
             url.master_name,
@@ -157,6 +159,31 @@ class PrimaryPool(SentinelConnectionPool):
                 f"no Sentinel names the primary {self.service_name}: {errors}"
             )
         return address
+
+    async def replica_addresses(self) -> list[Address]:
+        """Return every server other than the primary that the answering Sentinels know, including those that are down."""
+        primary = await self.get_master_address()
+        addresses: set[Address] = set()
+        for address, sentinel in zip(
+            self.url.sentinels, self.sentinel_manager.sentinels, strict=True
+        ):
+            if address in self._reports:
+                replicas = await sentinel.execute_command("SENTINEL", "REPLICAS", self.service_name)
+                addresses.update(
+                    (state["ip"], int(state["port"])) for state in map(_as_dict, replicas)
+                )
+        if not addresses and not self._reports:
+            raise RedisConnectionError("no Sentinel answers")
+        return sorted(addresses - {primary})
+
+    def replica_client(self, address: Address) -> Redis:
+        """Create a client of one replica, with the primary's credentials."""
+        return Redis(
+            host=address[0],
+            port=address[1],
+            ssl=self.url.uses_tls,
+            **_SHORT_TIMEOUTS | self.url.primary_options,
+        )
 
     def abort_connections(self) -> None:
         """Close every connection at once, including those that are in use."""
@@ -202,8 +229,11 @@ async def _ask_sentinel(sentinel: Redis, master_name: str) -> PrimaryReport:
         pipe.execute_command("SENTINEL", "MASTER", master_name)
         pipe.execute_command("SENTINEL", "GET-MASTER-ADDR-BY-NAME", master_name)
         fields, (host, port) = await pipe.execute()
-    state = dict(zip(fields[::2], fields[1::2], strict=True))
-    return PrimaryReport(int(state["config-epoch"]), (host, int(port)))
+    return PrimaryReport(int(_as_dict(fields)["config-epoch"]), (host, int(port)))
+
+
+def _as_dict(fields: list[str]) -> dict[str, str]:
+    return dict(zip(fields[::2], fields[1::2], strict=True))
 
 
 def new_sentinel_client(url: SentinelUrl, **options: Any) -> Redis:

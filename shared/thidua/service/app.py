@@ -206,7 +206,7 @@ def deciding_app(
 
     @asynccontextmanager
     async def lifespan() -> AsyncIterator[None]:
-        await wait_for_redis(client)
+        await wait_for_redis(client, until_writable=True)
         await deciding.start()
         inbox.rewind()
         entries.rewind()

@@ -25,6 +25,7 @@ from redis.exceptions import ConnectionError as RedisConnectionError
 from redis.exceptions import TimeoutError as RedisTimeoutError
 
 from thidua.errors import RetryError, StopError
+from thidua.log._replication import ReplicatedRedis
 from thidua.log.names import order
 from thidua.service._sentinel import SentinelUrl, is_sentinel_url
 from thidua.service._sentinel_client import SentinelBroker, new_sentinel_client
@@ -251,17 +252,22 @@ def traces_of(entries: list[RawEntry]) -> dict[str, str]:
     }
 
 
-async def wait_for_redis(client: Redis, *, seconds: float = 60.0) -> None:
+async def wait_for_redis(
+    client: Redis, *, seconds: float = 60.0, until_writable: bool = False
+) -> None:
     """
     Wait until Redis responds, because a FastStream app that starts before Redis never receives anything.
 
     Raise ``TimeoutError`` after *seconds* without a response, not counting the time that Redis spends loading
-    its data. Raise :class:`StoreRefusedError` at once if Redis rejects the login.
+    its data. Raise :class:`StoreRefusedError` at once if Redis rejects the login. With *until_writable*, a
+    client that uses Sentinel also waits for the end of a failover.
     """
     silent_since = time.monotonic()
     while True:
         try:
             await client.ping()
+            if until_writable and isinstance(client, ReplicatedRedis):
+                await client.require_writable()
         except BusyLoadingError:
             silent_since = time.monotonic()
         except (RedisError, OSError) as error:
