@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING, Final
 
 import typer
 from redis.exceptions import RedisError
-from sqlalchemy import make_url
 
+from services.reporting.database_url import parse_database_url
 from services.tools.backup.atomic_folder import DiskUse
 from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.backup.checking import verify_backup
@@ -90,7 +90,7 @@ def copy_to_bucket(settings: BackupScheduleSettings, name: BackupName) -> None:
 
 def back_up_vault(url: str, folder: Path, name: BackupName) -> None:
     """Back up the vault into *folder* and read the copy back. A vault that was never created is skipped."""
-    address = make_url(url)
+    address = parse_database_url(url)
     if address.get_backend_name() == "sqlite" and not Path(address.database or "").exists():
         if list_backups(folder):
             raise VaultMissingError(Path(address.database or ""))
