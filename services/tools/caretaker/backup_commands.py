@@ -8,7 +8,6 @@ from contextlib import closing, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
-import structlog
 import typer
 
 from services.tools.backup.bucket_copy import BackupBucket, BackupNotInBucketError
@@ -89,7 +88,6 @@ def run() -> None:
         schedule = scheduler.schedule(WallClock().now())
         if schedule is None or not schedule.tasks:
             raise SettingsError("THIDUA_BACKUP_HOURS", "0: sao lưu tự động đang tắt / turned off")
-        structlog.configure(logger_factory=structlog.ReturnLoggerFactory())
         has_failed = False
         for task in schedule.tasks:
             failure = asyncio.run(_run_when_free(scheduler, task))

@@ -40,9 +40,8 @@ def is_due(task: Task, schedule: Schedule, interval: timedelta, now: datetime) -
     The copy to the bucket is due as soon as there is a new backup.
     """
     state = schedule.tasks[task]
-    failure = state.failure
-    if failure is not None and failure.at <= now < failure.at + retry_delay(failure):
-        return False
+    if (failure := state.failure) is not None:
+        return not failure.at <= now < failure.at + retry_delay(failure)
     if task == "bucket":
         latest = schedule.tasks["backup"].saved
         return latest is not None and latest != state.saved

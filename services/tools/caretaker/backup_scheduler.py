@@ -156,8 +156,17 @@ class BackupScheduler:
             for task in self._targets():
                 now = self._now()
                 schedule = self.schedule(now)
-                if schedule is not None and is_due(task, schedule, self._interval, now):
-                    await self.run(task)
+                if schedule is None or not is_due(task, schedule, self._interval, now):
+                    continue
+                if (failure := await self.run(task)) is None:
+                    log.info("backup_task_succeeded", task=task)
+                else:
+                    log.error(
+                        "backup_task_failed",
+                        task=task,
+                        attempt=failure.count,
+                        reason=failure.reason,
+                    )
 
     async def run(self, task: Task) -> Failure | None:
         """Run one of the schedule's tasks, record the result, and return the failure if any. Raises :class:`BackupRunningError`."""
@@ -174,7 +183,6 @@ class BackupScheduler:
             state = schedule.tasks[task].model_copy(update={"saved": saved, "failure": None})
             with suppress(OSError):
                 self._save(schedule.with_task(task, state))
-        log.info("backup_task_succeeded", task=task)
         return None
 
     def _targets(self) -> dict[Task, str]:
@@ -272,7 +280,6 @@ class BackupScheduler:
             reason=str(error),
             is_invalid=isinstance(error, TaskFailedError) and error.is_invalid,
         )
-        log.error("backup_task_failed", task=task, attempt=failure.count, reason=failure.reason)
         with suppress(OSError):
             self._save(schedule.with_task(task, state.model_copy(update={"failure": failure})))
         return failure

@@ -27,10 +27,14 @@ from services.tools.caretaker.backup_state import UNVERIFIED_FOLDER, WORK_FOLDER
 from services.tools.operations.doctor import redact_secrets
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import POLICY_FILE, RECORD
-from services.tools.operations.log_commands import exit_on_error, load_trust_policy
+from services.tools.operations.log_commands import (
+    VERIFICATION_ERRORS,
+    exit_on_error,
+    load_trust_policy,
+)
 from services.tools.vault.backup import read_vault_backup, write_vault_backup
 from thidua.clock import WallClock
-from thidua.errors import RetryError, StopError, ThiduaError
+from thidua.errors import RetryError, StopError
 from thidua.tlog.writing import sync_folders
 
 if TYPE_CHECKING:
@@ -68,7 +72,7 @@ def back_up_log(settings: BackupScheduleSettings, name: BackupName, previous: st
             engine.dispose()
     try:
         verify_backup(draft, policy)
-    except ThiduaError:
+    except VERIFICATION_ERRORS:
         shutil.rmtree(folder / UNVERIFIED_FOLDER, ignore_errors=True)
         draft.rename(folder / UNVERIFIED_FOLDER)
         raise

@@ -67,6 +67,7 @@ Home = Annotated[
     ),
 ]
 HOME = Path("thidua-home")
+VERIFICATION_ERRORS = (ArchiveFaultError, NotAuthenticError, NotFollowingError)
 
 
 def load_trust_policy(policy: Path | None, home: Path, archive: Path) -> Policy:
@@ -221,7 +222,7 @@ def exit_on_error() -> Iterator[None]:
     """Print errors as messages and exit with 4 for a failed verification, 7 for a temporary error, and 1 otherwise."""
     try:
         yield
-    except (ArchiveFaultError, NotAuthenticError, NotFollowingError) as error:
+    except VERIFICATION_ERRORS as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(EXIT_FAILS) from None
     except (RedisError, TimeoutError) as error:

@@ -35,7 +35,8 @@ def folder(played, store, tmp_path, monkeypatch):
     """Set the caretaker's environment, with its Redis permissions under Compose, and return the backup folder."""
     system = played.house.box.system
     [_, *rule] = render_redis_acl({"caretaker": "secret"}, "x", {}).splitlines()[-1].split()
-    store.execute_command("ACL", "SETUSER", *rule)
+    # Redis 7.0 does not have this command.
+    store.execute_command("ACL", "SETUSER", *(word for word in rule if word != "+client|setinfo"))
     (tmp_path / "settings.env").write_text("THIDUA_SMTP_URL=smtp://user:password@127.0.0.1:1\n")
     for name, value in {
         "REDIS_URL": system.redis_url.replace("://", "://caretaker:secret@"),

@@ -129,6 +129,16 @@ async def test_a_failure_is_retried_ever_later_warns_and_then_fails_the_status(m
     assert (machine.report.problems, machine.report.warnings.keys()) == ({}, NOT_COPIED)
 
 
+async def test_a_failed_run_outside_the_schedule_is_retried_too(machine):
+    await machine.tasks_after()
+    machine.fail("backup")
+    machine.now += timedelta(minutes=1)
+    assert (await machine.scheduler.run("backup")).reason == "the reason"
+    machine.repair("backup")
+    assert await machine.tasks_after(minutes=2) == ["backup"]
+    assert machine.report.warnings.keys() == NOT_COPIED
+
+
 async def test_a_failed_first_backup_or_verification_fails_the_status_at_once(machine):
     machine.fail("backup")
     await machine.tasks_after()
