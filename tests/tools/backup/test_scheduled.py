@@ -74,7 +74,10 @@ def test_a_scheduled_backup_is_restored_from_the_bucket_alone(
         result = restored(tmp_path / "fetched", tmp_path / "new", server.url, *options)
         assert result.exit_code == 0, result.output
         with redis.Redis.from_url(server.url) as client:
-            assert client.xlen(Names().log) == marker.position + 1, "with the restore's own entry"
+            entries = client.xrange(Names().log, count=marker.position)
+    assert [fields[b"e"] for _, fields in entries] == [
+        entry.raw for entry in played.house.box.entries()
+    ][: marker.position]
 
 
 def test_a_backup_that_fails_verification_is_set_aside_and_allows_no_trimming(
