@@ -4,6 +4,10 @@ Publication of ``evidence-stored`` for each uploaded file, and of ``evidence-che
 An event is signed with the gateway's key and is queued for the ``units`` service like any other. Its bytes
 depend only on the file's usage record and on the previous event signed with that key. A retry after a crash
 therefore produces the same event, and the log records it once.
+
+The gateways of several hosts share the key but no lock. Each reads the key's last event, then reads the log,
+and only then decides what to publish. If another gateway publishes first, the event no longer follows the
+key's last one, so the judge drops it without a log entry and the decision is taken again.
 """
 
 from __future__ import annotations
@@ -61,7 +65,8 @@ class EvidenceEventPublisher:
     The publisher of events for stored evidence files. It submits them in order, one at a time.
 
     ``recorded`` maps the announced files to their log positions, and ``refused`` maps refused ones to their
-    refusal codes.
+    refusal codes. ``changed_files`` maps the hashes of stored or deleted files to the last such position,
+    until the reader of the store removes them.
     """
 
     def __init__(
@@ -82,6 +87,7 @@ class EvidenceEventPublisher:
         self._verdict_events: dict[UseKey, int] = {}
         self.recorded: dict[UseKey, int] = {}
         self.refused: dict[UseKey, str] = {}
+        self.changed_files: dict[str, int] = {}
         self.cited = FileCitationIndex()
         self._tombstones: set[tuple[UseKey, int]] = set()
         self._reading = asyncio.Lock()
@@ -101,13 +107,7 @@ class EvidenceEventPublisher:
         Stop early if an event is neither accepted nor refused, because the next event depends on it.
         """
         await self.read_new_entries()
-        todo = [
-            u
-            for u in uses
-            if u.key not in self.recorded
-            and u.key not in self.refused
-            and not self.must_file_be_deleted(u)
-        ]
+        todo = [use for use in uses if self._is_unannounced(use)]
         if not todo:
             return
         kid = self._registered_key_id()
@@ -119,12 +119,14 @@ class EvidenceEventPublisher:
         self._warned_no_key = False
         with _try_signing_lock(self._lock) as acquired:
             for use in todo if acquired else ():
-                await self.read_new_entries()
-                if use.key in self.recorded or self.must_file_be_deleted(use):
-                    continue
                 if not await self._publish_file_stored_event(use, kid):
                     return
                 await self.read_new_entries()
+
+    def _is_unannounced(self, use: FileUsageRecord) -> bool:
+        return not (
+            use.key in self.recorded or use.key in self.refused or self.must_file_be_deleted(use)
+        )
 
     def is_taken_down(self, subject: str, sha256: str) -> bool:
         """Return whether the supervising authority has ordered the removal of an evidence file."""
@@ -147,21 +149,17 @@ class EvidenceEventPublisher:
         with _try_signing_lock(self._lock) as acquired:
             if not acquired:
                 return False
-            await self.read_new_entries()
-            if (
-                use.key not in self.recorded
-                and use.key not in self.refused
-                and not self.must_file_be_deleted(use)
-            ):
+            kid = self._registered_key_id()
+            head = await self._catch_up_to_chain_head(kid)
+            if self._is_unannounced(use):
                 # Its announcement may be on its way to the log.
                 return False
             if use.key in self.recorded and (use.key, use.at_ms) not in self._tombstones:
-                kid = self._registered_key_id()
                 data = EvidenceDeleted(
                     unit=use.unit, sha256=use.sha256, uploaded=from_ms(use.at_ms)
                 )
                 identity = ("deleted", *use.key, str(self._attempts.get(use.key, 0)))
-                if kid is None or not await self._publish(data, use, kid, identity):
+                if kid is None or not await self._publish(data, use, kid, head, identity):
                     return False
                 await self.read_new_entries()
                 if use.key in self.recorded:
@@ -171,7 +169,9 @@ class EvidenceEventPublisher:
             return True
 
     async def _publish_file_stored_event(self, use: FileUsageRecord, kid: str) -> bool:
-        """Submit the event for one file and return whether it reached the log."""
+        """Submit the event for one file unless the log has it, and return whether the next file may follow."""
+        if not self._is_unannounced(use):
+            return True
         name = f"{use.sha256[:16]}.{use.kind}"
         evidence = EvidenceV2(sha256=use.sha256, bytes=use.size, name=name)
         try:
@@ -179,13 +179,19 @@ class EvidenceEventPublisher:
         except (StoreUnavailableError, StoreFullError):
             # The storage task reports this error. The file is announced once it can be read again.
             return False
+        except FileNotFoundError:
+            # Another gateway has deleted the file, or is about to put it back.
+            return True
+        head = await self._catch_up_to_chain_head(kid)
+        if not self._is_unannounced(use):
+            return True
         states = (
             None if signatures is None else tuple(signature.check.state for signature in signatures)
         )
         stored = EvidenceStoredV2(unit=use.unit, evidence=evidence, signatures=states)
         data = taken_by(stored, self._door.receipts.judge_version("units"))
         attempt = str(self._attempts.get(use.key, 0))
-        return await self._publish(data, use, kid, ("evidence", *use.key, attempt))
+        return await self._publish(data, use, kid, head, ("evidence", *use.key, attempt))
 
     async def publish_next_signature_check(self, uses: list[FileUsageRecord]) -> None:
         """
@@ -233,12 +239,16 @@ class EvidenceEventPublisher:
                 return "retry"
             try:
                 signatures = await asyncio.to_thread(self._signatures.read_signatures, use)
-            except (StoreUnavailableError, StoreFullError, FileNotFoundError):
+            except StoreUnavailableError:
+                return "retry"
+            except (StoreFullError, FileNotFoundError):
                 signatures = None
             if signatures is None:
                 return "skipped"
             checks = tuple(signature.check for signature in signatures)
-            await self.read_new_entries()
+            head = await self._catch_up_to_chain_head(kid)
+            if use.key not in self.recorded:
+                return "skipped"
             known = self._verdicts.get(use.key)
             if checks == known:
                 return "same"
@@ -247,13 +257,25 @@ class EvidenceEventPublisher:
                 return "same"
             data = EvidenceChecked(unit=use.unit, sha256=use.sha256, signatures=checks)
             attempt = str(self._verdict_events.get(use.key, 0))
-            if not await self._publish(data, use, kid, ("verdict", *use.key, attempt)):
+            if not await self._publish(data, use, kid, head, ("verdict", *use.key, attempt)):
                 return "retry"
             await self.read_new_entries()
             return "changed" if checks == self._verdicts.get(use.key) else "skipped"
 
+    async def _catch_up_to_chain_head(self, kid: str | None) -> ChainHead:
+        """Return the key's last event, having read the log at least as far as that event."""
+        chain = "" if kid is None else await self._door.log.chain(f"units/{kid}")
+        await self.read_new_entries()
+        seq, _, last = chain.partition(" ")
+        return ChainHead(int(seq), last) if seq else ChainHead()
+
     async def _publish(
-        self, data: EventData, use: FileUsageRecord, kid: str, identity: tuple[str, ...]
+        self,
+        data: EventData,
+        use: FileUsageRecord,
+        kid: str,
+        head: ChainHead,
+        identity: tuple[str, ...],
     ) -> bool:
         """
         Submit an event about a file, with an id derived from *identity*, and return whether it reached the log.
@@ -262,8 +284,6 @@ class EvidenceEventPublisher:
         one.
         """
         receipts = self._door.receipts
-        seq, _, last = (await self._door.log.chain(f"units/{kid}")).partition(" ")
-        head = ChainHead(int(seq), last) if seq else ChainHead()
         publisher = Publisher(self._door.origin, SOURCE, kid, self._key, {"units": head})
         event_id = str(derived_id("\0".join((self._door.origin, *identity))))
         moment = from_ms(use.at_ms)
@@ -299,10 +319,16 @@ class EvidenceEventPublisher:
                 log.info("evidence_not_admitted", code=str(rejection.code))
                 return False
             self._sent = event_hash
+        offset = await self._door.log.offset("units")
         await receipts.wait_for_outcomes([event_hash], WAIT_SECONDS)
         is_logged = event_hash in await self._door.reading.find_positions([event_hash])
         answered = is_logged or receipts.find_unlogged_response(event_hash) is not None
-        if answered or await self._door.log.pending("units") == 0:
+        # A failover may lose the queued event. Do not queue copies, though, while the judge is not working.
+        if (
+            answered
+            or await self._door.log.pending("units") == 0
+            or await self._door.log.offset("units") != offset
+        ):
             self._sent = None
         return is_logged
 
@@ -341,6 +367,7 @@ class EvidenceEventPublisher:
 
     def _apply_file_deletion_event(self, entry: Entry, subject: str, data: dict[str, Any]) -> None:
         key = (subject, data["unit"], data["sha256"])
+        self.changed_files[data["sha256"]] = entry.position
         # A later upload of the same file needs new event ids.
         self._attempts[key] = self._attempts.get(key, 0) + 1
         if entry.refused is None:
@@ -359,6 +386,7 @@ class EvidenceEventPublisher:
             return
         data = payload["data"]
         key = (payload["subject"], data["unit"], data["evidence"]["sha256"])
+        self.changed_files[data["evidence"]["sha256"]] = entry.position
         if entry.refused is None:
             self.recorded[key] = entry.position
             if data.get("signatures") == []:
@@ -374,7 +402,7 @@ class EvidenceEventPublisher:
 
 @contextmanager
 def _try_signing_lock(lock: Path) -> Iterator[bool]:
-    """Try to take the exclusive lock on signing with the gateway's key, and yield whether it was acquired."""
+    """Try to take this host's lock on the gateway's key, which avoids futile races, and yield whether it was acquired."""
     descriptor = os.open(lock, os.O_RDWR | os.O_CREAT, 0o600)
     try:
         try:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Coroutine
-from contextlib import asynccontextmanager
+from contextlib import asynccontextmanager, suppress
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import structlog
@@ -13,17 +13,24 @@ from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse, StreamingResponse
 from fastapi.routing import APIRoute
 from redis.exceptions import RedisError
+from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect
 
 from services.door.admission import NotAdmittedError
 from services.door.evidence import tus
 from services.door.evidence.announcer import EvidenceEventPublisher
 from services.door.evidence.authorization import EvidenceAuthorizer
+from services.door.evidence.lookup import FileLookup
 from services.door.evidence.scanning import create_scanner
 from services.door.evidence.signatures import SignatureReader
 from services.door.evidence.spool import UploadSpool
 from services.door.evidence.storage_worker import StorageWorker
-from services.door.evidence.store import SPOOL_FOLDER, StoreFullError, upload_id
+from services.door.evidence.store import (
+    SPOOL_FOLDER,
+    StoreFullError,
+    StoreUnavailableError,
+    upload_id,
+)
 from services.door.evidence.uploads import UploadHandler
 from services.door.responses import busy_error, error_response
 from thidua.clock import WallClock
@@ -67,6 +74,8 @@ class TusRoute(APIRoute):
             except StoreFullError:
                 log.warning("evidence_store_full")
                 return _error_response(NotAdmittedError(Code.EVIDENCE_STORE_FULL))
+            except StoreUnavailableError:
+                return _error_response(busy_error())
             except (ClientDisconnect, TimeoutError):
                 # The client is gone. The bytes received so far are kept.
                 return Response(status_code=408, headers=tus.response_headers())
@@ -92,15 +101,16 @@ def evidence_routes(door: Door, drafts: DraftStore, settings: EvidenceSettings) 
     )
     uploads = UploadHandler(settings, worker, announcer)
     authorizer = EvidenceAuthorizer(door, clock, announcer, drafts)
-    routes = APIRouter(lifespan=_background_tasks(worker, announcer, clock))
-    routes.include_router(_upload_routes(uploads, authorizer, clock, settings))
-    routes.include_router(_file_routes(worker, signatures, authorizer, settings))
-    routes.include_router(_deletion_route(worker, announcer, authorizer))
+    lookup = FileLookup(worker, announcer)
+    routes = APIRouter(lifespan=_background_tasks(worker, announcer, lookup, clock))
+    routes.include_router(_upload_routes(uploads, lookup, authorizer, clock, settings))
+    routes.include_router(_file_routes(worker, lookup, signatures, authorizer, settings))
+    routes.include_router(_deletion_route(worker, lookup, announcer, authorizer))
     return routes
 
 
 def _background_tasks(
-    worker: StorageWorker, announcer: EvidenceEventPublisher, clock: WallClock
+    worker: StorageWorker, announcer: EvidenceEventPublisher, lookup: FileLookup, clock: WallClock
 ) -> Callable[[Any], Any]:
     """Return a lifespan handler that scans, stores and announces completed uploads in the background."""
 
@@ -109,10 +119,11 @@ def _background_tasks(
 
     async def publish_stored_file_events() -> None:
         await announcer.read_new_entries()
+        await lookup.reload_changed_files()
         for use in [*worker.uses.values()]:
             if announcer.must_file_be_deleted(use):
                 await announcer.delete(use, worker.delete)
-        uses = sorted(worker.uses.values())
+        uses = worker.durable_uses()
         await announcer.publish_events_for_new_files(uses)
         await announcer.publish_next_signature_check(uses)
 
@@ -122,6 +133,9 @@ def _background_tasks(
                 await step()
             except RedisError as error:
                 log.warning("redis_away", error=type(error).__name__)
+            except StoreUnavailableError as error:
+                # The worker reports an outage once, and notes when it ends.
+                worker.note_fault(error)
             except Exception:
                 # A failure on one file delays the others only until the next iteration.
                 log.exception("evidence_failed")
@@ -143,6 +157,7 @@ def _background_tasks(
 
 def _upload_routes(
     uploads: UploadHandler,
+    lookup: FileLookup,
     authorizer: EvidenceAuthorizer,
     clock: WallClock,
     settings: EvidenceSettings,
@@ -163,6 +178,9 @@ def _upload_routes(
             raise tus.header_error(
                 "Upload-Length", str(statement.size), request.headers.get("upload-length")
             )
+        # An upload may begin while the store is unreachable; it then waits on this host's disk.
+        with suppress(StoreUnavailableError):
+            await lookup.usage_records(statement.hash)
         name = await asyncio.to_thread(uploads.start_upload, statement, clock.now_ms())
         _, _, until_ms = uploads.upload_progress(name)
         extra_headers = {} if until_ms is None else {"upload_expires": tus.format_expiry(until_ms)}
@@ -176,6 +194,9 @@ def _upload_routes(
         statement = await authorizer.authorize_upload(request.headers.get("authorization"))
         if upload_id(statement.subject, statement.unit, statement.hash) != name:
             raise NotAdmittedError(Code.NOT_FOUND, {"given": name})
+        if not uploads.is_in_spool(name):
+            # The upload may have been completed through another gateway.
+            await lookup.usage_records(statement.hash, reload=not uploads.is_stored(name))
 
     @routes.head("/{name}", summary="Đã gửi đến đâu / upload offset")
     async def stands(request: Request, name: UploadId) -> Response:
@@ -234,6 +255,7 @@ def _upload_routes(
 
 def _file_routes(
     worker: StorageWorker,
+    lookup: FileLookup,
     signatures: SignatureReader,
     authorizer: EvidenceAuthorizer,
     settings: EvidenceSettings,
@@ -255,13 +277,13 @@ def _file_routes(
     @routes.head("/{sha256}", summary="Kho có tệp này không / check whether a file is stored")
     async def is_there(sha256: Hash) -> Response:
         """Return 200 if a clean file with this hash is stored and 404 otherwise, without revealing its owner."""
-        return Response(status_code=200 if worker.usage_records_for_file(sha256) else 404)
+        return Response(status_code=200 if await lookup.usage_records(sha256) else 404)
 
     async def authorized_usage_records(
         sha256: str, authorization: str | None
     ) -> list[FileUsageRecord]:
         """Return a file's usage records after checking that the requester may download it."""
-        uses = worker.usage_records_for_file(sha256)
+        uses = await lookup.usage_records(sha256)
         await authorizer.authorize_download(authorization, sha256, uses)
         return uses
 
@@ -282,6 +304,8 @@ def _file_routes(
     async def fetch(sha256: Hash, authorization: Authorization = None) -> Response:
         """Download a file as a member or the authority of its cluster. The transfer of a corrupt file is aborted."""
         uses = await authorized_usage_records(sha256, authorization)
+        # An unreachable store can be reported only before the response begins.
+        await run_in_threadpool(worker.store.size, sha256)
         headers = {
             "content-length": str(uses[0].size),
             "content-disposition": f'attachment; filename="{sha256[:16]}.{uses[0].extension}"',
@@ -297,7 +321,10 @@ def _file_routes(
 
 
 def _deletion_route(
-    worker: StorageWorker, announcer: EvidenceEventPublisher, authorizer: EvidenceAuthorizer
+    worker: StorageWorker,
+    lookup: FileLookup,
+    announcer: EvidenceEventPublisher,
+    authorizer: EvidenceAuthorizer,
 ) -> APIRouter:
     routes = APIRouter(prefix="/v1/evidence", route_class=TusRoute)
 
@@ -306,7 +333,7 @@ def _deletion_route(
     )
     async def delete(sha256: Hash, authorization: Authorization = None) -> Response:
         """Delete the requester's own uploads of a file that no recorded event cites, and log a tombstone for each."""
-        uses = worker.usage_records_for_file(sha256)
+        uses = await lookup.usage_records(sha256)
         for use in await authorizer.authorize_deletion(authorization, sha256, uses):
             if not await announcer.delete(use, worker.delete):
                 raise busy_error()

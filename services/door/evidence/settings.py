@@ -9,6 +9,7 @@ from pydantic import Field, SecretStr, field_validator
 
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.file_types import EXTENSIONS
+from services.door.evidence.migration import MigratingStore
 from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStore
 from thidua.errors import MalformedError, SettingsError
 from thidua.service._bucket import BucketAddress
@@ -55,7 +56,8 @@ class EvidenceStoreSettings(Settings):
         address = self.evidence_address
         if address is None:
             return FolderStore(folder)
-        return BucketStore(address, scratch=folder / SPOOL_FOLDER)
+        bucket = BucketStore(address, scratch=folder / SPOOL_FOLDER)
+        return bucket if self.evidence_bucket else MigratingStore(FolderStore(folder), bucket)
 
 
 class EvidenceSettings(EvidenceStoreSettings):

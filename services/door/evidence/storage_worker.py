@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import threading
 from typing import TYPE_CHECKING, Final
 
 import structlog
 
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import detect_file_type
+from services.door.evidence.migration import MigratingStore
 from services.door.evidence.scanning import (
     NoScanResultError,
     ScannerUnavailableError,
@@ -19,6 +21,7 @@ from services.door.evidence.store import (
     StoreFullError,
     StoreUnavailableError,
     deletion_lock,
+    store_upload,
 )
 from thidua.refusals import Code
 
@@ -33,6 +36,8 @@ RELOAD_MS: Final = 60_000
 """The interval in milliseconds for reloading the records that other replicas have added to the store."""
 REJECTION_RETENTION_MS: Final = 7 * 86_400_000
 """The time in milliseconds for which the reason for a rejected upload is kept."""
+MOVES_PER_ROUND: Final = 10
+"""The number of local files that are moved to the commit point before new uploads get their turn."""
 _BLOCKING_REASONS: Final[dict[type[Exception], str]] = {
     ScannerUnavailableError: "scanner",
     StoreFullError: "room",
@@ -57,13 +62,24 @@ class StorageWorker:
         self.fault: str | None = None
         self._by_file: dict[str, list[FileUsageRecord]] = {}
         self._reloaded_ms = 0
+        self._cache_lock = threading.Lock()
+        local = store.local.usage_records() if isinstance(store, MigratingStore) else []
+        self._unmoved = {use.id: use for use in local}
+        self._damaged: set[str] = set()
+        # Local files can be downloaded even if the bucket is unreachable from the start.
+        self._update_cache([], local)
 
-    def reload(self, now_ms: int) -> None:
-        """Reload from the evidence store the records of which unit submitted which file."""
+    def reload(self, sha256: str | None = None) -> None:
+        """Reload the usage records of one file, or of all files, from the evidence store."""
         with deletion_lock(self.spool.folder):
-            for use in self.store.usage_records():
-                self._cache_usage_record(use)
-        self._reloaded_ms = now_ms
+            cached = (
+                [*self.uses.values()] if sha256 is None else self.usage_records_for_file(sha256)
+            )
+            self._update_cache(cached, self.store.usage_records(sha256))
+
+    def durable_uses(self) -> list[FileUsageRecord]:
+        """Return the usage records, oldest first, except those that have yet to be moved to the commit point."""
+        return sorted(use for name, use in [*self.uses.items()] if name not in self._unmoved)
 
     def usage_records_for_file(self, sha256: str) -> list[FileUsageRecord]:
         """Return the records of which units submitted a file in which cycles."""
@@ -75,7 +91,7 @@ class StorageWorker:
 
         The upload named by the argument *besides* is not counted.
         """
-        stored = {use.sha256: use.size for use in self.uses.values() if use.unit == unit}
+        stored = {use.sha256: use.size for use in [*self.uses.values()] if use.unit == unit}
         pending = {
             upload.sha256: upload.size
             for upload in self.spool.list_uploads()
@@ -84,35 +100,59 @@ class StorageWorker:
         return sum({**pending, **stored}.values())
 
     def process_uploads(self, now_ms: int) -> None:
-        """Verify completed uploads, store the clean ones, and delete expired ones."""
-        previous_fault, self.fault = self.fault, None
+        """Verify completed uploads, store the clean ones, delete expired ones, and move some local files."""
+        fault = None
         try:
-            if now_ms - self._reloaded_ms >= RELOAD_MS:
-                self.reload(now_ms)
+            if self.fault == "store" or now_ms - self._reloaded_ms >= RELOAD_MS:
+                self.reload()
+                self._reloaded_ms = now_ms
+                self._damaged.clear()
                 self.spool.delete_old_rejections(now_ms - REJECTION_RETENTION_MS)
             for upload in self.spool.list_uploads():
-                is_complete = self.spool.bytes_received(upload) == upload.size
-                if is_complete or now_ms > upload.until_ms:
-                    self._process_upload(upload, now_ms)
+                is_due = (
+                    self.spool.bytes_received(upload) == upload.size or now_ms > upload.until_ms
+                )
+                if is_due and not self._process_upload(upload, now_ms):
+                    fault = "scanner"
+            if isinstance(self.store, MigratingStore):
+                self._move_local_files(self.store)
         except (ScannerUnavailableError, StoreFullError, StoreUnavailableError) as error:
-            self.fault = _BLOCKING_REASONS[type(error)]
-            if self.fault != previous_fault:
-                log.warning("evidence_waits", reason=self.fault, error=str(error))
+            self.note_fault(error)
+        else:
+            self.fault = fault
+
+    def note_fault(self, error: Exception) -> None:
+        """Set ``fault`` until a round of :meth:`process_uploads` succeeds, and log it if it is new."""
+        previous, self.fault = self.fault, _BLOCKING_REASONS[type(error)]
+        if self.fault != previous:
+            log.warning("evidence_waits", reason=self.fault, error=str(error))
 
     def delete(self, use: FileUsageRecord) -> None:
         """Delete a unit's upload from the store and from the cache."""
         with deletion_lock(self.spool.folder, exclusive=True):
             self.store.delete(use)
-            if self.uses.get(use.id) == use:
-                del self.uses[use.id]
-                self._by_file[use.sha256] = [u for u in self._by_file[use.sha256] if u != use]
+            self._update_cache([use], [])
         log.info("evidence_deleted", upload=use.id)
 
-    def _process_upload(self, upload: Upload, now_ms: int) -> None:
+    def _move_local_files(self, store: MigratingStore) -> None:
+        movable = [use for use in self._unmoved.values() if use.id not in self._damaged]
+        for use in movable[:MOVES_PER_ROUND]:
+            try:
+                with deletion_lock(self.spool.folder, exclusive=True):
+                    store.move(use)
+            except StoreDamagedError as error:
+                self._damaged.add(use.id)
+                log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
+            else:
+                del self._unmoved[use.id]
+                log.info("evidence_moved", upload=use.id, remaining=len(self._unmoved))
+
+    def _process_upload(self, upload: Upload, now_ms: int) -> bool:
+        """Store or expire one upload. Return ``False`` if the scanner gave no verdict on it."""
         try:
             with self.spool.lock_upload(upload.id):
                 if self.spool.find(upload.id) != upload:
-                    return
+                    return True
                 if self.spool.completed_file_path(upload) is None:
                     if self.spool.bytes_received(upload) == upload.size:
                         # The process was killed after the last byte arrived but before the hash was checked.
@@ -123,13 +163,14 @@ class StorageWorker:
                 self._store(upload, now_ms)
         except NoScanResultError as error:
             # The scanner may still handle other files, so this one must not block them.
-            self.fault = "scanner"
             log.warning("evidence_without_verdict", upload=upload.id, error=str(error))
+            return False
         except StoreDamagedError as error:
             # One damaged file must not prevent the others from being stored.
             log.error("evidence_damaged", sha256=error.sha256)  # noqa: TRY400 - a traceback adds nothing
         except NotAdmittedError as error:
             log.info("upload_refused", upload=upload.id, code=str(error.code))
+        return True
 
     def _store(self, upload: Upload, now_ms: int) -> None:
         path = self.spool.completed_file_path(upload)
@@ -153,14 +194,25 @@ class StorageWorker:
             upload.name,
         )
         with deletion_lock(self.spool.folder):
-            self.store.put(upload.sha256, path)
-            self.store.record_usage(use)
-        # In this order, a concurrent request finds the file in at least one of the two places.
-        self._cache_usage_record(use)
+            store_upload(self.store, use, path)
+        # Another gateway may have stored the same upload first, and all must announce the same record. In
+        # this order, a concurrent request finds the file in at least one of the two places.
+        self.reload(upload.sha256)
         self.spool.delete_upload(upload)
         log.info("evidence_kept", upload=upload.id, bytes=upload.size)
 
-    def _cache_usage_record(self, use: FileUsageRecord) -> None:
-        if use.id not in self.uses:
-            self.uses[use.id] = use
-            self._by_file.setdefault(use.sha256, []).append(use)
+    def _update_cache(self, old: list[FileUsageRecord], new: list[FileUsageRecord]) -> None:
+        """Replace the cached records *old* with *new*. Records that another thread cached meanwhile are kept."""
+        with self._cache_lock:
+            changed = {use.id: use for use in new if self.uses.get(use.id) != use}
+            gone = [use for use in {*old} - {*new} if self.uses.get(use.id) == use]
+            for use in (*gone, *changed.values()):
+                others = [
+                    other for other in self._by_file.get(use.sha256, []) if other.id != use.id
+                ]
+                if current := changed.get(use.id):
+                    self.uses[use.id] = current
+                    others.append(current)
+                else:
+                    del self.uses[use.id]
+                self._by_file[use.sha256] = sorted(others)

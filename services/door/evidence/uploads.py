@@ -73,6 +73,14 @@ class UploadHandler:
         self._spool.open_upload(statement, now_ms + limits.evidence_days * DAY_MS)
         return name
 
+    def is_in_spool(self, name: str) -> bool:
+        """Return whether this host has the upload on its disk, either in progress or as a rejection."""
+        return self._spool.find(name) is not None or self._spool.rejection_reason(name) is not None
+
+    def is_stored(self, name: str) -> bool:
+        """Return whether the upload is known to be in the evidence store."""
+        return name in self._keeping.uses
+
     def upload_progress(self, name: str) -> tuple[int, int, int | None]:
         """Return an upload's received bytes, its total size and, if it is unfinished, its expiry time."""
         upload, stored = self._locate_upload(name)
