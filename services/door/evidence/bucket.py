@@ -83,6 +83,12 @@ class BucketStore:
                     known[name] = self._records[name] = FileUsageRecord.from_json(raw)
         return sorted(known[name] for name in names if name in known)
 
+    def complete_files(self) -> set[str]:
+        """Return the hashes of the files that have both their content and a usage record in the bucket."""
+        with _translate_errors():
+            contents = {name.rpartition("/")[2] for name in self.bucket.names("files/")}
+            return contents & {name.split("/")[1] for name in self.bucket.names(_USES)}
+
     def delete(self, use: FileUsageRecord) -> None:
         """Delete a usage record, and the content unless another record needs it."""
         with _translate_errors():

@@ -140,7 +140,7 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: LogToRestore)
             raise InvalidBackupError(file.path, f"sha256 {name}", file.sha256)
     if manifest.evidence is None:
         return
-    for position, sha256 in _evidence_recorded_as_stored(restoration):
+    for position, sha256 in evidence_recorded_as_stored(restoration.entries(0)):
         if sha256 not in present:
             where = f"{EVIDENCE} {sha256}"
             raise InvalidBackupError(
@@ -148,10 +148,10 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: LogToRestore)
             )
 
 
-def _evidence_recorded_as_stored(restoration: LogToRestore) -> Iterable[tuple[int, str]]:
+def evidence_recorded_as_stored(entries: Iterable[tuple[int, bytes]]) -> Iterable[tuple[int, str]]:
     """Return the log position and hash of each evidence file that the log records as stored and not as deleted since."""
     stored: dict[tuple[str, str, str], tuple[int, str]] = {}
-    for position, raw in restoration.entries(0):
+    for position, raw in entries:
         entry = json.loads(raw)
         if "jws" not in entry or "refused" in entry:
             continue

@@ -12,6 +12,8 @@ import typer
 from pydantic import SecretStr
 from redis.exceptions import NoPermissionError, ReadOnlyError
 
+from services.door.evidence.bucket import BucketStore
+from services.door.evidence.settings import EvidenceStoreSettings
 from services.reporting.database import open_engine
 from services.reporting.database_url import parse_database_url
 from services.tools.backup.atomic_folder import INDEPENDENT, DiskUse, TargetExistsError
@@ -37,7 +39,6 @@ from thidua.cli.answers import AsJson, show
 from thidua.clock import WallClock
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
-from thidua.service.settings import Settings
 from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.tlog.faults import ArchiveFaultError
 
@@ -68,12 +69,10 @@ EvidenceDir = Annotated[
 ]
 
 
-class BackupSettings(Settings):
+class BackupSettings(EvidenceStoreSettings):
     """The locations of a running system's data."""
 
     archive_dir: Path = Path("thidua-archive")
-    evidence_folder: Path | None = None
-    evidence_bucket: str = ""
     notifications_dir: Path | None = None
     vault_url: SecretStr | None = None
 
@@ -84,7 +83,7 @@ class BackupSettings(Settings):
 
     @property
     def local_evidence_folder(self) -> Path | None:
-        """The folder of evidence files, or ``None`` if they are stored in a bucket."""
+        """The folder of evidence files, or ``None`` if they have a bucket of their own."""
         return None if self.evidence_bucket else self.evidence_folder
 
     def open_database(self) -> Engine | None:
@@ -197,6 +196,7 @@ async def write_backup(
     disk_use: DiskUse = INDEPENDENT,
 ) -> tuple[Manifest, str]:
     """Write a backup like :func:`back_up_from_settings`, without allowing the log to be trimmed up to it."""
+    address = settings.commit_point_evidence_address
     async with _open_log(settings) as log:
         sources = BackupSources(
             log=log,
@@ -208,6 +208,8 @@ async def write_backup(
             vault=settings.vault_url is not None,
             configuration=configuration,
             notifications=settings.notifications_dir,
+            committed_evidence=None if address is None else BucketStore(address),
+            has_commit_point=await log.has_commit_point(),
         )
         return await create_backup(
             sources, folder, WallClock().now(), _print_waiting_message, disk_use

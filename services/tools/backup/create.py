@@ -65,6 +65,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
+    from services.door.evidence.bucket import BucketStore
     from thidua.log.redis_log import RedisLog
     from thidua.tlog.notes import Checkpoint
     from thidua.tlog.policy import Policy
@@ -72,6 +73,8 @@ if TYPE_CHECKING:
 ARCHIVE: Final = "archive"
 SUBSCRIPTIONS: Final = "notifications/subscriptions.json"
 CONFIGURATION: Final = "configuration"
+LATER_ENTRIES_COMMITTED: Final = "các mục sau này: ở điểm chốt / later entries: in the commit point"
+"""The omission by which a restore knows that it must read the commit point. Backups contain this exact text."""
 SEAL_SECONDS: Final = 120.0
 POLL_SECONDS: Final = 0.1
 
@@ -129,6 +132,8 @@ class BackupSources:
     - ``engine``: the database from which the read models' content hashes are read.
     - ``evidence``: the folder of evidence files.
     - ``bucket``: the object store for evidence files, if that is used instead of a folder.
+    - ``committed_evidence``: the evidence files in the commit point.
+    - ``has_commit_point``: whether a bucket receives every entry, and so will have later ones than the backup.
     - ``notifications``: the folder of the notification service's store, which holds the mail addresses.
     - ``configuration``: the configuration files, which must contain no secrets.
     """
@@ -142,6 +147,8 @@ class BackupSources:
     vault: bool = False
     configuration: tuple[Path, ...] = ()
     notifications: Path | None = None
+    committed_evidence: BucketStore | None = None
+    has_commit_point: bool = False
 
 
 async def create_backup(
@@ -166,7 +173,7 @@ async def create_backup(
         raise LogMismatchError(sources.policy.log.name, origin)
     await _wait_for_checkpoint(sources.archive, on_wait)
     with AtomicFolderWriter(target, disk_use) as draft:
-        evidence = EvidenceBackupCopier(draft, sources.evidence)
+        evidence = EvidenceBackupCopier(draft, sources.evidence, sources.committed_evidence)
         await asyncio.to_thread(evidence.copy_contents)
         # Before the checkpoint, so that no webhook's cursor is ahead of the log in the backup.
         if sources.notifications and (saved := export_subscriptions(sources.notifications)):
@@ -322,7 +329,9 @@ def _describe_omissions(
         yield "mã băm số liệu: không đọc được / fingerprints: the read models could not be read"
     if sources.bucket:
         yield f"tệp kiểm chứng: ở {sources.bucket} / evidence: is in the bucket"
-    elif sources.evidence is None:
+    elif sources.evidence is None and sources.committed_evidence is None:
         yield "tệp kiểm chứng: không nêu thư mục / evidence: no folder was named"
+    if sources.has_commit_point:
+        yield LATER_ENTRIES_COMMITTED
     if sources.vault:
         yield "kho dữ liệu cá nhân: sao lưu riêng / the vault: apart, by thidua vault backup"

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import shutil
-from dataclasses import asdict, dataclass
+from contextlib import suppress
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
@@ -12,18 +13,23 @@ import typer
 from sqlalchemy import MetaData
 
 from services.archive.store import SealedLog
+from services.door.evidence.settings import COMMIT_POINT_FOLDER
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
+from services.tools.operations.committed_log import configured_commit_point
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import POLICY_FILE, RECORD
 from services.tools.operations.log_commands import HOME, Home, RedisUrl, exit_on_error
 from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.restore_log import CLIENT_NAME_PREFIX
+from services.tools.operations.restore_log import running_services
 from thidua.cli.answers import AsJson, Exit, show
 from thidua.clock import WallClock
 from thidua.contracts import SERVICES
+from thidua.contracts.units import LogOpened
+from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError
-from thidua.log import Names
+from thidua.log import Names, read_entry
 from thidua.log.redis_log import RedisLog
+from thidua.service._commit_point import IDENTITY, CommitPoint, CommitPointError
 from thidua.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:
@@ -93,7 +99,7 @@ def discard(
     Bỏ sổ khởi tạo nhầm, hoặc sổ thử, để lập sổ khác. / Delete a wrongly initialised log, or a sandbox.
 
     A production log is deleted only if it contains nothing but its genesis entries. Its keys and founded.json
-    are moved to HOME/discarded.
+    are moved to HOME/discarded. Its copy in the commit point is deleted too.
     """
     with exit_on_error():
         record = GenesisRecord.read(home)
@@ -104,7 +110,10 @@ def discard(
             database_url=database_url,
             redis_url=redis_url,
         )
-        contents = asyncio.run(_discard_log(settings, record, remove=yes))
+        with configured_commit_point(record.origin) as configured:
+            # A log that was initialised by mistake may have been pointed at the bucket of another.
+            commit_point = configured if configured and _holds_log(configured, record) else None
+            contents = asyncio.run(_discard_log(settings, record, commit_point, remove=yes))
         discarded_folder = _move_keys_aside(home) if yes else None
     document = {
         "origin": record.origin,
@@ -117,25 +126,32 @@ def discard(
 
 
 async def _discard_log(
-    settings: BackupSettings, record: GenesisRecord, *, remove: bool
+    settings: BackupSettings,
+    record: GenesisRecord,
+    commit_point: CommitPoint | None,
+    *,
+    remove: bool,
 ) -> LogContents:
     client = new_client(settings.redis_url.get_secret_value())
     try:
         await wait_for_redis(client, seconds=ANSWER_SECONDS)
         log = RedisLog(client, Names(settings.partition))
         contents = await _count_contents(log, settings)
+        if commit_point is not None:
+            contents = await asyncio.to_thread(_add_committed_contents, contents, commit_point)
         redis_origin = (await log.meta()).get("origin", record.origin)
         if redis_origin != record.origin:
             raise LogNotDiscardableError(redis_origin, f"founded.json: {record.origin}")
         extra = contents.describe_added_data(record.entries)
         if extra is not None and not settings.is_sandbox:
             raise LogNotDiscardableError(record.origin, extra)
-        client_names = {connection["name"] for connection in await client.client_list()}
-        if running := sorted(name for name in client_names if name.startswith(CLIENT_NAME_PREFIX)):
-            raise StillRunningError(", ".join(running))
+        if running := await running_services(log):
+            raise StillRunningError(running)
         if remove:
             # Delete from Redis last, so that an interrupted run can be completed by repeating the command.
             await asyncio.to_thread(_delete_stored_data, settings)
+            if commit_point is not None:
+                await asyncio.to_thread(_delete_commit_point, commit_point)
             async for name in client.scan_iter(match=f"{log.names.prefix}*", count=PAGE):
                 await client.delete(name)
         return contents
@@ -156,6 +172,35 @@ async def _count_contents(log: RedisLog, settings: BackupSettings) -> LogContent
         waiting=sum((*waiting, *incoming)),
         evidence=sum(path.is_file() for path in files.rglob("*")) if files else 0,
     )
+
+
+def _holds_log(commit_point: CommitPoint, record: GenesisRecord) -> bool:
+    """Return whether the bucket belongs to the log of *record*, and not to another one, even of the same name."""
+    if (batch := commit_point.batch_at(1)) is not None:
+        opened = recorded_event(read_entry(1, batch.entries[0])).data
+        return isinstance(opened, LogOpened) and opened.root_spki == record.root_spki
+    with suppress(CommitPointError):
+        return commit_point.identity() is not None
+    return False
+
+
+def _add_committed_contents(contents: LogContents, commit_point: CommitPoint) -> LogContents:
+    """Add what the bucket holds, which may be all that is left of the log."""
+    last = max((batch.last for batch in commit_point.batches()), default=0)
+    evidence = sum(1 for _ in commit_point.bucket.names(f"{COMMIT_POINT_FOLDER}/files/"))
+    return replace(
+        contents,
+        entries=max(contents.entries, last),
+        evidence=contents.evidence + evidence,
+    )
+
+
+def _delete_commit_point(commit_point: CommitPoint) -> None:
+    """Delete the evidence, then the log from its end, so that an interrupted run leaves a log that is recognised."""
+    bucket = commit_point.bucket
+    batches = sorted(bucket.names("log/"), reverse=True)
+    for name in (*bucket.names(f"{COMMIT_POINT_FOLDER}/"), *batches, IDENTITY):
+        bucket.delete(name)
 
 
 def _delete_stored_data(settings: BackupSettings) -> None:

@@ -5,12 +5,13 @@ from __future__ import annotations
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Final
 
-from services.door.evidence.store import SPOOL_FOLDER, deletion_lock
+from services.door.evidence.store import SPOOL_FOLDER, StoreDamagedError, deletion_lock
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager
     from pathlib import Path
 
+    from services.door.evidence.bucket import BucketStore
     from services.tools.backup.atomic_folder import AtomicFolderWriter
 
 EVIDENCE: Final = "evidence"
@@ -22,20 +23,26 @@ class EvidenceBackupCopier:
 
     Call :meth:`copy_contents` first. Then, within :meth:`pause_deletions`, take the snapshot of the log and
     call :meth:`finish`. A file is stored before the log records it, and is removed only after the log records
-    its deletion, so the copy has every file that the snapshot lists. Without a folder, the methods do
+    its deletion, so the copy has every file that the snapshot lists. Without a store, the methods do
     nothing.
+
+    With a commit point, the files are in *bucket*, except those that have not been moved there yet. Another
+    host's deletions cannot be paused; if one removes a file that the snapshot lists, verification fails.
     """
 
-    def __init__(self, draft: AtomicFolderWriter, folder: Path | None) -> None:
+    def __init__(
+        self, draft: AtomicFolderWriter, folder: Path | None, bucket: BucketStore | None = None
+    ) -> None:
         self._draft = draft
         self._folder = folder
+        self._bucket = bucket
         self._copied: set[str] = set()
         self._damaged: set[str] = set()
 
     @property
     def count(self) -> int | None:
-        """The number of evidence files in the backup, or ``None`` if there is no evidence folder."""
-        return None if self._folder is None else len(self._copied)
+        """The number of evidence files in the backup, or ``None`` if there is no store to copy."""
+        return None if self._folder is None and self._bucket is None else len(self._copied)
 
     @property
     def omissions(self) -> list[str]:
@@ -61,6 +68,24 @@ class EvidenceBackupCopier:
             else:
                 self._draft.remove_file(name)
                 self._damaged.add(name)
+        if self._bucket is not None:
+            self._download_contents(self._bucket)
+
+    def _download_contents(self, bucket: BucketStore) -> None:
+        for use in bucket.usage_records():
+            name = _content_name(use.sha256)
+            if name in self._copied or name in self._damaged:
+                continue
+            if not self._draft.link_previous(name, use.sha256):
+                self._draft.check_space(use.size)
+                try:
+                    self._draft.write_chunks(name, bucket.read(use.sha256))
+                except (FileNotFoundError, StoreDamagedError) as error:
+                    self._draft.remove_file(name)
+                    if isinstance(error, StoreDamagedError):
+                        self._damaged.add(name)
+                    continue
+            self._copied.add(name)
 
     def pause_deletions(self) -> AbstractContextManager[None]:
         """Return a context manager that stops the ingestion gateway from deleting evidence files. Uploads continue."""
@@ -72,9 +97,20 @@ class EvidenceBackupCopier:
     def finish(self) -> None:
         """Complete the copy: add the upload records and the files uploaded since the first pass, and drop the files deleted since."""
         # Records come first, so that each one's content is included even if uploads continue.
+        records = (
+            {}
+            if self._bucket is None
+            else {
+                f"{EVIDENCE}/uses/{use.relative_path}": use for use in self._bucket.usage_records()
+            }
+        )
+        for name, use in records.items():
+            self._draft.write(name, use.to_json())
         for name, path in self._list_store_files("uses").items():
-            self._draft.copy(path, name)
-        for name in self._copied - self._list_store_files("files").keys():
+            if name not in records:
+                self._draft.copy(path, name)
+        in_bucket = {_content_name(use.sha256) for use in records.values()}
+        for name in self._copied - self._list_store_files("files").keys() - in_bucket:
             self._draft.remove_file(name)
             self._copied.remove(name)
         self.copy_contents()
@@ -88,3 +124,7 @@ class EvidenceBackupCopier:
             for path in sorted((self._folder / kind).rglob("*"))
             if path.is_file()
         }
+
+
+def _content_name(sha256: str) -> str:
+    return f"{EVIDENCE}/files/{sha256[:2]}/{sha256}"

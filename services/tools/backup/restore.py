@@ -1,18 +1,24 @@
-"""``thidua restore``: the command that verifies a backup, compares it with the witnesses, and loads it into an empty system."""
+"""
+``thidua restore``: the command that verifies a backup, compares it with the witnesses, and loads it into an empty system.
+
+With a commit point, the log is read to its end there. Nothing is lost then, so no entry records the restore,
+and the backup is optional.
+"""
 
 from __future__ import annotations
 
 import asyncio
 import sys
-from contextlib import redirect_stdout
+from contextlib import ExitStack, redirect_stdout
 from dataclasses import asdict, dataclass
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
 from services.reporting.database import open_engine
-from services.tools.backup.checking import VerifiedBackup, verify_backup
+from services.tools.backup.checking import verify_backup
 from services.tools.backup.commands import (
     ArchiveDir,
     BackupSettings,
@@ -20,13 +26,27 @@ from services.tools.backup.commands import (
     EvidenceDir,
     Target,
 )
+from services.tools.backup.committed_restore import (
+    archive_commit_point,
+    complete_evidence,
+    without_logged_events,
+)
+from services.tools.backup.create import LATER_ENTRIES_COMMITTED
+from services.tools.backup.redis_state import (
+    RedisSnapshot,
+    restore_pending_events,
+    restore_snapshot,
+)
 from services.tools.backup.restore_files import (
     RestoreTarget,
+    build_read_models,
     check_empty,
     check_keys,
     find_genesis_folder,
-    restore_backup,
+    restore_archive,
+    restore_evidence,
     restore_keys,
+    restore_subscriptions,
 )
 from services.tools.backup.witnesses import (
     EntriesLostError,
@@ -35,6 +55,12 @@ from services.tools.backup.witnesses import (
     check_no_entries_lost,
     query_witnesses,
 )
+from services.tools.operations.committed_log import (
+    configured_commit_point,
+    fill_redis,
+    require_commit_point,
+)
+from services.tools.operations.init import CHECKPOINT_KEY
 from services.tools.operations.log_commands import (
     HOME,
     Home,
@@ -45,44 +71,61 @@ from services.tools.operations.log_commands import (
     load_trust_policy,
 )
 from services.tools.operations.redis_connection import ANSWER_SECONDS
-from services.tools.operations.restore_log import NotRestoredError, validate_reason
+from services.tools.operations.restore_log import (
+    LogToRestore,
+    NotRestoredError,
+    inspect_redis,
+    validate_reason,
+)
+from services.tools.operations.restore_log import restore as write_log
 from services.units.domain import JUDGE as UNITS
 from thidua.cli.answers import AsJson, note, show
 from thidua.clock import WallClock
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
+from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
 from thidua.service.stream_reader import new_client, wait_for_redis
+from thidua.signing import SigningKey
+from thidua.tlog.notes import NoteSigner
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from thidua.signing import SigningKey
     from thidua.tlog.policy import Policy
+
+Reason = Annotated[
+    str,
+    typer.Option(
+        help="The reason for restoring; it is recorded in the log if entries may be lost."
+    ),
+]
+AcceptLoss = Annotated[
+    bool,
+    typer.Option(
+        "--accept-loss",
+        help="Continue even if witnesses have or may have seen later entries, which are then lost permanently.",
+    ),
+]
+KeysFolder = Annotated[
+    Path | None, typer.Option(help="A key folder created by backup --keys, to be copied to HOME.")
+]
+_NO_SNAPSHOT = RedisSnapshot(
+    entries=[], waiting={}, incoming={}, receipts={}, answers=[], said={}, clock={}
+)
 
 
 def restore(
     folder: Target,
     *,
-    reason: Annotated[
-        str, typer.Option(help="The reason for restoring; it is recorded in the log.")
-    ],
+    reason: Reason,
     verify: Annotated[
         bool,
         typer.Option(
             help="Rebuild every read model and compare it with the backup's fingerprints."
         ),
     ] = True,
-    accept_loss: Annotated[
-        bool,
-        typer.Option(
-            "--accept-loss",
-            help="Continue even if witnesses have or may have seen later entries, which are then lost permanently.",
-        ),
-    ] = False,
-    keys: Annotated[
-        Path | None,
-        typer.Option(help="A key folder created by backup --keys, to be copied to HOME."),
-    ] = None,
+    accept_loss: AcceptLoss = False,
+    keys: KeysFolder = None,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
     database_url: DatabaseUrl = None,
@@ -95,10 +138,9 @@ def restore(
     Khôi phục một bản sao lưu vào hệ thống trống. / Restore a backup into an empty system.
 
     The backup is verified and the witnesses are queried first. If verification fails, nothing is written
-    (exit 4).
+    (exit 4). With a commit point, the entries after the backup are read from there.
     """
     with exit_on_error():
-        reason = validate_reason(reason)
         settings = BackupSettings.with_overrides(
             origin="unknown",
             archive_dir=archive,
@@ -106,37 +148,107 @@ def restore(
             database_url=database_url,
             redis_url=redis_url,
         )
-        genesis_folder = home if keys is None else find_genesis_folder(keys)
-        trust_policy = load_trust_policy(policy, genesis_folder, folder)
-        checked = verify_backup(folder, trust_policy, figures=verify)
-        missing = check_keys(genesis_folder / "keys", checked, trust_policy)
-        root = load_root_key(genesis_folder / "keys" / "root.pem")
-        if accept_loss and root is None:
-            raise NotRestoredError(
-                "chấp nhận mất thì phải ghi lý do vào sổ: cần khóa gốc root.pem",
-                "an accepted loss must be recorded in the log: root.pem is needed",
-            )
-        plan = _RestorePlan(
-            folder, checked, trust_policy, settings, home, keys, root, reason, accept_loss, verify
+        run_restore(
+            folder,
+            settings,
+            reason=reason,
+            verify=verify,
+            accept_loss=accept_loss,
+            keys=keys,
+            policy=policy,
+            home=home,
+            as_json=as_json,
         )
-        # Keep the reporting service's log output out of the command's result.
+
+
+def run_restore(
+    backup: Path | None,
+    settings: BackupSettings,
+    *,
+    reason: str,
+    verify: bool,
+    accept_loss: bool,
+    keys: Path | None,
+    policy: Path | None,
+    home: Path,
+    as_json: bool,
+) -> None:
+    """Restore an empty system from a *backup*, from the commit point, or from both, and print the result."""
+    if backup is not None or accept_loss:
+        reason = validate_reason(reason)
+    genesis_folder = home if keys is None else find_genesis_folder(keys)
+    trust_policy = load_trust_policy(policy, genesis_folder, backup or settings.archive_dir)
+    root = load_root_key(genesis_folder / "keys" / "root.pem")
+    if accept_loss and root is None:
+        raise NotRestoredError(
+            "chấp nhận mất thì phải ghi lý do vào sổ: cần khóa gốc root.pem",
+            "an accepted loss must be recorded in the log: root.pem is needed",
+        )
+    with ExitStack() as stack:
+        commit_point = stack.enter_context(configured_commit_point(trust_policy.log.name))
+        if backup is None:
+            require_commit_point(commit_point)
+            restoration, snapshot = LogToRestore.empty(trust_policy), _NO_SNAPSHOT
+        else:
+            checked = verify_backup(backup, trust_policy, figures=verify)
+            restoration, snapshot = checked.restoration, checked.beyond
+            is_continued = LATER_ENTRIES_COMMITTED in checked.manifest.absent
+            if is_continued and commit_point is None and not accept_loss:
+                raise NotRestoredError(
+                    "sổ này có điểm chốt giữ các mục sau bản sao lưu: hãy đặt THIDUA_COMMIT_POINT_URL; kho đã mất thì dùng --accept-loss",
+                    "this log's later entries are in its commit point: set THIDUA_COMMIT_POINT_URL, or use --accept-loss if the bucket is lost",
+                )
+        if commit_point is not None:
+            signer = _checkpoint_signer(genesis_folder / "keys", trust_policy)
+            commit_point.probe()
+            position, draft = restoration.kept.position, stack.enter_context(TemporaryDirectory())
+            archive_commit_point(commit_point, restoration, backup, Path(draft), signer)
+            snapshot = without_logged_events(snapshot, restoration, position)
+        missing = check_keys(genesis_folder / "keys", restoration, trust_policy)
+        plan = _RestorePlan(
+            backup,
+            commit_point,
+            restoration,
+            snapshot,
+            trust_policy,
+            settings,
+            home,
+            keys,
+            root,
+            reason,
+            accept_loss,
+            verify,
+        )
+        # Keep the services' log output out of the command's result.
         with redirect_stdout(sys.stderr):
             result = asyncio.run(plan.run())
     document = {
-        "folder": str(folder),
+        "folder": backup and str(backup),
+        "commit_point": commit_point and str(commit_point.bucket.address),
         "origin": trust_policy.log.name,
         "verified": verify,
         "missing_keys": missing,
-        "announced": root is not None,
         **result,
     }
     show(document, _format_report(document), as_json=as_json)
 
 
+def _checkpoint_signer(keys: Path, policy: Policy) -> NoteSigner:
+    path = keys / CHECKPOINT_KEY
+    if not path.exists():
+        raise NotRestoredError(
+            f"cần khóa {path} để niêm phong lại sổ; hãy nêu --keys",
+            f"the key {path} is needed to seal the log again; give --keys",
+        )
+    return NoteSigner(policy.log.name, SigningKey.from_pem(path.read_bytes()))
+
+
 @dataclass(frozen=True, slots=True)
 class _RestorePlan:
-    folder: Path
-    checked: VerifiedBackup
+    backup: Path | None
+    commit_point: CommitPoint | None
+    restoration: LogToRestore
+    snapshot: RedisSnapshot
     policy: Policy
     settings: BackupSettings
     home: Path
@@ -161,29 +273,38 @@ class _RestorePlan:
                 self.settings.notifications_dir,
             )
             await check_empty(target)
-            answers = await self._check_witnesses()
+            answers, is_confirmed = await self._check_witnesses()
             if self.keys is not None:
                 restore_keys(self.keys, self.home)
             now_ms = WallClock().now_ms()
-            self._add_final_entries(now_ms)
-            summary = await restore_backup(
-                self.folder, self.checked, target, now_ms, verify=self.verify
-            )
-            return {**asdict(summary), "witnesses": asdict(answers)}
+            may_have_lost = self.commit_point is None or not is_confirmed
+            if may_have_lost:
+                self._add_final_entries(now_ms)
+            result = self._write_files(target)
+            await self._write_redis(log, now_ms)
+            return {
+                "announced": may_have_lost and self.root is not None,
+                "position": self.restoration.kept.position,
+                "waiting": self.snapshot.pending_event_count,
+                **result,
+                "witnesses": asdict(answers),
+            }
         finally:
             await client.aclose()
             engine.dispose()
 
-    async def _check_witnesses(self) -> WitnessResponses:
-        ours = self.checked.restoration.kept.position
-        answers = await query_witnesses(self.folder, self.policy, ours)
+    async def _check_witnesses(self) -> tuple[WitnessResponses, bool]:
+        """Return the witnesses' responses, and whether they rule out a loss. Raise unless they do or a loss is accepted."""
+        ours = self.restoration.kept.position
+        answers = await query_witnesses(self.restoration.files.folder.parent, self.policy, ours)
         try:
             check_no_entries_lost(answers, self.policy, ours)
         except (EntriesLostError, WitnessesUnreachableError) as error:
             if not self.accept_loss:
                 raise
             note(str(error))
-        return answers
+            return answers, False
+        return answers, True
 
     def _add_final_entries(self, now_ms: int) -> None:
         """
@@ -191,14 +312,42 @@ class _RestorePlan:
 
         The restore event is placed before pending events, even though they arrived earlier.
         """
-        restoration = self.checked.restoration
+        restoration = self.restoration
         restoration.add_missing_derived_events(self.home / "keys")
-        pending = self.checked.beyond.waiting.get(UNITS.service)
+        pending = self.snapshot.waiting.get(UNITS.service)
         restoration.add_restore_event(self.reason, self.root, now_ms, has_pending=bool(pending))
+        if self.commit_point is not None:
+            batch = Batch(restoration.archived_entry_count + 1, tuple(restoration.added))
+            if self.commit_point.commit(batch) != batch:
+                raise CommitPointError(
+                    "một máy khác vẫn đang ghi sổ này", "another machine is still writing this log"
+                )
+
+    def _write_files(self, target: RestoreTarget) -> dict[str, Any]:
+        """Write the evidence, the subscriptions, the archive and the read models."""
+        evidence, missing = 0, tuple[str, ...]()
+        if (address := self.settings.commit_point_evidence_address) is not None:
+            evidence, missing = complete_evidence(address, self.restoration, self.backup)
+        elif self.backup is not None and target.evidence is not None:
+            evidence = restore_evidence(self.backup, target.evidence)
+        if target.notifications is not None:
+            restore_subscriptions(self.backup, target.notifications)
+        restore_archive(self.restoration, self.backup, target.archive)
+        equal = build_read_models(target.engine, self.restoration, verify=self.verify)
+        return {"evidence": evidence, "missing_evidence": missing, "equal": equal}
+
+    async def _write_redis(self, log: RedisLog, now_ms: int) -> None:
+        found = await inspect_redis(log, self.restoration)
+        await restore_snapshot(log, self.snapshot)
+        if self.commit_point is None:
+            await write_log(log, self.restoration, found, now_ms)
+        else:
+            await fill_redis(log, self.commit_point, self.restoration.kept.position)
+        await restore_pending_events(log, self.snapshot)
 
 
 def _format_report(result: dict[str, Any]) -> Iterator[str]:
-    yield f"ĐÃ KHÔI PHỤC / RESTORED   {result['folder']}"
+    yield f"ĐÃ KHÔI PHỤC / RESTORED   {result['folder'] or result['commit_point']}"
     yield f"sổ / log                    {result['origin']}"
     yield f"vị trí / position           {result['position']}"
     yield f"chờ xét / waiting           {result['waiting']}"
@@ -211,9 +360,12 @@ def _format_report(result: dict[str, Any]) -> Iterator[str]:
         ("  ! đã thấy nhiều hơn / have seen more", answers["beyond"]),
         ("  ? không trả lời / do not answer", answers["silent"]),
         ("  ! thiếu khóa / keys missing", result["missing_keys"]),
+        ("  ! thiếu tệp kiểm chứng / evidence missing", result["missing_evidence"]),
     ):
         if names:
             yield f"{label}: {', '.join(names)}"
-    if not result["announced"]:
+    if result["commit_point"] and not result["announced"]:
+        yield "Đã đọc hết điểm chốt, không mất mục nào. / The commit point was read to its end: no entry was lost."
+    elif not result["announced"]:
         yield "  ! cơ quan chủ trì phải ký log-restored trên bàn làm việc / the authority must publish it from its desk; until then every page shows a warning"
     yield "Khởi động các tiến trình; reporting so lại rồi mở sổ. / Start the processes; reporting compares and opens the log."

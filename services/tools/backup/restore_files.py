@@ -1,5 +1,5 @@
 """
-Writing a verified backup into an empty system.
+Writing the keys, files and read models of a verified backup or commit point into an empty system.
 
 Redis is written last, so running services see no log during the restore and process nothing. Writes stay
 blocked until the archive service has compared the restored log with the archive.
@@ -24,12 +24,10 @@ from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.rebuild import rebuild
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.backup.checking import read_log_page
-from services.tools.backup.create import ARCHIVE, SUBSCRIPTIONS
+from services.tools.backup.create import SUBSCRIPTIONS
 from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.manifest import InvalidBackupError, check_files, read_keys_manifest
-from services.tools.backup.redis_state import restore_pending_events, restore_snapshot
 from services.tools.operations.init import CHECKPOINT_KEY, PRIVATE, RECORD, SIGNING_SERVICES
-from services.tools.operations.restore_log import inspect_redis, restore
 from thidua.deciding.log_index import own_kid
 from thidua.errors import RejectError, StopError
 from thidua.signing import SigningKey
@@ -41,7 +39,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
-    from services.tools.backup.checking import VerifiedBackup
+    from services.tools.operations.restore_log import LogToRestore
     from thidua.log.redis_log import RedisLog
     from thidua.tlog.policy import Policy
 
@@ -82,16 +80,6 @@ class RestoreTarget:
     notifications: Path | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class RestoreSummary:
-    """The result of a restore: last log position, counts of pending events and evidence files, and verified read models."""
-
-    position: int
-    waiting: int
-    evidence: int
-    equal: tuple[str, ...]
-
-
 async def check_empty(place: RestoreTarget) -> None:
     """Raise :class:`NotEmptyError` naming the first existing data found in the restore target."""
     names = place.log.names
@@ -114,13 +102,13 @@ def find_genesis_folder(keys: Path) -> Path:
     return subfolder if (subfolder / RECORD).exists() else keys
 
 
-def check_keys(folder: Path, checked: VerifiedBackup, policy: Policy) -> tuple[str, ...]:
+def check_keys(folder: Path, restoration: LogToRestore, policy: Policy) -> tuple[str, ...]:
     """
     Check the private keys in *folder* against the log and return the names of missing key files.
 
     Raises :class:`KeyMismatchError` if a key does not match.
     """
-    authentic = checked.restoration.rejudging.authentic
+    authentic = restoration.rejudging.authentic
     missing = []
     for service in SIGNING_SERVICES:
         path, known = folder / f"{service}.pem", authentic.key(own_kid(service))
@@ -153,54 +141,50 @@ def restore_keys(keys: Path, home: Path) -> None:
         if not destination.exists():
             _copy_file(path, destination, PRIVATE)
     if wanted:
-        _chown_to_folder_owner(home)
+        chown_to_folder_owner(home)
 
 
-async def restore_backup(
-    backup: Path, checked: VerifiedBackup, place: RestoreTarget, now_ms: int, *, verify: bool = True
-) -> RestoreSummary:
-    """
-    Restore a backup by writing the evidence files, the archive, the read models and finally Redis.
+def restore_evidence(backup: Path, folder: Path) -> int:
+    """Copy a backup's evidence to *folder*, and return the number of files."""
+    folder.mkdir(parents=True, exist_ok=True)
+    # Copy the files first, because a usage record must refer to an existing file.
+    count = copy_tree(backup / EVIDENCE / "files", folder / "files", PRIVATE)
+    copy_tree(backup / EVIDENCE / "uses", folder / "uses", PRIVATE)
+    chown_to_folder_owner(folder)
+    return count
 
-    If the argument *verify* is true, the read models are checked against the log before Redis is written. A
-    mismatch raises :class:`InvalidBackupError`.
-    """
-    restoration = checked.restoration
-    redis_contents = await inspect_redis(place.log, restoration)
-    evidence = 0
-    if place.evidence is not None:
-        place.evidence.mkdir(parents=True, exist_ok=True)
-        # Copy the files first, because a usage record must refer to an existing file.
-        evidence = _copy_tree(backup / EVIDENCE / "files", place.evidence / "files", PRIVATE)
-        _copy_tree(backup / EVIDENCE / "uses", place.evidence / "uses", PRIVATE)
-        _chown_to_folder_owner(place.evidence)
-    if place.notifications is not None:
-        saved = backup / SUBSCRIPTIONS
-        import_subscriptions(place.notifications, saved.read_bytes() if saved.exists() else None)
-        if place.notifications.exists():
-            _chown_to_folder_owner(place.notifications)
-    place.archive.mkdir(parents=True, exist_ok=True)
-    draft = place.archive / f".{PUBLIC}.part"
+
+def restore_subscriptions(backup: Path | None, folder: Path) -> None:
+    """Restore the mail addresses and the webhooks' positions to *folder*. Without a backup there are none."""
+    saved = None if backup is None else backup / SUBSCRIPTIONS
+    import_subscriptions(folder, saved.read_bytes() if saved and saved.exists() else None)
+    if folder.exists():
+        chown_to_folder_owner(folder)
+
+
+def restore_archive(restoration: LogToRestore, backup: Path | None, folder: Path) -> None:
+    """Copy the verified archive into *folder*, together with the backup's list of unannounced restores."""
+    folder.mkdir(parents=True, exist_ok=True)
+    draft = folder / f".{PUBLIC}.part"
     shutil.rmtree(draft, ignore_errors=True)
-    _copy_tree(backup / ARCHIVE, draft, PUBLIC_FILE_MODE)
-    if (place.archive / PUBLIC).exists():
-        (place.archive / PUBLIC).rmdir()
-    draft.rename(place.archive / PUBLIC)
-    if (backup / RESTORES).exists():
-        _copy_file(backup / RESTORES, place.archive / RESTORES, PUBLIC_FILE_MODE)
-    sync_folders([place.archive])
-    _chown_to_folder_owner(place.archive)
-    equal = _build_read_models(place.engine, checked, verify=verify)
-    await restore_snapshot(place.log, checked.beyond)
-    await restore(place.log, restoration, redis_contents, now_ms)
-    await restore_pending_events(place.log, checked.beyond)
-    return RestoreSummary(
-        restoration.kept.position, checked.beyond.pending_event_count, evidence, equal
-    )
+    copy_tree(restoration.files.folder, draft, PUBLIC_FILE_MODE)
+    if (folder / PUBLIC).exists():
+        (folder / PUBLIC).rmdir()
+    draft.rename(folder / PUBLIC)
+    if backup is not None and (backup / RESTORES).exists():
+        _copy_file(backup / RESTORES, folder / RESTORES, PUBLIC_FILE_MODE)
+    sync_folders([folder])
+    chown_to_folder_owner(folder)
 
 
-def _build_read_models(engine: Engine, checked: VerifiedBackup, *, verify: bool) -> tuple[str, ...]:
-    restoration = checked.restoration
+def build_read_models(
+    engine: Engine, restoration: LogToRestore, *, verify: bool
+) -> tuple[str, ...]:
+    """
+    Build the read models from the log, and return the names of those that were compared.
+
+    If *verify* is true, they are compared with a second build. A mismatch raises :class:`InvalidBackupError`.
+    """
 
     def read_page(after: int, most: int) -> list[tuple[int, bytes]]:
         return read_log_page(restoration, after, most)
@@ -223,7 +207,7 @@ def _evidence_folders(evidence: Path | None) -> Iterator[Path]:
         yield from (evidence / "files", evidence / "uses")
 
 
-def _copy_tree(source: Path, target: Path, mode: int) -> int:
+def copy_tree(source: Path, target: Path, mode: int) -> int:
     """Copy a folder's files, sync them to disk, and return their number."""
     files = [path for path in sorted(source.rglob("*")) if path.is_file()]
     for path in files:
@@ -245,7 +229,7 @@ def _copy_file(source: Path, target: Path, mode: int) -> None:
     draft.replace(target)
 
 
-def _chown_to_folder_owner(folder: Path) -> None:
+def chown_to_folder_owner(folder: Path) -> None:
     """Change the owner of a folder's contents to the owner of the folder, if this process runs as root."""
     if os.geteuid() == 0:
         owner = folder.stat()

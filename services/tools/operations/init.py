@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import json
 import os
+from contextlib import closing
 from pathlib import Path
 from typing import Annotated, Final
 
@@ -22,6 +23,8 @@ from thidua.deciding.log_index import ChainHead, id_key, recorded_event
 from thidua.errors import ThiduaError
 from thidua.log import FirstEntries, Names, write_recorded
 from thidua.log.redis_log import RedisLog
+from thidua.service._bucket import Bucket, BucketAddress
+from thidua.service._commit_point import IDENTITY
 from thidua.service.settings import Settings
 from thidua.service.store_faults import StoreRefusedError
 from thidua.service.stream_reader import new_client, wait_for_redis
@@ -52,7 +55,19 @@ class LogLostError(ThiduaError):
     def __init__(self, origin: str, record: Path) -> None:
         super().__init__(
             f"{origin}: đã từng khởi tạo ({record}) nhưng Redis không còn gì; hãy khôi phục, không khởi tạo đè / "
-            "the log was initialised before but Redis is empty: restore it; nothing was written"
+            "the log was initialised before but Redis is empty: restore it; nothing was written. "
+            "Có điểm chốt / with a commit point: thidua commit-point restore"
+        )
+
+
+class CommitPointInUseError(ThiduaError):
+    """A new log cannot be initialised, because the commit point already holds one."""
+
+    def __init__(self, address: BucketAddress) -> None:
+        super().__init__(
+            f"{address}: điểm chốt đã có một sổ; hãy khôi phục bằng thidua commit-point restore, hoặc chọn thư mục trống cho sổ mới / "
+            "the commit point already holds a log: restore it with thidua commit-point restore, or name an empty folder "
+            "for a new log; nothing was written"
         )
 
 
@@ -230,6 +245,8 @@ def init(
                 asyncio.run(recreate_genesis_record(home, url))
             typer.echo(f"{origin}: đã khởi tạo từ trước / already initialised, nothing was written")
             return
+        if settings.commit_point_address and not asyncio.run(existing_log_name(url)):
+            check_commit_point_unused(settings.commit_point_address)
         founding = plan_new_log(
             home, origin=origin, authority=authority, name_vi=name, name_en=name_en, rx_ms=rx_ms
         )
@@ -312,6 +329,14 @@ def is_log_initialised(origin: str, redis_url: str, record: Path) -> bool:
     if record.exists():
         raise LogLostError(origin, record)
     return False
+
+
+def check_commit_point_unused(address: BucketAddress | None) -> None:
+    """Raise :class:`CommitPointInUseError` if a commit point is configured and holds a log. Call this before creating keys."""
+    if address is not None:
+        with closing(Bucket(address)) as bucket:
+            if bucket.read(IDENTITY) is not None:
+                raise CommitPointInUseError(address)
 
 
 def _genesis_time_ms(requested: str | None, settings: Settings) -> int:

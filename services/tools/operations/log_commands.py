@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import json
+import sys
+from collections import deque
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, redirect_stdout
 from pathlib import Path
 from typing import Annotated, Any
 
@@ -17,6 +19,11 @@ from services.archive.store import SealedLog
 from services.archive.trimming import NotTrimmedError, trim_log_to
 from services.tools.operations.authority_keys import authority_keys
 from services.tools.operations.clear_alarm import clear_archive_alarm
+from services.tools.operations.committed_log import (
+    configured_commit_point,
+    fill_redis,
+    read_committed_entries,
+)
 from services.tools.operations.correct_clock import correct_clock
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
@@ -24,6 +31,7 @@ from services.tools.operations.judge_version import judge_version
 from services.tools.operations.policy_file import show_policy
 from services.tools.operations.redis_connection import ANSWER_SECONDS, describe_store_error
 from services.tools.operations.restore_log import (
+    LogToRestore,
     NotRestoredError,
     inspect_redis,
     restore,
@@ -41,6 +49,7 @@ from thidua.clock import WallClock, format_ms
 from thidua.errors import RetryError, ThiduaError
 from thidua.log import Names
 from thidua.log.redis_log import RedisLog
+from thidua.service._commit_point import CommitPoint, CommitPointError
 from thidua.service.settings import Settings
 from thidua.service.stream_reader import new_client, wait_for_redis
 from thidua.signing import SigningKey
@@ -100,42 +109,79 @@ def restore_log(
     """
     Khôi phục sổ từ kho lưu vào Redis trống. / Restore the log from its archive into an empty Redis.
 
-    The whole archive is verified first. The log opens for writing once reporting has compared it with the
-    archive.
+    The whole archive is verified first. With a commit point, the later entries are read from there, and
+    nothing is lost. The log opens for writing once reporting has compared it with the archive.
     """
     with exit_on_error():
         reason = validate_reason(reason)
         key = load_root_key(root_key or home / "keys" / "root.pem")
         restoration = verify_for_restore(archive, load_trust_policy(policy, home, archive))
-        restoration.add_missing_derived_events(home / "keys")
-        now_ms = WallClock().now_ms()
-        restoration.add_restore_event(reason, key, now_ms)
-
-        async def restore_and_report(log: RedisLog) -> dict[str, Any]:
-            found = await inspect_redis(log, restoration)
-            written = 0
-            if found.ends < restoration.archived_entry_count:
-                written = await restore(log, restoration, found, now_ms)
-            return {
-                "origin": restoration.origin,
-                "sealed": restoration.archived_entry_count,
-                "found": found.ends,
-                "written": written,
-                "position": max(found.ends, restoration.kept.position) if written else found.ends,
-                "announced": key is not None and written > 0,
-                "unjudged": found.unjudged,
-            }
-
-        result = asyncio.run(run_with_log(redis_url, restoration.origin, restore_and_report))
+        result: dict[str, Any] = {
+            "origin": restoration.origin,
+            "sealed": restoration.archived_entry_count,
+        }
+        with configured_commit_point(restoration.origin) as commit_point:
+            if commit_point is None:
+                result |= _restore_from_archive(restoration, reason, key, home, redis_url)
+            else:
+                result |= _restore_from_commit_point(restoration, commit_point, archive, redis_url)
     typer.echo(json.dumps(result, ensure_ascii=False))
     if not result["written"]:
         typer.echo("Sổ đã đủ, không ghi gì. / The log is complete, nothing was written.", err=True)
-    elif not result["announced"]:
+    elif commit_point is None and not result["announced"]:
         typer.echo(
             "Cơ quan chủ trì cần ký log-restored trên bàn làm việc; đến lúc đó mọi trang đều cảnh báo. / "
             "The authority must now publish log-restored from its desk; until then every page shows a warning.",
             err=True,
         )
+
+
+def _restore_from_archive(
+    restoration: LogToRestore,
+    reason: str,
+    key: SigningKey | None,
+    home: Path,
+    redis_url: str | None,
+) -> dict[str, Any]:
+    restoration.add_missing_derived_events(home / "keys")
+    now_ms = WallClock().now_ms()
+    restoration.add_restore_event(reason, key, now_ms)
+
+    async def restore_and_report(log: RedisLog) -> dict[str, Any]:
+        found = await inspect_redis(log, restoration)
+        written = 0
+        if found.ends < restoration.archived_entry_count:
+            written = await restore(log, restoration, found, now_ms)
+        return {
+            "found": found.ends,
+            "written": written,
+            "position": max(found.ends, restoration.kept.position) if written else found.ends,
+            "announced": key is not None and written > 0,
+            "unjudged": found.unjudged,
+        }
+
+    return asyncio.run(run_with_log(redis_url, restoration.origin, restore_and_report))
+
+
+def _restore_from_commit_point(
+    restoration: LogToRestore, commit_point: CommitPoint, archive: Path, redis_url: str | None
+) -> dict[str, Any]:
+    deque(read_committed_entries(commit_point, restoration, restoration.entries(0)), maxlen=0)
+
+    async def restore_and_report(log: RedisLog) -> dict[str, Any]:
+        found = await log.tail()
+        position = await fill_redis(log, commit_point, restoration.kept.position, archive)
+        # The inboxes are kept, so no event is left unjudged.
+        return {
+            "found": found,
+            "written": position - found,
+            "position": position,
+            "announced": False,
+            "unjudged": 0,
+        }
+
+    with redirect_stdout(sys.stderr):
+        return asyncio.run(run_with_log(redis_url, restoration.origin, restore_and_report))
 
 
 @app.command("trim")
@@ -222,7 +268,7 @@ def exit_on_error() -> Iterator[None]:
     """Print errors as messages and exit with 4 for a failed verification, 7 for a temporary error, and 1 otherwise."""
     try:
         yield
-    except VERIFICATION_ERRORS as error:
+    except (*VERIFICATION_ERRORS, CommitPointError) as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(EXIT_FAILS) from None
     except (RedisError, TimeoutError) as error:

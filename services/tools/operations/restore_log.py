@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from itertools import islice
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final
+from typing import TYPE_CHECKING, Any, Final, Self
 
 from pydantic import TypeAdapter, ValidationError
 
@@ -120,6 +120,14 @@ class LogToRestore:
     unannounced: Restore | None = None
     _root: tuple[str, str] = ("", "")
 
+    @classmethod
+    def empty(cls, policy: Policy) -> Self:
+        """Return a log without entries, ready to verify the first one against *policy*."""
+        origin = policy.log.name
+        rejudging = Rejudging((UNITS, BALLOTS, PLEDGES), origin=origin, root_spki=policy.root_spki)
+        bookkeeping = RedisBookkeeping(sandbox=origin.startswith("sandbox/"))
+        return cls(TileFolder(Path(), 0), origin, bookkeeping, rejudging)
+
     @property
     def archived_entry_count(self) -> int:
         """The number of entries in the archive."""
@@ -221,11 +229,8 @@ def verify_for_restore(folder: Path, policy: Policy) -> LogToRestore:
     files = check_merkle_tree(folder, checkpoint)
     if not files.size:
         raise NotRestoredError("kho lưu trống", "the archive is empty")
-    origin = checkpoint.origin
-    rejudging = Rejudging((UNITS, BALLOTS, PLEDGES), origin=origin, root_spki=policy.root_spki)
-    restoration = LogToRestore(
-        files, origin, RedisBookkeeping(sandbox=origin.startswith("sandbox/")), rejudging
-    )
+    restoration = LogToRestore.empty(policy)
+    restoration.files = files
     for position, raw in files.entries():
         restoration.verify_next_entry(read_entry(position, raw))
     return restoration
@@ -249,15 +254,13 @@ async def inspect_redis(log: RedisLog, restoration: LogToRestore) -> RedisConten
     found = await _compare_with_archive(log, restoration)
     if found.ends >= restoration.archived_entry_count:
         return found
-    if running := sorted(
-        {
-            connection["name"]
-            for connection in await log.client.client_list()
-            if connection["name"].startswith(CLIENT_NAME_PREFIX)
-        }
-    ):
+    if await log.has_commit_point():
+        raise NotRestoredError(
+            "sổ có điểm chốt: hãy đặt THIDUA_COMMIT_POINT_URL, hoặc chạy thidua commit-point disable nếu kho đã mất",
+            "the log has a commit point: set THIDUA_COMMIT_POINT_URL, or run thidua commit-point disable if the bucket is lost",
+        )
+    if names := await running_services(log):
         # Running services would keep state from entries that were never sealed and are now lost.
-        names = ", ".join(running)
         raise NotRestoredError(f"hãy dừng các tiến trình: {names}", f"stop these first: {names}")
     if (await log.gate()).is_open:
         raise NotRestoredError("sổ đang mở để ghi", "the log is open for writing")
@@ -270,6 +273,12 @@ async def inspect_redis(log: RedisLog, restoration: LogToRestore) -> RedisConten
         )
     unjudged = [await log.client.xlen(log.names.inbox(service)) for service in SERVICES]
     return RedisContents(found.begins, found.ends, sum(unjudged))
+
+
+async def running_services(log: RedisLog) -> str:
+    """Return the names of the services that are connected to Redis, separated by commas."""
+    names = {connection["name"] for connection in await log.client.client_list()}
+    return ", ".join(sorted(name for name in names if name.startswith(CLIENT_NAME_PREFIX)))
 
 
 async def _compare_with_archive(log: RedisLog, restoration: LogToRestore) -> RedisContents:

@@ -163,9 +163,8 @@ def _run_operator_command(
         raise typer.BadParameter(f"{command[0]}: không dùng được ở đây / is not available here")
     if "--help" in command:
         raise typer.Exit(_run_thidua_command(command, {}))
-    if command[0] != "restore" and not (
-        folder.lock_file.exists() or folder.genesis_record_file.exists()
-    ):
+    is_restore = command[0] == "restore" or command[:2] == ["commit-point", "restore"]
+    if not is_restore and not (folder.lock_file.exists() or folder.genesis_record_file.exists()):
         raise FolderError(folder.path, "chưa có dữ liệu / has no data yet (thidua serve)")
     _interrupt_on_signals()
     with ExitStack() as stack:

@@ -12,11 +12,12 @@ from services.access.settings import ACCESS
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import (
     LogLostError,
+    check_commit_point_unused,
     existing_log_name,
     is_log_initialised,
     recreate_genesis_record,
 )
-from services.tools.serve.settings import read_settings
+from services.tools.serve.settings import commit_point_address, read_settings
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN, check_identity, complete_identity
 from services.tools.setup.link import InvitationLink
@@ -72,6 +73,7 @@ def ensure_log(
         return None
     if any(folder.archive_dir.iterdir()):
         raise LogLostError(saved.get(ORIGIN, str(folder.path)), folder.archive_dir)
+    check_commit_point_unused(commit_point_address(folder))
 
     given, link = saved | dict(options), InvitationLink()
     check_identity(given)

@@ -12,6 +12,7 @@ from sqlalchemy import URL
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.key_digests import key_digests
 from services.tools.serve.data_folder import FolderError
+from thidua.service._bucket import BucketAddress
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 
 DEFAULTS: Final = {"THIDUA_REDIS_ENTRIES": "100000"}
 OPTIONAL_SECRETS: Final = {
+    "THIDUA_COMMIT_POINT_URL_FILE": "commit_point_url",
     "THIDUA_WITNESSES": "witnesses",
     "THIDUA_PUBLISHER_TOKENS_FILE": "publisher_tokens",
     "THIDUA_SIGNATURE_ROOTS": "signature_roots.pem",
@@ -69,6 +71,14 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
     unset = {f"{name}_FILE": "" for name in fixed}
     redis = {"THIDUA_REDIS_URL_FILE": str(folder.redis_url_file)}
     return defaults | files | read_settings(folder) | unset | fixed | redis
+
+
+def commit_point_address(folder: DataFolder) -> BucketAddress | None:
+    """Return the address of the commit point that the services of the data *folder* would use, if any."""
+    setting, environment = "THIDUA_COMMIT_POINT_URL", os.environ | service_environment(folder)
+    file = environment.get(f"{setting}_FILE")
+    url = Path(file).read_text(encoding="utf-8") if file else environment.get(setting, "")
+    return BucketAddress.parse(url, setting) if url.strip() else None
 
 
 def has_notifications(environment: Mapping[str, str]) -> bool:

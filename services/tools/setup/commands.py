@@ -12,7 +12,12 @@ import httpx
 import typer
 
 from services.access.settings import ACCESS
-from services.tools.operations.init import RECORD, existing_log_name, init
+from services.tools.operations.init import (
+    RECORD,
+    check_commit_point_unused,
+    existing_log_name,
+    init,
+)
 from services.tools.operations.judge_version import publisher_with_root_key
 from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.operations.provision import write_private_file
@@ -129,6 +134,7 @@ def set_up(
         )
         typer.echo("\n".join(prepare_paper_record(home)))
         return
+    check_commit_point_unused(settings.commit_point_address)
     check_identity(given)
     link = InvitationLink()
     message = "\n".join(setup_link_lines(public_url, link))

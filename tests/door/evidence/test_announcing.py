@@ -2,23 +2,29 @@
 
 from __future__ import annotations
 
+import asyncio
 import hashlib
 import json
-from contextlib import AsyncExitStack
+from contextlib import AsyncExitStack, asynccontextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
+import httpx
 import pytest
 from pydantic import SecretStr
 
 from services.door.app import DoorSettings, create_app
-from services.door.evidence.store import FileUsageRecord, FolderStore
+from services.door.evidence.bucket import BucketStore
+from services.door.evidence.store import FileUsageRecord, FolderStore, copy_upload
 from services.tools.scenarios.sandbox import JUDGES
 from tests.door.evidence.conftest import store_settings
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import STORED, Sender
 from tests.door.stack import CYCLE, DoorStack, running_app
 from thidua.audit.rejudging import Rejudging
+from thidua.contracts.units import FileTakenDown
+from thidua.service.embedded_redis import free_port
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
 
@@ -159,6 +165,98 @@ async def test_what_the_log_refuses_is_not_said_again_at_every_start(
 
             await until(heard, "the store fell silent")
     assert await said_of(house, sha256) == [(False, "SOA", nowhere)]
+
+
+@asynccontextmanager
+async def door_on_host(house, host, commit_point_url):
+    """Run a gateway that shares the log, the key and the commit point with others, but has its own disk."""
+    settings = DoorSettings(
+        origin=house.founding.origin,
+        redis_url=house.server.url,
+        signing_key=house.founding.services["door"].to_pem().decode(),
+        evidence_folder=host / "evidence",
+        commit_point_url=commit_point_url,
+    )
+    app = create_app(settings)
+    transport = httpx.ASGITransport(app=app)
+    async with (
+        running_app(app),
+        httpx.AsyncClient(transport=transport, base_url="http://door") as http,
+    ):
+        yield replace(house, http=http)
+
+
+async def upload(door, unit, content):
+    sender = Sender(door, unit)
+    _, url = await sender.put(content)
+    await sender.becomes(url, content, "recorded")
+    return url
+
+
+async def test_gateways_on_two_hosts_announce_each_file_once_and_serve_each_others(
+    house, tmp_path, bucket, bucket_url
+):
+    contents = [pdf(4500 + number, "two hosts") for number in range(4)]
+    hashes = [hashlib.sha256(content).hexdigest() for content in contents]
+    orphan = kept(tmp_path, pdf(4510, "its gateway died"))
+    dead_host = FolderStore(tmp_path / "evidence")
+    shared = BucketStore(bucket.address.subfolder("evidence"))
+    copy_upload(*dead_host.usage_records(), dead_host, shared, tmp_path)
+    async with (
+        door_on_host(house, tmp_path / "a", bucket_url) as first,
+        door_on_host(house, tmp_path / "b", bucket_url) as second,
+    ):
+        doors = [first, second, first, second]
+        urls = await asyncio.gather(
+            *(upload(door, "SOA", content) for door, content in zip(doors, contents, strict=True))
+        )
+        assert (await Sender(second, "SOA").fetch(hashes[0])).content == contents[0]
+        await Sender(first, "SOA").becomes(urls[1], contents[1], "recorded")
+        await Sender(second, "SOA").cite(contents[2])
+        assert (await Sender(second, "SOB").fetch(hashes[2])).content == contents[2]
+        for sha256 in (orphan, *hashes):
+            assert await said_of(house, sha256) == [(True, "SOA", CYCLE)]
+
+        assert (await Sender(second, "SOA").delete(hashes[0])).status_code == 204
+        assert (await first.http.head(f"/v1/evidence/{hashes[0]}")).status_code == 404
+        assert not [name for name in bucket.names() if hashes[0] in name]
+        await upload(first, "SOA", contents[0])
+        assert (await Sender(second, "SOA").fetch(hashes[0])).content == contents[0]
+
+
+async def test_local_files_and_new_uploads_wait_for_the_commit_point_and_then_move_there(
+    house, tmp_path, bucket, bucket_url
+):
+    old, new = pdf(4600, "local"), pdf(4601, "during the outage")
+    old_hash, removed = kept(tmp_path, old), kept(tmp_path, pdf(4602, "taken down"))
+    unreachable = f"http://key:secret@127.0.0.1:{free_port()}/bucket/kho"
+    async with door_on_host(house, tmp_path, unreachable) as door:
+        sender = Sender(door, "SOA")
+        response, url = await sender.put(new)
+        assert response.status_code == 204
+
+        async def waits_for_store():
+            return (await sender.becomes(url, new, "scanning"))["waits"] == "store"
+
+        await until(waits_for_store, "the outage is not reported")
+        assert (await sender.fetch(old_hash)).content == old
+        order = {"file": removed, "reason": "Có thông tin cá nhân"}
+        jws = door.sign("BNV", FileTakenDown.TYPE, order, subject="BNV")
+        assert (await door.send("BNV", jws)).json()["outcome"] == "recorded"
+        assert await said_of(house, old_hash) == []
+
+    shared = BucketStore(bucket.address.subfolder("evidence"))
+    expected = {old_hash, hashlib.sha256(new).hexdigest()}
+    async with door_on_host(house, tmp_path, bucket_url) as door:
+        await Sender(door, "SOA").becomes(url, new, "recorded")
+
+        async def is_settled():
+            return await said_of(house, old_hash) and shared.complete_files() == expected
+
+        await until(is_settled, "the local files were not moved")
+        assert (await Sender(door, "SOA").fetch(old_hash)).content == old
+    assert not [name for name in bucket.names() if removed in name]
+    assert not list((tmp_path / "evidence").glob("*/*/*"))
 
 
 async def test_an_auditor_comes_to_the_same_log(house: DoorStack) -> None:

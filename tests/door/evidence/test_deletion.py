@@ -3,12 +3,11 @@
 import hashlib
 import json
 import uuid
-from types import SimpleNamespace
 
 import pytest
 
 from services.door.evidence.store import FolderStore
-from services.tools.backup.checking import _evidence_recorded_as_stored
+from services.tools.backup.checking import evidence_recorded_as_stored
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import Sender
 from tests.door.stack import CYCLE
@@ -33,8 +32,7 @@ async def statuses(house, sha256):
 
 async def required_in_backups(house):
     entries = [(entry.position, entry.raw) for entry in await house.entries()]
-    log = SimpleNamespace(entries=lambda _after: entries)
-    return {sha256 for _, sha256 in _evidence_recorded_as_stored(log)}
+    return {sha256 for _, sha256 in evidence_recorded_as_stored(entries)}
 
 
 async def publish(house, kind, **data):

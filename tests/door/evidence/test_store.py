@@ -4,15 +4,13 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
 
-import httpx
 import pytest
-from moto.server import ThreadedMotoServer
 
 from services.door.evidence.bucket import BucketStore
+from services.door.evidence.settings import EvidenceStoreSettings
 from services.door.evidence.store import (
     EvidenceStore,
     FileUsageRecord,
@@ -20,8 +18,10 @@ from services.door.evidence.store import (
     StoreDamagedError,
     StoreFullError,
     StoreUnavailableError,
+    store_upload,
 )
 from tests.door.evidence.files import pdf
+from thidua.service import _bucket
 from thidua.service._bucket import BucketAddress
 from thidua.service.embedded_redis import free_port
 
@@ -30,14 +30,6 @@ SHA = hashlib.sha256(FILE).hexdigest()
 USE = FileUsageRecord(
     1_600_000_000_000, SHA, "BVHTTDL/BGPB/2020", "LCA", len(FILE), "pdf", "Báo cáo.pdf"
 )
-
-
-@pytest.fixture(scope="module")
-def s3() -> Iterator[str]:
-    server = ThreadedMotoServer(ip_address="127.0.0.1", port=free_port(), verbose=False)
-    server.start()
-    yield f"http://127.0.0.1:{server._port}"
-    server.stop()
 
 
 def bucket_at(endpoint: str, name: str) -> BucketStore:
@@ -49,10 +41,7 @@ def store(request: pytest.FixtureRequest, tmp_path: Path) -> EvidenceStore:
     """An empty store."""
     if request.param == "folder":
         return FolderStore(tmp_path / "store")
-    endpoint = request.getfixturevalue("s3")
-    name = "b-" + hashlib.sha256(str(tmp_path).encode()).hexdigest()[:20]
-    httpx.put(f"{endpoint}/{name}", trust_env=False).raise_for_status()
-    return bucket_at(endpoint, name)
+    return BucketStore(request.getfixturevalue("bucket").address)
 
 
 def damage(store: EvidenceStore) -> None:
@@ -153,9 +142,9 @@ def test_a_full_disk_is_one_named_error_and_leaves_what_is_kept(
     assert b"".join(store.read(other_sha)) == other.read_bytes()
 
 
-def test_a_misspelt_bucket_is_named(s3: str) -> None:
+def test_a_misspelt_bucket_is_named(s3_endpoint: str) -> None:
     with pytest.raises(StoreUnavailableError, match="no-such-bucket"):
-        bucket_at(s3, "no-such-bucket").usage_records()
+        bucket_at(f"http://{s3_endpoint}", "no-such-bucket").usage_records()
 
 
 def test_a_bucket_that_does_not_answer_is_one_named_error(source: Path) -> None:
@@ -177,3 +166,50 @@ def test_content_is_deleted_with_its_last_usage_record(store: EvidenceStore, sou
         assert (store.usage_records(), store.size(SHA)) == ([second], len(FILE))
     store.delete(second)
     assert (store.usage_records(), store.size(SHA)) == ([], None)
+
+
+def test_an_evidence_bucket_keeps_its_layout_and_takes_precedence_over_the_commit_point(
+    bucket, bucket_url, source, tmp_path
+):
+    address = bucket.address
+    settings = EvidenceStoreSettings(
+        origin="so.test/p0",
+        commit_point_url=bucket_url,
+        evidence_bucket=f"s3://{address.bucket}/{address.folder}/own/",
+        evidence_endpoint=address.endpoint,
+        evidence_access_key="key",
+        evidence_secret_key="secret",
+    )
+    store_upload(settings.open_store(tmp_path), USE, source)
+    assert list(bucket.names()) == [
+        f"own/files/{SHA[:2]}/{SHA}",
+        f"own/uses/{SHA}/BVHTTDL.BGPB.2020.LCA.json",
+    ]
+
+
+def test_a_file_too_large_for_one_request_is_created_once_in_parts(bucket, tmp_path, monkeypatch):
+    monkeypatch.setattr(_bucket, "PART_BYTES", 5 << 20)
+    large = tmp_path / "large"
+    large.write_bytes(FILE * 2)
+    assert bucket.create_from_file("large", large)
+    large.write_bytes(FILE[::-1] * 2)
+    assert not bucket.create_from_file("large", large)
+    assert bucket.read("large") == FILE * 2
+
+
+def test_content_survives_when_another_host_adds_a_record_during_its_deletion(
+    bucket, source, monkeypatch
+):
+    deleting, uploading = BucketStore(bucket.address), BucketStore(bucket.address)
+    other, delete = replace(USE, unit="HGI"), deleting.bucket.delete
+    store_upload(deleting, USE, source)
+
+    def upload_then_delete(name):
+        if name.startswith("files/"):
+            store_upload(uploading, other, source)
+        delete(name)
+
+    monkeypatch.setattr(deleting.bucket, "delete", upload_then_delete)
+    deleting.delete(USE)
+    assert uploading.usage_records() == [other]
+    assert b"".join(uploading.read(SHA)) == FILE

@@ -1,0 +1,253 @@
+"""``thidua commit-point``: the commands that check the commit point, restore from it, and stop using it."""
+
+from __future__ import annotations
+
+import asyncio
+import sys
+from contextlib import closing, redirect_stdout
+from typing import TYPE_CHECKING, Any
+
+import typer
+
+from services.archive.store import SealedLog
+from services.door.evidence.bucket import BucketStore
+from services.door.evidence.store import FolderStore, StoreDamagedError, copy_upload
+from services.tools.backup.checking import evidence_recorded_as_stored
+from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
+from services.tools.backup.discarding import StillRunningError
+from services.tools.backup.restore import AcceptLoss, KeysFolder, Reason, run_restore
+from services.tools.backup.restore_files import chown_to_folder_owner
+from services.tools.operations.committed_log import (
+    configured_commit_point,
+    fill_redis,
+    read_committed_entries,
+    require_commit_point,
+)
+from services.tools.operations.log_commands import (
+    HOME,
+    Home,
+    PolicyFile,
+    RedisUrl,
+    exit_on_error,
+    load_trust_policy,
+    run_with_log,
+)
+from services.tools.operations.restore_log import LogToRestore, running_services
+from thidua.cli.answers import AsJson, Exit, show
+from thidua.errors import SettingsError
+
+if TYPE_CHECKING:
+    from collections.abc import Iterator
+    from pathlib import Path
+
+    from thidua.log.redis_log import RedisLog
+    from thidua.service._bucket import BucketAddress
+    from thidua.service._commit_point import CommitPoint
+
+app = typer.Typer(
+    name="commit-point",
+    help="Kiểm điểm chốt, khôi phục từ đó, hoặc thôi dùng. / Check the commit point, restore from it, or stop using it.",
+    no_args_is_help=True,
+)
+
+
+@app.command()
+def check(
+    *,
+    archive: ArchiveDir = None,
+    policy: PolicyFile = None,
+    home: Home = HOME,
+    as_json: AsJson = False,
+) -> None:
+    """
+    Kiểm điểm chốt có đủ để khôi phục không. / Check that the commit point is enough to restore the system.
+
+    This tests the bucket's conditional writes, verifies every entry, compares the entries with the local
+    archive if there is one, and looks for every evidence file. The services may be running.
+    """
+    with exit_on_error():
+        settings = BackupSettings.with_overrides(origin="unknown", archive_dir=archive)
+        trust_policy = load_trust_policy(policy, home, settings.archive_dir)
+        # The archive's end is read first, because the commit point is always at least as long.
+        sealed = SealedLog(settings.archive_dir).tile_folder()
+        restoration = LogToRestore.empty(trust_policy)
+        with configured_commit_point(trust_policy.log.name) as configured:
+            commit_point = require_commit_point(configured)
+            commit_point.probe()
+            # A file that is deleted during the check is in the first listing, a new one in the second.
+            stored = _stored_evidence(settings.commit_point_evidence_address)
+            entries = read_committed_entries(commit_point, restoration, sealed.entries())
+            listed = {sha256 for _, sha256 in evidence_recorded_as_stored(entries)}
+            stored |= _stored_evidence(settings.commit_point_evidence_address)
+    has_evidence = settings.commit_point_evidence_address is not None
+    document = {
+        "commit_point": str(commit_point.bucket.address),
+        "origin": restoration.origin,
+        "position": restoration.kept.position,
+        "compared": sealed.size,
+        "evidence": len(listed & stored) if has_evidence else None,
+        "missing_evidence": sorted(listed - stored) if has_evidence else [],
+    }
+    show(document, _format_check(document), as_json=as_json)
+    raise typer.Exit(Exit.FAILED if document["missing_evidence"] else Exit.GOOD)
+
+
+@app.command()
+def restore(
+    *,
+    keys: KeysFolder = None,
+    accept_loss: AcceptLoss = False,
+    reason: Reason = "",
+    archive: ArchiveDir = None,
+    evidence: EvidenceDir = None,
+    database_url: DatabaseUrl = None,
+    redis_url: RedisUrl = None,
+    policy: PolicyFile = None,
+    home: Home = HOME,
+    as_json: AsJson = False,
+) -> None:
+    """
+    Khôi phục hệ thống trống từ điểm chốt và khóa. / Restore an empty system from the commit point and the keys.
+
+    Every entry is verified and the witnesses are queried first. If verification fails, nothing is written
+    (exit 4). No entry is added to the log, unless a loss is accepted, which needs --reason.
+    """
+    with exit_on_error():
+        settings = BackupSettings.with_overrides(
+            origin="unknown",
+            archive_dir=archive,
+            evidence_folder=evidence,
+            database_url=database_url,
+            redis_url=redis_url,
+        )
+        run_restore(
+            None,
+            settings,
+            reason=reason,
+            verify=False,
+            accept_loss=accept_loss,
+            keys=keys,
+            policy=policy,
+            home=home,
+            as_json=as_json,
+        )
+
+
+@app.command()
+def disable(
+    *,
+    archive: ArchiveDir = None,
+    evidence: EvidenceDir = None,
+    redis_url: RedisUrl = None,
+    policy: PolicyFile = None,
+    home: Home = HOME,
+    as_json: AsJson = False,
+) -> None:
+    """
+    Thôi dùng điểm chốt. / Stop using the commit point, so that services without the setting may write again.
+
+    Stop the services first. The entries that Redis lacks and the evidence files are copied from the bucket,
+    which is left unchanged. If the bucket is lost, run this without THIDUA_COMMIT_POINT_URL.
+    """
+    with exit_on_error():
+        settings = BackupSettings.with_overrides(
+            origin="unknown", archive_dir=archive, evidence_folder=evidence
+        )
+        origin = load_trust_policy(policy, home, settings.archive_dir).log.name
+        with configured_commit_point(origin) as commit_point, redirect_stdout(sys.stderr):
+            document = asyncio.run(
+                run_with_log(redis_url, origin, lambda log: _disable(log, commit_point, settings))
+            )
+    show(document, _format_disabling(document), as_json=as_json)
+
+
+async def _disable(
+    log: RedisLog, commit_point: CommitPoint | None, settings: BackupSettings
+) -> dict[str, Any]:
+    if running := await running_services(log):
+        raise StillRunningError(running)
+    mark = await log.client.hget(log.names.offsets, "committed")
+    identity = None if commit_point is None else await asyncio.to_thread(commit_point.identity)
+    is_read, copied, failed = False, 0, list[str]()
+    # The setting may already name the bucket to which the log is about to be moved.
+    if commit_point and identity and (mark is None or mark.decode().startswith(identity)):
+        if mark is not None:
+            await fill_redis(log, commit_point, archive=settings.archive_dir)
+        if (address := settings.commit_point_evidence_address) is not None:
+            copied, failed = await asyncio.to_thread(
+                _download_evidence, address, settings.evidence_folder
+            )
+        is_read = True
+    await log.client.hdel(log.names.offsets, "committed", "reserved")
+    return {
+        "position": await log.tail(),
+        "was_enabled": mark is not None,
+        "bucket_read": is_read,
+        "evidence": copied,
+        "missing_evidence": failed,
+    }
+
+
+def _download_evidence(address: BucketAddress, folder: Path | None) -> tuple[int, list[str]]:
+    """Copy the bucket's evidence to *folder*; return the number of files, and the hashes of those that are unreadable."""
+    store = BucketStore(address)
+    with closing(store.bucket):
+        uses, failed = store.usage_records(), set()
+        if not uses:
+            return 0, []
+        if folder is None:
+            raise SettingsError(
+                "THIDUA_EVIDENCE_FOLDER",
+                "cần thư mục để chép tệp kiểm chứng về / a folder for the evidence files is needed (--evidence)",
+            )
+        local = FolderStore(folder)
+        for use in uses:
+            try:
+                copy_upload(use, store, local, folder)
+            except (StoreDamagedError, FileNotFoundError):
+                failed.add(use.sha256)
+    chown_to_folder_owner(folder)
+    return len({use.sha256 for use in uses} - failed), sorted(failed)
+
+
+def _stored_evidence(address: BucketAddress | None) -> set[str]:
+    if address is None:
+        return set()
+    store = BucketStore(address)
+    with closing(store.bucket):
+        return store.complete_files()
+
+
+def _format_check(result: dict[str, Any]) -> Iterator[str]:
+    missing = result["missing_evidence"]
+    yield f"{'CHƯA ĐỦ / INCOMPLETE' if missing else 'ĐÚNG / HOLDS'}   {result['commit_point']}"
+    yield f"sổ / log                    {result['origin']}"
+    yield f"vị trí / position           {result['position']}"
+    yield f"khớp kho lưu / as archived  {result['compared']}"
+    if result["evidence"] is None:
+        yield "tệp kiểm chứng / evidence   ở kho riêng, không kiểm / in its own bucket, not checked"
+    else:
+        yield f"tệp kiểm chứng / evidence   {result['evidence']}"
+    for sha256 in missing:
+        yield f"  ! thiếu / missing: {sha256}"
+    if missing:
+        yield "Điểm chốt mới đặt: chờ door chuyển xong các tệp. / If the commit point is new, wait until the door has moved its files."
+
+
+def _format_disabling(result: dict[str, Any]) -> Iterator[str]:
+    yield (
+        "ĐÃ THÔI DÙNG ĐIỂM CHỐT / COMMIT POINT DISABLED"
+        if result["was_enabled"]
+        else "Sổ không dùng điểm chốt. / The log has no commit point."
+    )
+    yield f"vị trí / position           {result['position']}"
+    if result["bucket_read"]:
+        yield f"tệp kiểm chứng / evidence   {result['evidence']}"
+    elif result["was_enabled"]:
+        yield "  ! không đọc kho cũ, không chép tệp kiểm chứng về / the old bucket was not read, so no evidence was copied"
+    for sha256 in result["missing_evidence"]:
+        yield f"  ! thiếu hoặc hỏng / missing or damaged: {sha256}"
+    yield (
+        "Bỏ hoặc đổi THIDUA_COMMIT_POINT_URL rồi khởi động; đừng khôi phục từ kho cũ nữa. / "
+        "Remove or change THIDUA_COMMIT_POINT_URL and start the services. Do not restore from the old bucket again."
+    )
