@@ -39,15 +39,21 @@ class FileLookup:
         with suppress(RedisError, OSError):
             await self._announcer.read_new_entries()
         position = self._announcer.changed_files.get(sha256)
+        cached = self._worker.usage_records_for_file(sha256)
         try:
             if position is not None:
                 await self._reload({sha256: position})
-            elif reload:
+            elif reload or any(map(self._announcer.must_file_be_deleted, cached)):
                 await self._reload_file(sha256)
         except StoreUnavailableError:
             if not self._worker.usage_records_for_file(sha256):
                 raise
         return self._worker.usage_records_for_file(sha256)
+
+    async def is_stored(self, sha256: str) -> bool:
+        """Return whether a file is stored and is not about to be deleted."""
+        uses = await self.usage_records(sha256)
+        return not all(map(self._announcer.must_file_be_deleted, uses))
 
     async def reload_changed_files(self) -> None:
         """Reload the records of every file that the log entries read so far have stored or deleted."""

@@ -277,7 +277,7 @@ def _file_routes(
     @routes.head("/{sha256}", summary="Kho có tệp này không / check whether a file is stored")
     async def is_there(sha256: Hash) -> Response:
         """Return 200 if a clean file with this hash is stored and 404 otherwise, without revealing its owner."""
-        return Response(status_code=200 if await lookup.usage_records(sha256) else 404)
+        return Response(status_code=200 if await lookup.is_stored(sha256) else 404)
 
     async def authorized_usage_records(
         sha256: str, authorization: str | None

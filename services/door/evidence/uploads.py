@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 from services.door.admission import NotAdmittedError
 from services.door.evidence.file_types import EXTENSIONS
 from services.door.evidence.store import upload_id
+from services.door.responses import busy_error
 from thidua.client.evidence import CHUNK
 from thidua.refusals import Code, problem
 from thidua.refusals.fact_steps import Fact
@@ -51,6 +52,9 @@ class UploadHandler:
         name = upload_id(statement.subject, statement.unit, statement.hash)
         stored = self._keeping.uses.get(name)
         if stored is not None:
+            if self._announcing.must_file_be_deleted(stored):
+                # The deletion in progress would take the new upload with it.
+                raise busy_error()
             self._announcing.allow_retry(stored.key)
             return name
         limits = self._settings

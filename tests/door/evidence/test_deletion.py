@@ -106,9 +106,10 @@ async def test_a_takedown_deletes_every_copy_and_blocks_the_content_until_it_is_
     assert await statuses(house, sha256) == [404, 404, 404]
 
     async def is_gone():
-        return (await house.http.head(f"/v1/evidence/{sha256}")).status_code == 404
+        return not store.usage_records(sha256)
 
     await until(is_gone, "the file stays in the store")
+    assert (await house.http.head(f"/v1/evidence/{sha256}")).status_code == 404
     assert store.size(sha256) is None
     assert sha256 not in await required_in_backups(house)
     assert (await Sender(house, "SOB").begin(content)).json()["code"] == "EVIDENCE_TAKEN_DOWN"

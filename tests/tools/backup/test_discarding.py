@@ -17,6 +17,7 @@ from services.reporting.database import create_bookkeeping_tables, open_engine
 from services.tools.backup.discarding import discard
 from services.tools.operations.init import RECORD, init
 from thidua.log import Names
+from thidua.service._commit_point import Batch, CommitPoint
 
 if TYPE_CHECKING:
     from click.testing import Result
@@ -157,3 +158,49 @@ def test_it_waits_until_every_process_is_stopped(founded: Founded) -> None:
     assert refused.exit_code == 1
     assert "thidua-units" in refused.output
     assert "redis" in founded.left()
+
+
+@pytest.fixture
+def commit_point(founded, bucket, bucket_url, monkeypatch):
+    """Initialise a real log with a commit point, and upload its entries as the judges would."""
+    monkeypatch.setenv("THIDUA_COMMIT_POINT_URL", bucket_url)
+    founded.found(REAL)
+    store = CommitPoint(bucket, REAL)
+    store.set_up()
+    with redis.Redis.from_url(founded.redis_url) as client:
+        store.commit(Batch(1, tuple(fields[b"e"] for _, fields in client.xrange(N.log))))
+    return store
+
+
+def test_a_discarded_log_frees_its_commit_point_for_the_next_one(founded, commit_point):
+    assert founded.discard("--yes").exit_code == 0
+    assert list(commit_point.bucket.names()) == []
+    founded.found(REAL)
+
+
+def test_a_log_whose_entries_survive_only_in_the_commit_point_is_not_discarded(
+    founded, commit_point
+):
+    commit_point.commit(Batch(commit_point.batch_at(1).last + 1, (b"later entry",)))
+    result = founded.discard("--yes")
+    assert (result.exit_code, "entries after initialisation" in result.output) == (1, True)
+    assert len(list(commit_point.batches())) == 2
+
+
+def test_a_new_log_neither_starts_in_nor_deletes_the_commit_point_of_another(
+    founded, commit_point, tmp_path, monkeypatch
+):
+    with redis.Redis.from_url(founded.redis_url) as client:
+        client.flushdb()
+    other = Founded(tmp_path / "other", founded.redis_url)
+    options = ("--origin", REAL, "--authority", "BNV", "--name", "Bộ Nội vụ")
+    for home in (founded.home, other.home):
+        result = _run(init, *options, "--home", str(home), "--redis-url", founded.redis_url)
+        assert (result.exit_code, "thidua commit-point restore" in result.output) == (1, True)
+    assert not other.home.exists()
+
+    with monkeypatch.context() as unconfigured:
+        unconfigured.delenv("THIDUA_COMMIT_POINT_URL")
+        other.found(REAL)
+    assert other.discard("--yes").exit_code == 0
+    assert commit_point.batch_at(1) is not None
