@@ -13,6 +13,7 @@ from hypothesis import settings
 from services.tools.scenarios import processes
 from services.tools.servers.installer import InstallError, ensure_server
 from tests.forking.processes import fork_service
+from tests.trust_store import load_authorities_on_demand
 from thidua.deciding import Facts, Judgement, Refused
 from thidua.refusals import CATALOGUE, Code
 from thidua.refusals.fact_words import said
@@ -60,6 +61,7 @@ class AtOnce:
 @pytest.hookimpl(trylast=True)
 def pytest_configure(config: pytest.Config) -> None:
     collect_seldom()
+    load_authorities_on_demand()
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None:
         config.pluginmanager.register(AtOnce(reporter))

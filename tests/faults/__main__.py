@@ -36,6 +36,7 @@ from tests.faults.long_form import play_round
 from tests.faults.running import Run
 from tests.faults.tape import initialise_log, record, system, with_access
 from tests.forking.processes import fork_service
+from tests.trust_store import load_authorities_on_demand
 from thidua.testing.servers import engine_answers
 
 if TYPE_CHECKING:
@@ -76,6 +77,7 @@ def main() -> int:
     )
     parser.add_argument("--keep", type=Path, help="leave logs and data in this folder")
     options = parser.parse_args()
+    load_authorities_on_demand()
     with tempfile.TemporaryDirectory(prefix="thidua-faults-") as name:
         folder = options.keep or Path(name)
         folder.mkdir(parents=True, exist_ok=True)
