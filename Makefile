@@ -17,7 +17,8 @@ SYSTEM := (system or postgres or redis or ballots or foreign)
 EVERYDAY := not $(SYSTEM) and not $(BROWSER) and not long
 LONG_RUNS := THIDUA_RULES=300 THIDUA_MUTATIONS=300 THIDUA_ACTIVATIONS=all THIDUA_TEST_INPUTS=200000 THIDUA_TEST_DOOR_EXAMPLES=150
 LONG_TESTS := tests/rules tests/publishers tests/audit/foreign tests/ballots/kills tests/portal/journeys \
-  tests/system/test_judge_activation.py tests/door/test_mutations.py tests/door/test_openapi.py tests/portal/desk/test_remedies.py
+  tests/system/test_judge_activation.py tests/door/test_mutations.py tests/door/test_openapi.py tests/portal/desk/test_remedies.py \
+  tests/shared/voting/test_belenios_tool.py tests/tools/serve/test_serve.py
 
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }

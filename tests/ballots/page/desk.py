@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta
+from functools import cache
 from typing import TYPE_CHECKING, Any, Final
 
 from services.ballots.page.setup import BallotBoxVote, BallotSetup, VoteLookup, Voter
@@ -147,6 +148,12 @@ class Desk(Served):
         return None
 
 
+@cache
+def _signing_key(algorithm: Algorithm) -> SigningKey:
+    """Return one key per algorithm for all tests, because generating an RSA key is slow."""
+    return SigningKey.generate(algorithm)
+
+
 def desk(
     questions: Sequence[Question],
     *,
@@ -172,7 +179,7 @@ def desk(
     registered: dict[str, list[Key]] = {}
     for unit, alg in zip(UNITS, Algorithm, strict=False):
         kid = f"{unit}/ban-phieu"
-        keys[kid] = SigningKey.generate(alg)
+        keys[kid] = _signing_key(alg)
         spki = keys[kid].verifying_key.spki
         registered[unit] = [Key(kid, f"/units/{unit}", alg.value, spki)]
     roll = [

@@ -54,8 +54,15 @@ def accepted(held: Held, folder: Path) -> None:
     verify_archive(bytes(held.writer))
 
 
-@pytest.mark.parametrize("voters", [3, 7])
-@pytest.mark.parametrize("shape", SHAPES)
+@pytest.mark.parametrize(
+    ("shape", "voters"),
+    [
+        *((shape, 3) for shape in SHAPES),
+        # The number of voters is independent of the trustees, so one shape checks it in the short run.
+        ("2 of 3", 7),
+        *(pytest.param(shape, 7, marks=pytest.mark.long) for shape in SHAPES if shape != "2 of 3"),
+    ],
+)
 def test_an_election_is_accepted_open_closed_and_counted(
     shape: str, voters: int, tmp_path: Path
 ) -> None:

@@ -41,7 +41,7 @@ def served(tmp_path):
 @pytest.fixture(scope="module")
 def running(tmp_path_factory):
     with Served(tmp_path_factory.mktemp("serve"), "sổ 100% ?") as system:
-        system.start(*IDENTITY)
+        system.first_output = system.start(*IDENTITY)
         yield system
 
 
@@ -49,29 +49,9 @@ def redis_of(served):
     return redis.Redis.from_url((served.data / "run" / "redis_url").read_text())
 
 
-def test_a_recorded_event_survives_killing_every_process(served):
-    assert "/cai-dat#" in served.start(*IDENTITY)
-    position = served.register_unit("LCA")
-    served.kill_all()
-
-    assert "/cai-dat#" not in served.start()
-    assert recorded_event(read_entry(position, entry(served.url, position))).data.unit == "LCA"
-    assert served.register_unit("HGI") > position
-
-
-def test_a_new_start_replaces_the_orphans_of_a_killed_supervisor(served):
-    served.start(*IDENTITY)
-    position = served.register_unit("LCA")
-    recorded, orphans = entry(served.url, position), served.children()
-    served.kill_supervisor()
-    assert all(map(is_alive, orphans))
-
-    served.start(*IDENTITY)
-    assert not any(map(is_alive, orphans))
-    assert entry(served.url, position) == recorded
-
-
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
+@pytest.mark.parametrize(
+    "number", [signal.SIGTERM, pytest.param(signal.SIGINT, marks=pytest.mark.long)]
+)
 def test_a_stop_signal_ends_every_process_and_exits_with_zero(served, number):
     served.start(*IDENTITY)
     children = served.children()
@@ -85,7 +65,8 @@ def test_a_stop_signal_ends_every_process_and_exits_with_zero(served, number):
 
 
 def test_the_first_start_initialises_a_real_log_behind_one_address(running):
-    assert ORIGIN in running.output()
+    assert ORIGIN in running.first_output
+    assert "/cai-dat#" in running.first_output
     for path in ("/", "/ban-lam-viec/khoa", "/bo-phieu", "/v1/status"):
         response = httpx.get(running.url + path, follow_redirects=True, timeout=PATIENCE)
         assert response.is_success, path
@@ -154,6 +135,26 @@ def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(runn
     )
     assert "notifications" in served.admin("status").stdout
     succeeded(served.admin("backup", served.folder / "next", "--keys", served.folder / "next-keys"))
+
+
+def test_a_recorded_event_survives_killing_every_process(running):
+    position = running.register_unit("DBN")
+    running.kill_all()
+
+    assert "/cai-dat#" not in running.start()
+    assert recorded_event(read_entry(position, entry(running.url, position))).data.unit == "DBN"
+    assert running.register_unit("LCH") > position
+
+
+def test_a_new_start_replaces_the_orphans_of_a_killed_supervisor(running):
+    position = running.register_unit("SLA")
+    recorded, orphans = entry(running.url, position), running.children()
+    running.kill_supervisor()
+    assert all(map(is_alive, orphans))
+
+    running.start(*IDENTITY)
+    assert not any(map(is_alive, orphans))
+    assert entry(running.url, position) == recorded
 
 
 def test_a_lost_log_is_not_initialised_again_and_comes_back_from_the_archive(served):
