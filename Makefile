@@ -23,7 +23,7 @@ LONG_TESTS := tests/rules tests/publishers tests/audit/foreign tests/ballots/kil
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }
 
-.PHONY: help demo run test test-system test-browser test-long test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
+.PHONY: help demo run test test-system test-browser test-long test-failover test-failover-short test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
 
 help:
 	@echo "make demo           play the example year and serve it on http://127.0.0.1:8080"
@@ -36,6 +36,7 @@ help:
 	@echo "make test-system    crashes, backups, PostgreSQL, other Redis versions and independent verifiers"
 	@echo "make test-browser   the desk, the voting page and the offline verifier in Chromium"
 	@echo "make test-long      the long forms of the property, fuzz, publisher and crash tests (ARGS selects test files)"
+	@echo "make test-failover  three hosts in network namespaces, under faults; Linux only (ARGS=--short)"
 	@echo "make test-deploy    the Compose stack; needs a Docker engine (ARGS=--short)"
 	@echo "make check          lint, type checks and import rules"
 	@echo "make check-scripts  check the browser scripts against the supported browsers (part of test-system; needs npm)"
@@ -97,6 +98,12 @@ test-long: servers
 ifeq ($(ARGS),)
 	@$(BIN)/python -m tests.faults
 endif
+
+test-failover: servers
+	@$(BIN)/python -m tests.failover $(ARGS)
+
+test-failover-short: servers
+	@$(BIN)/python -m tests.failover --short
 
 test-deploy: engine server
 	@$(BIN)/python -m tests.deploy $(ARGS)

@@ -7,7 +7,8 @@ import re
 import shutil
 import signal
 import subprocess
-from contextlib import closing, suppress
+import sys
+from contextlib import closing
 from http.client import HTTPConnection, HTTPException
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -21,7 +22,7 @@ from services.__main__ import PORTS
 from services.archive.store import SealedLog
 from services.tools.operations.provision import FOUNDING, REPLICATION_MOUNT
 from services.tools.operations.replication import REDIS_PORT, SENTINEL_PORT, SENTINEL_USER
-from tests.failover.service_process import ServiceProcess
+from tests.forking.processes import ForkedProcess
 from thidua.log import Names
 
 if TYPE_CHECKING:
@@ -45,7 +46,7 @@ class Host:
         self.secrets = folder / "secrets"
         self.volumes = folder / "volumes"
         self.archive = SealedLog(self.volumes / "archive")
-        self.processes: dict[str, subprocess.Popen[bytes] | ServiceProcess] = {}
+        self.processes: dict[str, subprocess.Popen[bytes] | ForkedProcess] = {}
         self.settings = settings | {
             "THIDUA_ARCHIVE_DIR": str(self.archive.folder),
             "THIDUA_DATABASE_URL": f"sqlite:///{self.volumes / 'read-models.sqlite3'}",
@@ -76,12 +77,18 @@ class Host:
             if (key_file := self.secrets / FOUNDING / "keys" / f"{key}.pem").exists():
                 settings["THIDUA_SIGNING_KEY_FILE"] = str(key_file)
             log = self.folder / f"{name}.log"
-            self.processes[name] = ServiceProcess(name, self.node, settings, log)
+            log.touch()
+            command = [sys.executable, "-m", "services", "run", name, "--host", self.node.address]
+            self.processes[name] = ForkedProcess(
+                command, os.environ | settings, str(log), self.folder, self.node.join
+            )
 
     def send_signal(self, number: signal.Signals) -> None:
         for process in self.processes.values():
-            with suppress(ProcessLookupError):
+            try:
                 os.killpg(process.pid, number)
+            except ProcessLookupError:  # It has exited, or has not created its group yet.
+                process.send_signal(number)
 
     def stop(self, number: signal.Signals = signal.SIGKILL) -> None:
         self.send_signal(number)

@@ -31,7 +31,6 @@ from services.tools.operations.replication import PRIMARY_NAME, REDIS_PORT, Host
 from services.tools.operations.store_address import redis_address
 from tests.failover.hosts import Host
 from tests.failover.network import OUTSIDE, Node, create_bridge
-from tests.failover.service_process import SERVICES
 from tests.s3_server import S3Server
 from thidua.clock import WallClock
 from thidua.log import Names
@@ -47,6 +46,7 @@ ORIGIN = "failover.thidua.test/p0"
 AUTHORITY = "BNV"
 STREAM_PUBLISHER = "SOC"
 """The unit that publishes directly to Redis."""
+SERVICES = ("door", "units", "ballots", "pledges", "projector", "archive")
 SETTLE_SECONDS = 120
 POLL_SECONDS = 0.5
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import ctypes
+import os
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
@@ -14,6 +16,7 @@ UNSHARE = (
 OUTSIDE = "10.77.0.254"
 """The bridge's own address, which the publishers and the S3 server use."""
 _BRIDGE = "bridge0"
+_CLONE_NEWNET = 0x40000000
 
 
 def unavailable_reason() -> str | None:
@@ -72,6 +75,14 @@ class Node:
         _run(*self.enter, "ip", "address", "add", f"{self.address}/24", "dev", "eth0")
         for device in ("lo", "eth0"):
             _run(*self.enter, "ip", "link", "set", device, "up")
+
+    def join(self) -> None:
+        """Move the calling process to this host, and into a process group of its own."""
+        os.setsid()
+        with self.namespace.open() as namespace:
+            # os.setns needs Python 3.12.
+            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), _CLONE_NEWNET):
+                raise OSError(ctypes.get_errno(), f"cannot enter {self.namespace}")
 
     def unplug(self) -> None:
         _run("ip", "link", "set", self.name, "down")

@@ -108,10 +108,12 @@ class _ObservedDoor(DoorClient):
     def __init__(self, host: Host, publisher: ContinuousPublisher) -> None:
         super().__init__(host.url("door"), timeout=TIMEOUT_SECONDS)
         self.wants_signed_receipts = True
+        self.arrival_receipts: set[str] = set()
         self._publisher = publisher
 
     def _request(self, method: str, path: str, **options: Any) -> Reply:
         reply, now = super()._request(method, path, **options), time.monotonic()
+        self.arrival_receipts.update(reply.document.get("arrival_receipts", ()))
         for result in reply.document.get("results", [reply.document]):
             if result.get("outcome") in ("recorded", "refused"):
                 receipt = Acknowledgement(result["hash"], result["position"], result["outcome"])
@@ -131,7 +133,9 @@ class OutboxPublisher(ContinuousPublisher):
         self._client = PublisherClient(outbox, self.key, self._doors[0], wait=WAIT_SECONDS)
 
     def receipts(self) -> list[str]:
-        return self._client.outbox.evidence()
+        # A failover may lose a pending event, whose arrival receipt then differs from the log.
+        pending = {token for door in self._doors for token in door.arrival_receipts}
+        return [line for line in self._client.outbox.evidence() if line not in pending]
 
     def _queue(self, event: Event) -> int:
         return self._client.queue(*event, check=False).n

@@ -8,8 +8,6 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from thidua.tlog.kept_notes import KeptNotes
-
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
 from services.tools.operations.init import POLICY_FILE
@@ -18,6 +16,7 @@ from tests.failover.faults import FAULTS, Round
 from tests.failover.installation import FailedError, run_command
 from tests.failover.publishers import prepare_publishers
 from thidua.client.door_client import DoorClient
+from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.notes import read_checkpoint
 from thidua.tlog.tiles import KEPT
 

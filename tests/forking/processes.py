@@ -20,6 +20,7 @@ from multiprocessing.connection import wait
 from typing import IO, TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
+    from collections.abc import Callable
     from pathlib import Path
 
 _CONTEXT: Final = multiprocessing.get_context("forkserver")
@@ -29,14 +30,19 @@ _STATUS_LOCK: Final = threading.Lock()
 
 
 class ForkedProcess:
-    """The part of ``subprocess.Popen`` that ``System`` and the tests use."""
+    """The part of ``subprocess.Popen`` that ``System`` and the tests use. The child first calls *prepare*, which must be picklable."""
 
     def __init__(
-        self, command: list[str], environment: dict[str, str], log: str, cwd: Path
+        self,
+        command: list[str],
+        environment: dict[str, str],
+        log: str,
+        cwd: Path,
+        prepare: Callable[[], None] | None = None,
     ) -> None:
         assert command[: len(_LAUNCHER)] == _LAUNCHER, command
         self.args = command
-        arguments = command[len(_LAUNCHER) :], environment, os.path.realpath(log), cwd
+        arguments = command[len(_LAUNCHER) :], environment, os.path.realpath(log), cwd, prepare
         # A daemon is terminated when the test run ends, instead of being waited for.
         self._process = _CONTEXT.Process(target=_run_service, args=arguments, daemon=True)
         with _STATUS_LOCK:
@@ -84,9 +90,17 @@ def fork_service(
     return ForkedProcess(command, env, stdout.name, cwd)
 
 
-def _run_service(arguments: list[str], environment: dict[str, str], log: str, cwd: Path) -> None:
+def _run_service(
+    arguments: list[str],
+    environment: dict[str, str],
+    log: str,
+    cwd: Path,
+    prepare: Callable[[], None] | None,
+) -> None:
     from services.__main__ import app  # noqa: PLC0415 - only the forked process needs it
 
+    if prepare is not None:
+        prepare()
     descriptor = os.open(log, os.O_WRONLY | os.O_APPEND)
     os.dup2(descriptor, sys.stdout.fileno())
     os.dup2(descriptor, sys.stderr.fileno())
