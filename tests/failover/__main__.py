@@ -23,6 +23,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from tests.failover.network import UNSHARE, unavailable_reason
+from tests.trust_store import load_authorities_on_demand
 
 if TYPE_CHECKING:
     from tests.failover.suite import Report
@@ -85,6 +86,7 @@ def _run_suite(options: argparse.Namespace) -> int:
     from tests.failover.installation import Installation  # noqa: PLC0415 - the outer process needs no service code
     from tests.failover.suite import Suite  # noqa: PLC0415 - as above
 
+    load_authorities_on_demand()
     began = time.monotonic()
 
     def show(text: str) -> None:

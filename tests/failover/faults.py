@@ -7,6 +7,7 @@ A fault returns the time from which the pause in writing is measured. Faults of 
 from __future__ import annotations
 
 import signal
+import threading
 import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
@@ -113,9 +114,9 @@ class Round:
         else:
             store.freeze()
         start = time.monotonic()
-        time.sleep(IN_FLIGHT_SECONDS)
+        threading.Event().wait(IN_FLIGHT_SECONDS)
         length = primary.log_length()
-        time.sleep(OUTAGE_SECONDS - IN_FLIGHT_SECONDS)
+        threading.Event().wait(OUTAGE_SECONDS - IN_FLIGHT_SECONDS)
         sizes = [primary.log_length(), self._last_acknowledged_position()]
         sizes += [host.archive.position for host in installation.hosts]
         _require(max(sizes) == length, f"the log grew from {length} without its store: {sizes}")

@@ -189,8 +189,10 @@ class Installation:
             with host.redis() as client, host.sentinel() as sentinel:
                 state = client.info("replication")
                 priority = client.config_get("replica-priority")["replica-priority"]
-                view = sentinel.sentinel_master(PRIMARY_NAME, return_responses=True)
-                replicas = sentinel.sentinel_slaves(PRIMARY_NAME)
+                view = _fields(sentinel.execute_command("SENTINEL", "MASTER", PRIMARY_NAME))
+                replicas = map(
+                    _fields, sentinel.execute_command("SENTINEL", "REPLICAS", PRIMARY_NAME)
+                )
             if primary is None or (view["ip"], view["flags"]) != (primary.node.address, "master"):
                 problems.append(f"the Sentinel on {host} sees {view['ip']} as {view['flags']}")
             elif host is primary:
@@ -218,6 +220,11 @@ class Installation:
         SecretsFolder(host.secrets, owned=False, redis=address).create_missing_secrets()
         host.start_single_redis()
         self.wait_until(lambda: ["Redis is not empty"] if host.log_length() else [])
+
+
+def _fields(reply: list[bytes]) -> dict[str, str]:
+    words = [word.decode() for word in reply]
+    return dict(zip(words[::2], words[1::2], strict=True))
 
 
 def run_command(*arguments: str | Path, settings: dict[str, str] | None = None) -> None:

@@ -83,7 +83,7 @@ class ContinuousPublisher(threading.Thread, ABC):
                     for name, position in self._send(host).items():
                         if (created := self._unacknowledged.pop(name, None)) is not None:
                             self.progress.append(Progress(created, time.monotonic(), position))
-                    time.sleep(self._interval)
+                    threading.Event().wait(self._interval)
                     if self._unacknowledged:
                         break
         except Exception as error:  # noqa: BLE001 - the main thread reports it

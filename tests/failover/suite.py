@@ -8,6 +8,8 @@ from contextlib import closing, contextmanager
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from redis import RedisError
+
 from services.reporting.database import open_engine
 from services.reporting.fingerprint import compute_fingerprints
 from services.tools.operations.init import POLICY_FILE
@@ -97,7 +99,7 @@ class Suite:
     def _step(self, outcome: str) -> Iterator[None]:
         try:
             yield
-        except FailedError as error:
+        except (FailedError, RedisError) as error:
             self.report.failures.append(str(error))
         else:
             self._show(outcome)

@@ -9,9 +9,11 @@ from thidua.service.garbage_collection import collect_seldom
 
 _IMPORTED_ON_DEMAND = (
     "anyio._backends._asyncio",
+    "botocore.session",
     "pydantic.v1",
     "uvicorn.lifespan.on",
     "uvicorn.loops.uvloop",
+    "thidua.service._sentinel_client",
     "thidua.service.http_heads",
     "thidua.service.http_server",
     "tests.forking.processes",
