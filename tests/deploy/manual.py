@@ -13,7 +13,7 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from tests.deploy.stack import DEPLOY, run
+from tests.deploy.stack import DEPLOY, OURS, run
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -117,7 +117,9 @@ def type_in(stack: Stack, scratch: Path, text: str) -> str:
 
 
 def _adapt_to_stack(stack: Stack, scratch: Path, text: str) -> str:
-    seen = f"--at door={stack.door_url} --at web={stack.pages_url}"
+    # The default ports of the unpublished processes may belong to another installation.
+    urls = dict.fromkeys(OURS, "none") | {"door": stack.door_url, "web": stack.pages_url}
+    seen = " ".join(f"--at {name}={url}" for name, url in urls.items())
     for pattern, here in (
         (r"\bthidua_(?=[a-z])", f"{stack.project}_"),
         (r"\bthidua-archive-1\b", f"{stack.project}-archive-1"),

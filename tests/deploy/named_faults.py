@@ -62,14 +62,15 @@ def prove_named_faults(stack: Stack, steps: Steps) -> None:
     with _small_disks(stack) as keeper:
         with steps.step("make up, interrupted three times, and then whole") as notes:
             notes.append(_interrupted(stack))
-        with steps.step("a witness that signs with two keys") as notes:
-            notes.append(_check_cosigning(stack))
         root = stack.root_key()
         for number, fault in enumerate(_faults(stack, keeper)):
             with steps.step(fault.name) as notes:
                 _check_reported_and_recovered(
                     stack, fault, registration(stack, root, f"DV{number}"), notes
                 )
+        # This comes last, because the self-check fails once the witness is gone.
+        with steps.step("a witness that signs with two keys") as notes:
+            notes.append(_check_cosigning(stack))
 
 
 def _faults(stack: Stack, keeper: str) -> Iterator[Fault]:

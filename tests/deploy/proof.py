@@ -200,9 +200,9 @@ def check_restored(stack: Stack) -> str:
     after = stack.entries()
     require(after[:-1] == before, f"{len(before)} entries before, {len(after)} after")
     found = _fingerprints(stack)
-    # The log-restored entry changes the read models of the timeline and the keys.
+    # The log-restored entry changes the read models of the timeline and the keys, and its reason is searchable.
     other = {name for name in served if served[name] != found[name]}
-    require(other <= {"timeline", "keys"}, f"other figures: {other}")
+    require(other <= {"timeline", "keys", "search"}, f"other figures: {other}")
     return f"{len(before)} entries, {len(found) - len(other)} figures the very same"
 
 
