@@ -33,7 +33,7 @@ RUN pip install --quiet --no-deps --no-build-isolation /src/shared /src \
 
 FROM ${BASE} AS thidua
 RUN useradd --uid 10001 --user-group --no-create-home --home-dir /nonexistent --shell /usr/sbin/nologin thidua \
- && install --directory --owner 10001 --group 10001 --mode 0700 /archive /evidence /notifications /vault \
+ && install --directory --owner 10001 --group 10001 --mode 0700 /archive /evidence /notifications /alerts /vault \
  && ln --symbolic /run/secrets/store_authorities.pem /store_authorities.pem
 COPY --from=build /opt/thidua /opt/thidua
 ENV PATH=/opt/thidua/bin:$PATH PYTHONUNBUFFERED=1 PYTHONDONTWRITEBYTECODE=1

@@ -62,6 +62,12 @@ x-access: &access
 x-commit-point: &commit_point
   THIDUA_COMMIT_POINT_URL_FILE: /run/secrets/commit_point_url
 
+# Lets the health check know which containers run on this host.
+x-layout: &layout
+  COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
+  THIDUA_HOSTS: ${THIDUA_HOSTS:-}
+  THIDUA_HOST_ADDRESS: ${THIDUA_HOST_ADDRESS:-}
+
 x-evidence-bucket: &evidence_bucket
   THIDUA_EVIDENCE_BUCKET: ${THIDUA_EVIDENCE_BUCKET:-}
   THIDUA_EVIDENCE_ENDPOINT: ${THIDUA_EVIDENCE_ENDPOINT:-}
@@ -358,7 +364,7 @@ services:
     <<: *service
     command: [run, caretaker, --host, 0.0.0.0, --port, "8000"]
     environment:
-      <<: [*environment, *commit_point, *evidence_bucket]
+      <<: [*environment, *commit_point, *evidence_bucket, *layout]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_caretaker
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url_reader
       THIDUA_HOME: /founding
@@ -374,7 +380,17 @@ services:
       THIDUA_BACKUP_KEEP_WEEKS: ${THIDUA_BACKUP_KEEP_WEEKS:-4}
       THIDUA_BACKUP_KEEP_MONTHS: ${THIDUA_BACKUP_KEEP_MONTHS:-0}
       THIDUA_BACKUP_RESERVE: ${THIDUA_BACKUP_RESERVE:-2GiB}
+      THIDUA_ALERTS_FILE: /run/secrets/alerts.toml
+      THIDUA_ALERTS_DIR: /alerts
+      THIDUA_SMTP_URL_FILE: /run/secrets/smtp_url
+      THIDUA_NOTIFICATION_ROOTS_FILE: /run/secrets/notification_roots.pem
+      THIDUA_MAIL_FROM: ${THIDUA_MAIL_FROM:-}
+      THIDUA_PUBLIC_URL: ${THIDUA_PUBLIC_URL:-}
+      THIDUA_INSIDE_COMPOSE: "true"
+    # Alerts name the machine rather than the container.
+    uts: host
     volumes:
+      - alerts:/alerts
       - archive:/archive:ro
       - evidence:/evidence:ro
       # SQLite needs write access to lock these two databases.
@@ -548,7 +564,7 @@ services:
     entrypoint: [thidua]
     working_dir: /backups
     environment:
-      <<: [*commit_point, *evidence_bucket]
+      <<: [*commit_point, *evidence_bucket, *layout]
       THIDUA_REDIS_URL_FILE: /run/secrets/redis_url_operator
       THIDUA_DATABASE_URL_FILE: /run/secrets/database_url
       THIDUA_ARCHIVE_DIR: /archive
@@ -557,8 +573,6 @@ services:
       THIDUA_BACKUP_DIR: /backups/scheduled
       THIDUA_BACKUP_BUCKET_URL_FILE: /run/secrets/backup_bucket_url
       TMPDIR: /var/tmp
-      # Lets `status` know whether to probe the TLS proxy.
-      COMPOSE_PROFILES: ${COMPOSE_PROFILES:-}
     secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities
     volumes:
@@ -617,6 +631,7 @@ volumes:
   archive: {}
   evidence: {}
   notifications: {}
+  alerts: {}
   vault: {}
   prometheus-data: {}
 

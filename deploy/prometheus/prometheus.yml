@@ -17,3 +17,4 @@ scrape_configs:
       - {targets: ["archive:8000"], labels: {process: archive}}
       - {targets: ["web:8000"], labels: {process: web}}
       - {targets: ["notifications:8000"], labels: {process: notifications}}
+      - {targets: ["caretaker:8000"], labels: {process: caretaker}}

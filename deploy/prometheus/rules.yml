@@ -49,6 +49,34 @@ groups:
         annotations:
           summary: "Cơ quan chủ trì chưa ghi nhận việc khôi phục sổ / the authority has not published log-restored"
 
+      - alert: BackupProblem
+        expr: thidua_backup_problems > 0
+        for: 5m
+        labels: {urgency: today}
+        annotations:
+          summary: "Sao lưu quá hạn hoặc hỏng / a backup is overdue or damaged"
+
+      - alert: BackupAtRisk
+        expr: thidua_backup_warnings > 0
+        for: 1d
+        labels: {urgency: today}
+        annotations:
+          summary: "Sao lưu chưa đủ an toàn, xem make status / the backups are at risk; see make status"
+
+      - alert: CommitPointAway
+        expr: min(thidua_commit_point_up) == 0
+        for: 1m
+        labels: {urgency: now}
+        annotations:
+          summary: "Không dùng được điểm chốt, sự kiện mới phải chờ / the commit point is failing, new events stay pending"
+
+      - alert: ReplicasWithoutCommitPoint
+        expr: max(thidua_redis_replicas) > 0 and max(thidua_commit_point_position) == 0
+        for: 10m
+        labels: {urgency: today}
+        annotations:
+          summary: "Redis có bản sao nhưng chưa đặt điểm chốt / Redis has replicas but no commit point"
+
       - alert: RedisAway
         expr: max(thidua_redis_up) == 0
         for: 1m

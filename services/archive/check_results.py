@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import json
+from collections import Counter
 from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Any, Final
 
+from thidua.audit._caveats import Severity
 from thidua.audit.checks import CHECKS, Verdict
 from thidua.tlog.writing import write_whole
 
@@ -88,13 +90,21 @@ def check_result_from_report(
         verdict = Verdict.FAILS
     else:
         verdict = Verdict.HOLDS if document["holds"] else Verdict.NOT_CHECKED
+    # A result describes only its earliest failure, so only this number reveals a further one.
+    cases: Counter[str] = Counter()
+    for caveat in document["caveats"]:
+        if caveat["severity"] == Severity.FAILURE:
+            cases[caveat["check"]] += caveat["count"]
     return VerificationRecord(
         at=at,
         position=document["size"],
         root=document["root"],
         verdict=str(verdict),
         witnesses=witnesses,
-        results=tuple(document["checks"]),
+        results=tuple(
+            {**result, "cases": cases[result["check"]]} if result["check"] in cases else result
+            for result in document["checks"]
+        ),
     )
 
 

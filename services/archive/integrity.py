@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
+from services.archive.acknowledgements import unacknowledged_failures
 from services.archive.check_results import read_checks
 from services.archive.restores import read_unannounced_restores
 from services.archive.table_check import read_table_check
-from thidua.audit.checks import Verdict
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -22,8 +22,8 @@ class IntegrityProblems:
     """
     The current integrity problems of a log.
 
-    They are the checks that failed in the archive's latest self-verification, the read models that differ
-    from their signed hashes, and the restores from backup that the log does not mention yet.
+    They are the unacknowledged failures of the archive's latest self-verification, the read models that
+    differ from their signed hashes, and the restores from backup that the log does not mention yet.
     """
 
     failed_checks: tuple[str, ...] = ()
@@ -40,7 +40,7 @@ def read_integrity_problems(folder: Path) -> IntegrityProblems:
     """Return the problems that the archive process has stored in *folder*."""
     checks, tables = read_checks(folder), read_table_check(folder)
     return IntegrityProblems(
-        checks[0].checks_with_verdict(Verdict.FAILS) if checks else (),
+        unacknowledged_failures(folder, checks[0]) if checks else (),
         () if tables is None else tables.differing,
         tuple(restore.position for restore in read_unannounced_restores(folder)),
     )

@@ -15,10 +15,10 @@ from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
+from services.archive.acknowledgements import unacknowledged_failures
 from services.archive.check_results import check_result_from_report, read_checks, store_check
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.reporting.fingerprint import IDLE_TIME_RATIO
-from thidua.audit.checks import Verdict
 from thidua.clock import format_instant, parse_instant
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import write_policy
@@ -69,7 +69,7 @@ async def verify_when_idle(archive: Archive, policy: Policy, now: Callable[[], d
             except (SelfCheckError, OSError) as error:
                 log.error("self_check_failed", reason=str(error))  # noqa: TRY400 - the cause is in the subprocess
             else:
-                failed = check.checks_with_verdict(Verdict.FAILS)
+                failed = unacknowledged_failures(archive.folder, check)
                 report = log.error if failed else log.info
                 report(
                     "self_checked", position=check.position, verdict=check.verdict, failed=failed
@@ -124,7 +124,8 @@ def _is_verification_due(archive: SealedLog, position: int, now: datetime) -> bo
     checks = read_checks(archive.folder)
     if not checks or checks[0].position != position:
         return True
-    interval = RETRY_INTERVAL if checks[0].verdict == Verdict.FAILS else RECHECK_INTERVAL
+    is_failing = unacknowledged_failures(archive.folder, checks[0])
+    interval = RETRY_INTERVAL if is_failing else RECHECK_INTERVAL
     return now - parse_instant(checks[0].at) > interval
 
 

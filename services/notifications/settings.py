@@ -5,7 +5,7 @@ from __future__ import annotations
 import ssl
 import tomllib
 from pathlib import Path
-from typing import Annotated, Final, Self
+from typing import Annotated, Final, Self, TypeVar
 
 from pydantic import (
     BaseModel,
@@ -27,6 +27,8 @@ from thidua.contracts import CONTRACTS
 from thidua.errors import SettingsError
 
 _CODE: Final = "[A-Z0-9][A-Z0-9-]{1,15}"
+_Model = TypeVar("_Model", bound=BaseModel)
+ReceiverName = Annotated[str, StringConstraints(pattern=r"^[a-z0-9-]{1,40}$")]
 
 
 class Endpoint(Target):
@@ -53,7 +55,7 @@ class Endpoint(Target):
 class _WebhookFile(BaseModel):
     model_config = ConfigDict(extra="forbid")
 
-    endpoints: dict[Annotated[str, StringConstraints(pattern=r"^[a-z0-9-]{1,40}$")], Endpoint] = {}
+    endpoints: dict[ReceiverName, Endpoint] = {}
 
 
 class NotificationSettings(ArchiveReaderSettings):
@@ -120,12 +122,16 @@ class NotificationSettings(ArchiveReaderSettings):
 
     def endpoints(self) -> dict[str, Endpoint]:
         """Return the webhook endpoints by name. An error never quotes a URL or a secret."""
-        try:
-            document = tomllib.loads(self.webhooks.get_secret_value())
-            return _WebhookFile.model_validate(document).endpoints
-        except tomllib.TOMLDecodeError as error:
-            raise SettingsError("THIDUA_WEBHOOKS", f"TOML: {error}") from None
-        except ValidationError as error:
-            first = error.errors(include_url=False, include_input=False, include_context=False)[0]
-            place = ".".join(map(str, first["loc"]))
-            raise SettingsError("THIDUA_WEBHOOKS", f"{place}: {first['msg']}") from None
+        return parse_toml_setting("THIDUA_WEBHOOKS", self.webhooks, _WebhookFile).endpoints
+
+
+def parse_toml_setting(name: str, text: SecretStr, model: type[_Model]) -> _Model:
+    """Parse the TOML in the setting *name*; raise :class:`SettingsError` without quoting a value."""
+    try:
+        return model.model_validate(tomllib.loads(text.get_secret_value().removeprefix("\ufeff")))
+    except tomllib.TOMLDecodeError as error:
+        raise SettingsError(name, f"TOML: {error}") from None
+    except ValidationError as error:
+        first = error.errors(include_url=False, include_input=False, include_context=False)[0]
+        place = ".".join(map(str, first["loc"]))
+        raise SettingsError(name, f"{place}: {first['msg']}") from None

@@ -15,7 +15,7 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Annotated, Final
 
 import httpx
-from pydantic import BaseModel, ConfigDict, Field, SecretStr, field_validator
+from pydantic import AfterValidator, BaseModel, ConfigDict, Field, SecretStr, field_validator
 
 from thidua.errors import RetryError
 
@@ -36,22 +36,25 @@ class WebhookError(RetryError):
         self.is_gone, self.retry_after = is_gone, retry_after
 
 
+def _require_http_url(url: SecretStr) -> SecretStr:
+    with suppress(httpx.InvalidURL, ValueError):
+        parsed = httpx.URL(url.get_secret_value())
+        if parsed.scheme in {"http", "https"} and parsed.host and (parsed.port or 0) < 2**16:
+            return url
+    raise ValueError("cần địa chỉ / expected an address such as https://HOST/PATH")
+
+
+HttpUrl = Annotated[SecretStr, AfterValidator(_require_http_url)]
+"""An HTTP or HTTPS URL that may contain a token."""
+
+
 class Target(BaseModel):
     """A receiver's URL and its signing secrets. There are two secrets while one is being replaced."""
 
     model_config = ConfigDict(frozen=True, extra="forbid")
 
-    url: SecretStr
+    url: HttpUrl
     secrets: Annotated[tuple[SecretStr, ...], Field(min_length=1)]
-
-    @field_validator("url")
-    @classmethod
-    def _require_http_url(cls, url: SecretStr) -> SecretStr:
-        with suppress(httpx.InvalidURL, ValueError):
-            parsed = httpx.URL(url.get_secret_value())
-            if parsed.scheme in {"http", "https"} and parsed.host and (parsed.port or 0) < 2**16:
-                return url
-        raise ValueError("cần địa chỉ / expected an address such as https://HOST/PATH")
 
     @field_validator("secrets")
     @classmethod

@@ -14,7 +14,15 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
+from services.archive.check_results import (
+    check_result_from_report,
+    read_checks,
+    status_indicators,
+    store_check,
+)
+from services.archive.integrity import read_integrity_problems
 from services.tools.auditing.commands import explain_result
+from services.tools.caretaker import alert_commands
 from services.tools.operations.restore_log import verify_for_restore
 from tests.audit.dishonest import CYCLE, ORIGIN, HonestYear, Operator, at, payload
 from tests.audit.played import sealed
@@ -698,3 +706,30 @@ def test_a_file_passes_only_if_an_event_cites_its_hash(year, tmp_path):
     assert "V18 ✓" in good.stdout
     assert "V11 ✓" not in good.stdout
     assert "V17 ✗" in changed.stdout
+
+
+def test_an_acknowledged_wrong_checkpoint_stops_alerting_until_there_is_another(year, tmp_path):
+    operator, seen = lose_registration(year)
+
+    def failures_after_event_from(unit):
+        operator.send(
+            operator.sign_again(year.last("pledge-signed", unit), LATE, seen), arrival=LATE
+        )
+        report = operator.audit(operator.seal(tmp_path / unit), [])
+        store_check(tmp_path, check_result_from_report(report.document(), "", ()))
+        return read_integrity_problems(tmp_path).failed_checks
+
+    def acknowledge(*options):
+        arguments = ["acknowledge", "--archive", str(tmp_path), *options]
+        exit_code = CliRunner().invoke(alert_commands.app, arguments).exit_code
+        return exit_code, read_integrity_problems(tmp_path).failed_checks
+
+    assert acknowledge("--cases", "1", "--reason", "Lỗi phần mềm") == (1, ())
+    assert failures_after_event_from("LCA") == ("V11",)
+    assert acknowledge("--cases", "1") == (1, ("V11",))
+    assert acknowledge("--cases", "1", "--reason", "Lỗi phần mềm") == (0, ())
+    assert status_indicators(read_checks(tmp_path)[0])[0].state == "fails"
+
+    assert failures_after_event_from("DBN") == ("V11",)
+    assert acknowledge("--cases", "1", "--reason", "Lỗi phần mềm") == (1, ("V11",))
+    assert acknowledge("--cases", "2", "--reason", "Cùng phần mềm") == (0, ())

@@ -204,6 +204,7 @@ def test_a_service_gets_its_own_key_and_address_and_nobody_elses() -> None:
         if name == "caretaker":
             expected |= {"backup_bucket_url", "key_digests", "commit_point_url"}
             expected |= {"evidence_access_key", "evidence_secret_key"}
+            expected |= {"alerts.toml", "smtp_url", "notification_roots.pem"}
         assert given == expected
 
 

@@ -12,15 +12,26 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
+from services.tools.operations.backup_marker import BackupMarker
+from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.health import (
     DECIDING,
     FOLLOWERS,
     PROCESSES,
+    REPLICAS_WARNING,
+    CaretakerStatus,
     EntryPointStatus,
     HealthSnapshot,
     assess_health,
 )
-from services.tools.operations.status import HealthPoller, parse_metrics, process_urls, status
+from services.tools.operations.status import (
+    HealthPoller,
+    format_report,
+    parse_metrics,
+    process_urls,
+    select_processes,
+    status,
+)
 from thidua.service.embedded_redis import free_port
 
 if TYPE_CHECKING:
@@ -42,6 +53,16 @@ MEMORY: Final = {
     ("thidua_redis_memory_bytes", ""): 40.0,
     ("thidua_redis_memory_most_bytes", ""): 100.0,
 }
+LATEST: Final = BackupMarker(
+    folder="night",
+    made="2024-01-02T00:00:00.000Z",
+    position=90,
+    sealed=90,
+    sha256="",
+    proof="whole",
+    proved="2024-01-02T00:01:00.000Z",
+)
+BACKED_UP: Final = BackupReport(problems={}, warnings={}, latest=LATEST, hours=1.0)
 WELL: Final = HealthSnapshot(
     ready=dict.fromkeys(PROCESSES, (True, "position=90")),
     figures={"archive": {**DISK, **MEMORY}},
@@ -50,6 +71,7 @@ WELL: Final = HealthSnapshot(
     entries={"recorded": 80, "refused": 7, "said": 3},
     parked=0,
     now=1_704_157_300.0,
+    caretaker=CaretakerStatus(BACKED_UP, alerts_reach_somebody=True),
 )
 
 
@@ -65,9 +87,18 @@ def figures(**changed: float) -> dict[str, Any]:
     return {"door": {(f"thidua_{name}", ""): value for name, value in changed.items()}}
 
 
+def with_backups(**changed: Any) -> HealthSnapshot:
+    return replace(WELL, caretaker=CaretakerStatus(BACKED_UP.model_copy(update=changed), True))
+
+
+def screen(snapshot: HealthSnapshot) -> str:
+    return "\n".join(format_report(assess_health(snapshot, snapshot, HOST)))
+
+
 def test_a_system_in_which_all_are_ready_and_have_followed_needs_nobody() -> None:
     told = assess_health(WELL, WELL, HOST)
-    assert told.needs == ()
+    assert told.needs == told.warnings == ()
+    assert (told.backup_hours, told.backup.folder) == (1.0, "night")
     assert told.to_json_dict()["good"] is True
     assert (told.sealed, told.recorded, told.refused) == (90, 80, 10)
 
@@ -102,6 +133,10 @@ def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> No
             "90 % of its memory",
         ),
         (replace(WELL, figures=figures(redis_writes_ok=0)), "cannot write to its disk"),
+        (replace(WELL, figures=figures(redis_up=0, redis_writes_ok=0)), "Redis does not answer"),
+        (replace(WELL, figures=figures(database_up=0)), "the database cannot be read"),
+        (replace(WELL, figures=figures(commit_point_up=0)), "the commit point is failing"),
+        (with_backups(problems={"log": "overdue"}), "overdue"),
         (replace(WELL, figures=figures(evidence_blocked=1)), "evidence files cannot be stored"),
         (replace(WELL, figures=figures(direct_streams_stuck=1)), "own streams are stuck"),
         (replace(WELL, figures=figures(clock_offset_seconds=-3)), "a clock is wrong"),
@@ -124,6 +159,69 @@ def test_a_process_that_cannot_be_seen_from_here_is_said_and_is_no_fault() -> No
 def test_what_a_person_must_see_to_is_said(look: HealthSnapshot, words: str) -> None:
     [need] = needs(look)
     assert words in need
+
+
+@pytest.mark.parametrize(
+    ("snapshot", "warning"),
+    [
+        (with_backups(warnings={"copy": "no copy off the machine"}), "no copy off the machine"),
+        (replace(WELL, caretaker=CaretakerStatus(BACKED_UP, False)), "nobody would be alerted"),
+        (replace(WELL, caretaker=CaretakerStatus(BACKED_UP, True, ("mail 1",))), "mail 1: "),
+        (replace(WELL, caretaker=None), "the caretaker is not seen"),
+        (replace(WELL, figures=figures(redis_up=1, redis_replicas=2)), REPLICAS_WARNING),
+    ],
+)
+def test_a_warning_is_shown_and_does_not_fail_the_status(snapshot, warning):
+    document = assess_health(snapshot, snapshot, HOST).to_json_dict()
+    assert (document["good"], len(document["warnings"])) == (True, 1)
+    assert warning in screen(snapshot)
+
+
+def test_a_log_without_any_backup_is_not_called_good():
+    assert "GOOD" in screen(WELL)
+    assert "GOOD" not in screen(with_backups(latest=None, hours=None))
+
+
+@pytest.mark.parametrize(
+    ("process", "metrics", "line"),
+    [
+        ("door", {"redis_up": 0, "commit_point_position": 0}, "?"),
+        ("units", {"redis_up": 1, "commit_point_position": 0}, "không dùng / off"),
+        ("door", {"commit_point_position": 90}, "đến vị trí / up to position 90"),
+        ("units", {"commit_point_position": 90, "commit_point_up": 1}, "đến vị trí"),
+        ("units", {"commit_point_position": 90, "commit_point_up": 0}, "LỖI / FAILING"),
+        ("units", {"commit_point_position": 90}, "LỖI / FAILING"),
+    ],
+)
+def test_the_status_shows_the_state_of_the_commit_point(process, metrics, line):
+    snapshot = replace(WELL, figures={process: figures(**metrics, redis_replicas=2)["door"]})
+    assert f"commit point      {line}" in screen(snapshot)
+    assert (REPLICAS_WARNING in screen(snapshot)) == ("off" in line)
+
+
+def test_a_problem_keeps_its_key_while_its_figures_change_but_not_when_it_gets_worse():
+    def keys(free):
+        snapshot = replace(
+            WELL, figures={"door": {**DISK, ("thidua_disk_free_bytes", "archive"): free}}
+        )
+        return [problem.key for problem in assess_health(snapshot, snapshot, HOST).problems]
+
+    assert keys(9) == keys(5) != keys(0.5)
+
+
+def test_a_fully_named_installation_is_not_looked_for_on_the_default_ports():
+    at = [f"{name}=http://there:1" for name in ("door", *DECIDING, "reporting")]
+    urls, expected = select_processes(at, inside=False)
+    assert set(urls.values()) == {"http://there:1"}
+    assert expected == urls.keys()
+
+
+@pytest.mark.parametrize(("own", "skipped"), [("10.0.0.1", set()), ("10.0.0.2", {"notifications"})])
+def test_of_three_hosts_only_the_first_is_expected_to_run_notifications(monkeypatch, own, skipped):
+    monkeypatch.setenv("THIDUA_HOSTS", "10.0.0.1,10.0.0.2,10.0.0.3")
+    monkeypatch.setenv("THIDUA_HOST_ADDRESS", own)
+    urls, expected = select_processes([], inside=True)
+    assert expected == urls.keys() == set(PROCESSES) - skipped
 
 
 def test_a_follower_that_is_behind_is_at_work_while_it_moves_and_stuck_when_it_stands() -> None:

@@ -15,10 +15,14 @@ from services.combined import ReportingMetrics
 from services.door.metrics import DoorMetrics
 from services.notifications.metrics import NotificationMetrics
 from services.portal.metrics import WebMetrics
+from services.tools.caretaker.backup_metrics import BackupMetrics
+from services.tools.caretaker.backup_scheduler import BackupScheduler
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.operations.health import PROCESSES as ASKED
 from services.tools.operations.status import PORTS as ASKED_ON
 from tests.deploy.stack import DEPLOY
-from thidua.service.metrics import DecidingMetrics, Metrics
+from thidua.clock import WallClock
+from thidua.service.metrics import DecidingMetrics, Figures
 
 FOLDER: Final = DEPLOY / "prometheus"
 CONFIG: Final[dict[str, Any]] = yaml.safe_load((FOLDER / "prometheus.yml").read_text("utf-8"))
@@ -35,17 +39,21 @@ LABEL: Final = re.compile(
 )
 
 
-def registries() -> list[Metrics]:
+def registries() -> list[Figures]:
     door, reporting = DoorMetrics(), ReportingMetrics()
     door.watch_disk({"evidence": Path()})
     door.register_evidence_gauges(lambda: False, lambda: 0)
     reporting.watch_disk({"archive": Path()})
-    return [door, DecidingMetrics(), reporting, WebMetrics(), NotificationMetrics()]
+    caretaker = Figures()
+    scheduler = BackupScheduler(BackupScheduleSettings(), {}, WallClock().now)
+    caretaker.registry.register(BackupMetrics(scheduler))
+    return [door, DecidingMetrics(), reporting, WebMetrics(), NotificationMetrics(), caretaker]
 
 
 def shown() -> set[str]:
     """Every name that a page of ``/metrics`` can have."""
-    names = {"up"}
+    # Only a judge with a commit point creates this gauge.
+    names = {"up", "thidua_commit_point_up"}
     for metrics in registries():
         for family in metrics.registry.collect():
             suffixes = {
@@ -73,7 +81,7 @@ def test_every_figure_that_an_alarm_or_a_panel_reads_is_one_that_a_process_shows
 
 
 def test_every_label_that_is_read_exists() -> None:
-    known = {"job", "process", "le", "value"}
+    known = {"job", "process", "le", "value", "task"}
     for metrics in registries():
         for collector in metrics.registry._collector_to_names:
             known |= set(getattr(collector, "_labelnames", ()))

@@ -75,7 +75,7 @@ def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
     assert one.keys() == two.keys()
     # Who wants tokens, authorities or witnesses writes them in; until then the files hold none.
     empty = ["publisher_tokens", "signature_roots.pem", "store_authorities.pem", "witnesses"]
-    empty += ["notification_roots.pem", "webhooks.toml"]
+    empty += ["notification_roots.pem", "webhooks.toml", "alerts.toml"]
     assert all(one[name].startswith(b"#") for name in empty)
     assert sorted(name for name in one if one[name] and one[name] == two[name]) == sorted(empty)
     unset = {"smtp_url", "commit_point_url", "evidence_access_key", "evidence_secret_key"}

@@ -14,8 +14,8 @@ import yaml
 from services.archive.settings import ReportingSettings
 from services.ballots.app import BallotsSettings
 from services.door.app import DoorSettings
-from services.notifications.settings import NotificationSettings
 from services.tools.backup.commands import backup
+from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.operations.doctor import doctor
 from services.tools.operations.init import init
@@ -36,10 +36,11 @@ FIELDS = {
         ServiceSettings,
         BallotsSettings,
         ReportingSettings,
-        NotificationSettings,
         BackupScheduleSettings,
+        AlertSettings,
     )
-    for name in kind.model_fields
+    for name, field in kind.model_fields.items()
+    if field.validation_alias is None
 }
 ONLY_COMPOSE = {
     "THIDUA_IMAGE",

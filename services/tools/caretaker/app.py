@@ -12,13 +12,16 @@ from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING, Final
 
 import structlog
-from fastapi import FastAPI
+from fastapi import FastAPI, Response
 from prometheus_client import CollectorRegistry, generate_latest
 
+from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.tools.caretaker.jobs import Job
+from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua.clock import WallClock
 from thidua.service.health_routes import tell_health
 from thidua.service.tasks import ended
@@ -41,7 +44,11 @@ def create_app() -> FastAPI:
         BackupScheduleSettings.from_environment(), environment, WallClock().now
     )
     registry.register(BackupMetrics(backups))
-    jobs = [Job("backups", backups.run_due_tasks, BACKUP_POLL_SECONDS, BACKUP_DELAY_SECONDS)]
+    watch = HealthWatch(AlertSettings.from_environment(), backups.report, WallClock().now)
+    jobs = [
+        Job("backups", backups.run_due_tasks, BACKUP_POLL_SECONDS, BACKUP_DELAY_SECONDS),
+        Job("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS),
+    ]
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
@@ -62,4 +69,9 @@ def create_app() -> FastAPI:
 
     app = FastAPI(lifespan=lifespan, openapi_url=None)
     tell_health(app, ready, metrics)
+
+    @app.get(CARETAKER_STATUS_PATH)
+    def status() -> Response:
+        return Response(CARETAKER_STATUS.dump_json(watch.status()), media_type="application/json")
+
     return app

@@ -12,14 +12,8 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
-from services.tools.operations.health import PROCESSES, assess_health
-from services.tools.operations.status import (
-    PUBLISHED,
-    HealthPoller,
-    format_report,
-    parse_process_url,
-    process_urls,
-)
+from services.tools.operations.health import assess_health
+from services.tools.operations.status import HealthPoller, format_report, select_processes
 from thidua.cli.answers import SCHEMA_VERSION, note
 from thidua.errors import RejectError
 
@@ -33,6 +27,7 @@ DATE: Final = (1980, 1, 1, 0, 0, 0)
 _SECRET: Final = (
     re.compile(r"(?<=://)[^/@\s\"]+(?=@)"),
     re.compile(r"-----BEGIN [A-Z ]+-----.*?(?:-----END [A-Z ]+-----|\Z)", re.DOTALL),
+    re.compile(r"(?<=password=)[^&\s\"\\]+"),
     re.compile(r"\bBearer\s+\S+", re.IGNORECASE),
 )
 
@@ -111,10 +106,8 @@ def doctor(
 
     The contents are listed before the file is written.
     """
-    overrides = dict(parse_process_url(option) for option in at or ())
-    watch = HealthPoller(process_urls(overrides, inside=inside))
-    expected = frozenset(PROCESSES) if inside else PUBLISHED | overrides.keys()
-    members = build_support_bundle(watch.take_snapshot(), expected)
+    urls, expected = select_processes(at or (), inside=inside)
+    members = build_support_bundle(HealthPoller(urls).take_snapshot(), expected)
     for name, text in sorted(members.items()):
         note(f"{len(text.encode()):>8}  {name}")
     if not dry_run:

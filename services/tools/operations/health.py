@@ -8,17 +8,23 @@ and one that did not is stuck.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any, Final, Literal
+
+from services.tools.operations.backup_marker import BackupMarker
+from services.tools.operations.backup_report import BackupReport
+from services.tools.operations.problems import Kind, Problem
 
 DECIDING: Final = ("units", "ballots", "pledges")
 REPORTING: Final = ("projector", "archive", "web")
 COMBINED_REPORTING: Final = "reporting"
 """The process name used when the projector, the archive and the web pages run as one process."""
 NOTIFICATIONS: Final = "notifications"
-"""An optional process, which is listed only if it responds or is expected to."""
-PROCESSES: Final = ("door", *DECIDING, *REPORTING, NOTIFICATIONS)
+CARETAKER: Final = "caretaker"
+OPTIONAL: Final = (NOTIFICATIONS, CARETAKER)
+"""The processes that are listed only if they respond or are expected to."""
+PROCESSES: Final = ("door", *DECIDING, *REPORTING, *OPTIONAL)
 FOLLOWERS: Final = (*DECIDING, "projector", "archive")
 MIN_DISK_FREE: Final = 0.10
 """The minimum free fraction of a disk."""
@@ -30,18 +36,26 @@ CLOCK_SECONDS: Final = 2.0
 CERTIFICATE_DAYS: Final = 14
 DELIVERY_FAILURES: Final = 6
 """The number of consecutive failures of a mail server or webhook, about half a minute's worth, that is reported."""
-_INTEGRITY_MESSAGES: Final = (
+REPLICAS_WARNING: Final = (
+    "Redis có bản sao nhưng chưa đặt điểm chốt: chuyển sang bản sao có thể làm mất sự kiện đã ghi / "
+    "Redis has replicas but no commit point is configured: a failover can lose recorded events; "
+    "xem / see THIDUA_COMMIT_POINT_URL"
+)
+_INTEGRITY_MESSAGES: Final[tuple[tuple[Kind, str, str, str], ...]] = (
     (
+        "self-check",
         "failed_checks",
         "thidua_self_check_failures",
         "tự kiểm không đạt: {0} / the self-check fails: {0}; xem / see /kiem-tra",
     ),
     (
+        "tables",
         "differing_tables",
         "thidua_differing_read_models",
         "số liệu đang hiển thị khác sổ: {0} / the tables being served differ from the log: {0}",
     ),
     (
+        "restore",
         "unannounced_restores",
         "thidua_unannounced_restores",
         (
@@ -56,12 +70,21 @@ Figures = Mapping[tuple[str, str], float]
 
 
 @dataclass(frozen=True, slots=True)
+class CaretakerStatus:
+    """The state of the scheduled backups and of the alerts, as the caretaker reports it."""
+
+    backups: BackupReport
+    alerts_reach_somebody: bool
+    failing_recipients: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
 class HealthSnapshot:
     """
     The responses of all processes at one moment; processes that did not respond are omitted.
 
-    ``ready`` maps each process to its readiness and status text. ``backup_hours`` is the age of the latest
-    backup.
+    ``ready`` maps each process to its readiness and status text. The ``backup`` fields describe the marker
+    file of a manual backup, and ``caretaker`` the scheduled ones.
     """
 
     ready: Mapping[str, tuple[bool, str]] = field(default_factory=dict)
@@ -75,6 +98,7 @@ class HealthSnapshot:
     backup_asked: bool = False
     backup: Backup | None = None
     ways: tuple[EntryPointStatus, ...] = ()
+    caretaker: CaretakerStatus | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -98,6 +122,10 @@ class Backup:
     position: int
     proof: str
     proved: str
+
+    @classmethod
+    def from_marker(cls, marker: BackupMarker | None) -> Backup | None:
+        return marker and cls(marker.folder, marker.position, marker.proof, marker.proved)
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,11 +151,20 @@ class Disk:
 
 
 @dataclass(frozen=True, slots=True)
+class CommitPointStatus:
+    """Whether the commit point is in use and reachable, and the last position that it is known to contain."""
+
+    state: Literal["off", "up", "failing"]
+    position: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class HealthReport:
     """
     A health report; ``None`` marks a value that could not be observed.
 
-    ``needs`` lists the problems that require an operator, each in Vietnamese and English.
+    ``problems`` require an operator now. ``warnings`` describe risks in the configuration, and do not make
+    the system unhealthy.
     """
 
     processes: tuple[Process, ...]
@@ -145,11 +182,21 @@ class HealthReport:
     redis_memory: float | None
     backup_hours: float | None
     backup: Backup | None
-    needs: tuple[str, ...]
+    never_backed_up: bool
+    commit_point: CommitPointStatus | None
+    problems: tuple[Problem, ...]
+    warnings: tuple[str, ...]
+
+    @property
+    def needs(self) -> tuple[str, ...]:
+        """The description of each problem, in Vietnamese and English."""
+        return tuple(map(str, self.problems))
 
     def to_json_dict(self) -> dict[str, Any]:
         """Return the report as a JSON-serialisable dictionary."""
-        return {"good": not self.needs, **asdict(self)}
+        fields = asdict(self)
+        del fields["problems"]
+        return {"good": not self.problems, **fields, "needs": self.needs}
 
 
 def assess_health(
@@ -162,7 +209,7 @@ def assess_health(
     is reported as ``unseen``, which does not count as a problem.
     """
     reporting = (COMBINED_REPORTING,) if COMBINED_REPORTING in now.ready else REPORTING
-    optional = {NOTIFICATIONS} & {*now.ready, *expected}
+    optional = (name for name in OPTIONAL if name in now.ready or name in expected)
     names = ("door", *DECIDING, *reporting, *optional)
     processes = tuple(_process_status(name, now, expected) for name in names)
     lag, waiting = _lag_by_consumer(now), _inbox_sizes(now)
@@ -171,23 +218,27 @@ def assess_health(
     memory = _redis_memory_fraction(now)
     counts = now.entries
     gate = door.get("gate")
-    needs = [
+    commit_point = _commit_point_status(now)
+    problems = (
         # List root causes first: a full disk stops Redis, and then no process is ready.
         *(
             _disk_problem(item)
             for item in disks
             if item.size and item.free / item.size < MIN_DISK_FREE
         ),
-        *(_process_problem(item) for item in processes if item.state in ("down", "not ready")),
+        *_unreachable_store_problems(now, commit_point),
+        *(_process_problem(item, now) for item in processes if item.state in ("down", "not ready")),
         *_public_url_problems(now),
         *_write_gate_problems(gate, archive),
         *_integrity_problems(now),
-        *_describe_stuck_processes(before, now),
+        *_stuck_process_problems(before, now),
         *_skipped_entry_problems(now.parked),
         *_store_problems(now, memory),
         *_delivery_problems(now.figures.get(NOTIFICATIONS, {})),
+        *_scheduled_backup_problems(now.caretaker),
         *_backup_problems(now),
-    ]
+    )
+    scheduled = None if now.backup_asked or now.caretaker is None else now.caretaker.backups
     return HealthReport(
         processes=processes,
         position=door.get("position"),
@@ -202,9 +253,12 @@ def assess_health(
         parked=now.parked,
         disks=disks,
         redis_memory=memory,
-        backup_hours=now.backup_hours,
-        backup=now.backup,
-        needs=tuple(needs),
+        backup_hours=now.backup_hours if scheduled is None else scheduled.hours,
+        backup=now.backup if scheduled is None else Backup.from_marker(scheduled.latest),
+        never_backed_up=scheduled is not None and scheduled.latest is None,
+        commit_point=commit_point,
+        problems=problems,
+        warnings=tuple(_warnings(now, commit_point)),
     )
 
 
@@ -215,10 +269,46 @@ def _process_status(name: str, now: HealthSnapshot, expected: frozenset[str]) ->
     return Process(name, "ready" if is_ready else "not ready", status_text)
 
 
-def _process_problem(process: Process) -> str:
+def _process_problem(process: Process, snapshot: HealthSnapshot) -> Problem:
+    name = process.name
     if process.state == "down":
-        return f"{process.name}: không trả lời / does not answer"
-    return f"{process.name}: chưa sẵn sàng / not ready: {process.words}"
+        return Problem("process", f"{name}: không trả lời / does not answer", name)
+    figures = snapshot.figures.get(name, {})
+    if any(value for (metric, _), value in figures.items() if metric == "thidua_halted"):
+        return Problem("halted", f"{name}: đã tự dừng / has halted", name, process.words)
+    return Problem("process", f"{name}: chưa sẵn sàng / not ready", name, process.words)
+
+
+def _values(snapshot: HealthSnapshot, metric: str) -> list[float]:
+    """Return the value of an unlabelled metric in each process that reports it."""
+    return [figures[metric, ""] for figures in snapshot.figures.values() if (metric, "") in figures]
+
+
+def _commit_point_status(snapshot: HealthSnapshot) -> CommitPointStatus | None:
+    """Return ``None`` if no observed process knows whether there is a commit point."""
+    position = int(max(_values(snapshot, "thidua_commit_point_position"), default=0)) or None
+    if is_up := _values(snapshot, "thidua_commit_point_up"):
+        return CommitPointStatus("up" if all(is_up) else "failing", position)
+    if position is not None:
+        # A judge without the setting cannot append to a log that uses a commit point.
+        has_judge = any(name in snapshot.figures for name in DECIDING)
+        return CommitPointStatus("failing" if has_judge else "up", position)
+    return CommitPointStatus("off") if any(_values(snapshot, "thidua_redis_up")) else None
+
+
+def _unreachable_store_problems(
+    snapshot: HealthSnapshot, commit_point: CommitPointStatus | None
+) -> Iterator[Problem]:
+    redis, database = _values(snapshot, "thidua_redis_up"), _values(snapshot, "thidua_database_up")
+    if redis and not any(redis):
+        yield Problem("redis", "Redis không trả lời / Redis does not answer")
+    if database and not any(database):
+        yield Problem("database", "không đọc được cơ sở dữ liệu / the database cannot be read")
+    if commit_point is not None and commit_point.state == "failing":
+        yield Problem(
+            "commit-point",
+            "không dùng được điểm chốt, sự kiện mới phải chờ / the commit point is failing, new events stay pending",
+        )
 
 
 def _lag_by_consumer(snapshot: HealthSnapshot) -> dict[str, int]:
@@ -232,73 +322,74 @@ def _inbox_sizes(snapshot: HealthSnapshot) -> dict[str, int]:
     return {} if snapshot.door is None else dict(snapshot.door["inboxes"])
 
 
-def _describe_stuck_processes(before: HealthSnapshot, now: HealthSnapshot) -> list[str]:
-    """Return a message for each process that is behind and made no progress between the two snapshots."""
+def _stuck_process_problems(before: HealthSnapshot, now: HealthSnapshot) -> Iterator[Problem]:
+    """Yield a problem for each process that is behind and made no progress between the two snapshots."""
     if before.door is None or now.door is None:
-        return []
-    needs = []
+        return
     for name, behind in _lag_by_consumer(now).items():
         moved = now.door["followed"].get(name, 0) != before.door["followed"].get(name, 0)
         if behind and _lag_by_consumer(before)[name] and not moved:
-            needs.append(
-                f"{name}: đứng lại, còn {behind} mục chưa đọc / stuck, {behind} entries not read"
+            yield Problem(
+                "stuck",
+                f"{name}: đứng lại, còn {behind} mục chưa đọc / stuck, {behind} entries not read",
+                name,
             )
     for name, waiting in _inbox_sizes(now).items():
         idle = now.door["position"] == before.door["position"]
         if waiting and waiting >= _inbox_sizes(before)[name] > 0 and idle:
-            needs.append(
-                f"{name}: {waiting} sự kiện chờ mà không được xét / {waiting} entries are waiting and not being judged"
+            yield Problem(
+                "stuck",
+                f"{name}: {waiting} sự kiện chờ mà không được xét / {waiting} entries are waiting and not being judged",
+                f"{name}-inbox",
             )
-    return needs
 
 
-def _public_url_problems(snapshot: HealthSnapshot) -> list[str]:
-    needs = []
+def _public_url_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     for entry_point in snapshot.ways:
+        name = entry_point.name
         # If the door itself is down, every entry point fails; do not report those separately.
         if not entry_point.leads and snapshot.door is not None:
-            needs.append(
-                f"{entry_point.name}: người dùng không gửi được / users cannot submit: the route to the door is broken"
+            yield Problem(
+                "entry-point",
+                f"{name}: người dùng không gửi được / users cannot submit: the route to the door is broken",
+                name,
             )
         if entry_point.days is not None and entry_point.days < CERTIFICATE_DAYS:
             days_left = f"{entry_point.days:.0f}"
-            needs.append(
-                f"{entry_point.name}: chứng thư còn {days_left} ngày / the certificate expires in {days_left} days"
+            yield Problem(
+                "certificate",
+                f"{name}: chứng thư còn {days_left} ngày / the certificate expires in {days_left} days",
+                name,
             )
-    return needs
 
 
-def _write_gate_problems(gate: str | None, archive: Mapping[str, Any]) -> list[str]:
-    reason = archive.get("reason")
+def _write_gate_problems(gate: str | None, archive: Mapping[str, Any]) -> Iterator[Problem]:
     if gate == "open" and archive.get("is_open", True):
-        return []
+        return
     if gate is None and archive.get("is_open") is not False:
-        return []
-    return [
-        f"cổng ghi đóng / the gate is closed: {reason or 'lý do ở / see the archive for the reason'}"
-    ]
+        return
+    reason = archive.get("reason") or "lý do ở / see the archive for the reason"
+    yield Problem("gate", "cổng ghi đóng / the gate is closed", detail=reason)
 
 
-def _integrity_problems(snapshot: HealthSnapshot) -> list[str]:
+def _integrity_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     """
-    Return a message for each integrity problem that the archive has found.
+    Yield the integrity problems that the archive has found.
 
-    The details come from the portal. If the portal is down, the archive's metrics still show which kinds of
-    problem exist.
+    The details come from the portal. If the portal is down, the archive's metrics still show how many of
+    each kind exist. That number is the subject, so that a further finding is a new problem.
     """
     named = (snapshot.archive or {}).get("problems", {})
-    needs = []
-    for name, metric, message in _INTEGRITY_MESSAGES:
-        is_counted = any(figures.get((metric, "")) for figures in snapshot.figures.values())
-        if named.get(name) or (is_counted and not named):
-            needs.append(message.format(", ".join(map(str, named.get(name, "?")))))
-    return needs
+    for kind, name, metric, message in _INTEGRITY_MESSAGES:
+        count = len(named.get(name, ())) if named else max(_values(snapshot, metric), default=0)
+        if count:
+            names = ", ".join(map(str, named.get(name, "?")))
+            yield Problem(kind, message.format(names), f"{count:.0f}")
 
 
-def _skipped_entry_problems(parked: int | None) -> list[str]:
-    if not parked:
-        return []
-    return [f"{parked} mục để riêng / entries parked: `thidua parked list`"]
+def _skipped_entry_problems(parked: int | None) -> Iterator[Problem]:
+    if parked:
+        yield Problem("parked", f"{parked} mục để riêng / entries parked: `thidua parked list`")
 
 
 def _disk_usage(snapshot: HealthSnapshot) -> tuple[Disk, ...]:
@@ -311,11 +402,13 @@ def _disk_usage(snapshot: HealthSnapshot) -> tuple[Disk, ...]:
     return tuple(disks[name] for name in sorted(disks))
 
 
-def _disk_problem(disk: Disk) -> str:
+def _disk_problem(disk: Disk) -> Problem:
+    folder, percent = disk.folder, f"{100 * disk.free / disk.size:.0f} %"
     if disk.free / disk.size < DISK_FULL:
-        return f"ổ đĩa của {disk.folder} đầy, không ghi được nữa / the disk of {disk.folder} is full, nothing can be written"
-    percent = 100 * disk.free / disk.size
-    return f"ổ đĩa của {disk.folder} còn {percent:.0f} % / {percent:.0f} % of the disk of {disk.folder} is free"
+        summary = f"ổ đĩa của {folder} đầy, không ghi được nữa / the disk of {folder} is full, nothing can be written"
+        return Problem("disk-full", summary, folder)
+    summary = f"ổ đĩa của {folder} còn {percent} / {percent} of the disk of {folder} is free"
+    return Problem("disk", summary, folder)
 
 
 def _redis_memory_fraction(snapshot: HealthSnapshot) -> float | None:
@@ -326,42 +419,39 @@ def _redis_memory_fraction(snapshot: HealthSnapshot) -> float | None:
     return None
 
 
-def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> list[str]:
-    needs = []
+def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> Iterator[Problem]:
     if memory is not None and memory > MAX_MEMORY_USED:
         percent = f"{100 * memory:.0f} %"
-        needs.append(f"Redis dùng {percent} bộ nhớ / Redis uses {percent} of its memory")
-    all_metrics = list(snapshot.figures.values())
-    if any(metrics.get(("thidua_redis_writes_ok", ""), 1) == 0 for metrics in all_metrics):
-        needs.append("Redis không ghi được xuống đĩa / Redis cannot write to its disk")
-    if any(metrics.get(("thidua_evidence_blocked", ""), 0) for metrics in all_metrics):
-        needs.append("tệp kiểm chứng chưa cất được / evidence files cannot be stored")
-    stuck = sum(metrics.get(("thidua_direct_streams_stuck", ""), 0) for metrics in all_metrics)
-    if stuck:
-        needs.append(f"{stuck:.0f} dòng gửi thẳng bị kẹt / publishers' own streams are stuck")
-    offset = max(
-        (abs(metrics.get(("thidua_clock_offset_seconds", ""), 0)) for metrics in all_metrics),
-        default=0,
-    )
-    last = max(
-        (metrics.get(("thidua_last_arrival_timestamp_seconds", ""), 0) for metrics in all_metrics),
-        default=0,
-    )
-    jump = max(
-        (abs(metrics.get(("thidua_clock_jump_seconds", ""), 0)) for metrics in all_metrics),
-        default=0,
-    )
-    if jump:
-        needs.append(
+        yield Problem(
+            "redis-memory", f"Redis dùng {percent} bộ nhớ / Redis uses {percent} of its memory"
+        )
+    # A process that has never reached Redis reports 0 too.
+    if any(
+        figures.get(("thidua_redis_writes_ok", "")) == 0 and figures.get(("thidua_redis_up", ""), 1)
+        for figures in snapshot.figures.values()
+    ):
+        yield Problem(
+            "redis-disk", "Redis không ghi được xuống đĩa / Redis cannot write to its disk"
+        )
+    if any(_values(snapshot, "thidua_evidence_blocked")):
+        yield Problem("evidence", "tệp kiểm chứng chưa cất được / evidence files cannot be stored")
+    if stuck := sum(_values(snapshot, "thidua_direct_streams_stuck")):
+        yield Problem(
+            "stream", f"{stuck:.0f} dòng gửi thẳng bị kẹt / publishers' own streams are stuck"
+        )
+    offset = max(map(abs, _values(snapshot, "thidua_clock_offset_seconds")), default=0)
+    last = max(_values(snapshot, "thidua_last_arrival_timestamp_seconds"), default=0)
+    if jump := max(map(abs, _values(snapshot, "thidua_clock_jump_seconds")), default=0):
+        yield Problem(
+            "clock",
             f"đồng hồ nhảy {jump:.0f} giây, cổng tạm giữ mọi sự kiện đến / the clock jumped by {jump:.0f} s, "
-            "arrivals are held: `date -u`, `timedatectl`"
+            "arrivals are held: `date -u`, `timedatectl`",
         )
     elif offset > CLOCK_SECONDS or last > snapshot.now + CLOCK_SECONDS:
-        needs.append("đồng hồ sai / a clock is wrong: `date -u`, `timedatectl`")
-    return needs
+        yield Problem("clock", "đồng hồ sai / a clock is wrong: `date -u`, `timedatectl`")
 
 
-def _delivery_problems(figures: Figures) -> list[str]:
+def _delivery_problems(figures: Figures) -> Iterator[Problem]:
     limits = {
         "thidua_smtp_failures": DELIVERY_FAILURES,
         "thidua_webhook_failures": DELIVERY_FAILURES,
@@ -372,20 +462,45 @@ def _delivery_problems(figures: Figures) -> list[str]:
         for (name, endpoint), value in figures.items()
         if name in limits and value >= limits[name]
     }
-    return [
-        f"{target}: không gửi được / deliveries fail: `thidua notifications status`"
-        for target in sorted(failing)
-    ]
+    for target in sorted(failing):
+        summary = f"{target}: không gửi được / deliveries fail: `thidua notifications status`"
+        yield Problem("delivery", summary, target)
 
 
-def _backup_problems(snapshot: HealthSnapshot) -> list[str]:
+def _scheduled_backup_problems(caretaker: CaretakerStatus | None) -> Iterator[Problem]:
+    for key, message in (caretaker.backups.problems if caretaker else {}).items():
+        # The output of the failed command follows the colon.
+        summary, _, detail = message.partition(": ")
+        yield Problem("backup", summary, key, detail)
+
+
+def _backup_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     if not snapshot.backup_asked:
-        return []
+        return
     if snapshot.backup is not None and snapshot.backup.proof == "fails":
-        return [f"bản sao lưu {snapshot.backup.folder} hỏng / the last backup failed verification"]
-    if snapshot.backup_hours is None:
-        return ["không thấy bản sao lưu nào / no backup was found"]
-    if snapshot.backup_hours > BACKUP_HOURS:
+        summary = f"bản sao lưu {snapshot.backup.folder} hỏng / the last backup failed verification"
+        yield Problem("backup", summary)
+    elif snapshot.backup_hours is None:
+        yield Problem("backup", "không thấy bản sao lưu nào / no backup was found")
+    elif snapshot.backup_hours > BACKUP_HOURS:
         hours = f"{snapshot.backup_hours:.0f}"
-        return [f"bản sao lưu cuối đã {hours} giờ / the last backup is {hours} hours old"]
-    return []
+        yield Problem(
+            "backup", f"bản sao lưu cuối đã {hours} giờ / the last backup is {hours} hours old"
+        )
+
+
+def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) -> Iterator[str]:
+    has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
+    if has_replicas and commit_point == CommitPointStatus("off"):
+        yield REPLICAS_WARNING
+    if (caretaker := snapshot.caretaker) is None:
+        yield (
+            "không thấy caretaker nên chưa biết có sao lưu và cảnh báo không / "
+            "the caretaker is not seen, so the state of backups and alerts is unknown"
+        )
+        return
+    yield from caretaker.backups.warnings.values()
+    if not caretaker.alerts_reach_somebody:
+        yield "có sự cố sẽ không ai được báo / nobody would be alerted: secrets/alerts.toml"
+    for name in caretaker.failing_recipients:
+        yield f"{name}: không gửi được cảnh báo / alerts cannot be delivered: `thidua alerts test`"

@@ -82,6 +82,11 @@ WEBHOOKS: Final = (
     "# The receivers of webhooks, one [endpoints.NAME] table each; see docs/notifications.md.\n"
 )
 
+ALERTS: Final = (
+    "# Who is alerted when the system needs attention; see docs/alerts.md. For example:\n"
+    '# mail = ["operator@example.gov.vn"]\n'
+)
+
 NOTIFICATION_ROOTS: Final = (
     "# Certificates (PEM) of private CAs used to verify the mail server and webhook receivers.\n"
 )
@@ -335,6 +340,7 @@ class SecretsFolder:
         self._read_or_create("backup_bucket_url", APPLICATION_UID, lambda: "")
         self._read_or_create("smtp_url", APPLICATION_UID, lambda: "")
         self._read_or_create("webhooks.toml", APPLICATION_UID, lambda: WEBHOOKS)
+        self._read_or_create("alerts.toml", APPLICATION_UID, lambda: ALERTS)
         self._read_or_create(
             "notification_roots.pem", APPLICATION_UID, lambda: NOTIFICATION_ROOTS, READABLE
         )

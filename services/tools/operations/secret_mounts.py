@@ -65,6 +65,9 @@ SECRETS_BY_MOUNT: Final = {
         "key_digests",
         COMMIT_POINT_FILE,
         *EVIDENCE_KEY_FILES,
+        "alerts.toml",
+        "smtp_url",
+        "notification_roots.pem",
     ),
     "web": (*_GUARDED, "database_url_reader"),
 }

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import json
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
 from functools import partial
@@ -13,13 +14,20 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import httpx
 import typer
 from prometheus_client.parser import text_string_to_metric_families
+from pydantic import TypeAdapter
+from pydantic_settings import BaseSettings, SettingsConfigDict
 
 from services.tools.operations.backup_marker import read_marker
 from services.tools.operations.entry_points import entry_point_urls, probe_entry_point
 from services.tools.operations.health import (
+    CARETAKER,
     COMBINED_REPORTING,
+    DECIDING,
+    NOTIFICATIONS,
     PROCESSES,
     Backup,
+    CaretakerStatus,
+    CommitPointStatus,
     HealthReport,
     HealthSnapshot,
     assess_health,
@@ -44,12 +52,15 @@ PORTS: Final = {
     "projector": 8085,
     "archive": 8086,
     "notifications": 8087,
+    "caretaker": 8088,
 }
 PUBLISHED: Final = frozenset({"door", "web"})
 """The processes whose ports Compose publishes on the host."""
 PAGES: Final = "web"
 TIMEOUT: Final = 5.0
 HOUR: Final = 3600.0
+CARETAKER_STATUS_PATH: Final = "/health/status"
+CARETAKER_STATUS: Final = TypeAdapter(CaretakerStatus)
 
 
 class ReportingUnavailableError(RetryError):
@@ -57,6 +68,21 @@ class ReportingUnavailableError(RetryError):
 
     def __init__(self, url: str, reason: str) -> None:
         super().__init__(f"{url} không trả lời / does not answer: {reason}")
+
+
+class _ComposeHosts(BaseSettings):
+    """The hosts of a Compose deployment and this host's address; both are empty on one machine."""
+
+    model_config = SettingsConfigDict(env_prefix="THIDUA_")
+
+    hosts: str = ""
+    host_address: str = ""
+
+    @property
+    def processes_elsewhere(self) -> tuple[str, ...]:
+        """The processes that ``deploy/up`` starts on the first host only."""
+        is_first = not self.hosts or self.hosts.partition(",")[0] == self.host_address
+        return () if is_first else (NOTIFICATIONS,)
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,8 +100,8 @@ class HealthPoller:
     transport: httpx.BaseTransport | None = None
     ways: Mapping[str, str] = field(default_factory=dict)
 
-    def take_snapshot(self) -> HealthSnapshot:
-        """Query every process and return a snapshot of the responses."""
+    def take_snapshot(self, *, count_entries: bool = True) -> HealthSnapshot:
+        """Query every process and return a snapshot of the responses. Counting the entries is slow on a large log."""
         # Query concurrently, so that the timeouts of unresponsive processes overlap.
         with (
             httpx.Client(timeout=TIMEOUT, transport=self.transport) as http,
@@ -92,13 +118,15 @@ class HealthPoller:
                 None,
             )
             door = urls["door"][0] if "door" in urls else None
-            status, archive, entries, parked = (
+            caretaker_url = urls[CARETAKER][0] if CARETAKER in urls else None
+            status, archive, entries, parked, caretaker = (
                 pool.submit(_get_json, http, url, path)
                 for url, path in (
                     (door, "/v1/status"),
                     (pages, "/v1/archive"),
-                    (pages, "/v1/entries"),
+                    (pages if count_entries else None, "/v1/entries"),
                     (pages, "/v1/parked"),
+                    (caretaker_url, CARETAKER_STATUS_PATH),
                 )
             )
         now = WallClock().now_ms() / 1000
@@ -108,7 +136,7 @@ class HealthPoller:
             for process, answer in metrics.items()
             if (page := answer.result()) is not None and page.is_success
         }
-        parked_page = parked.result()
+        parked_page, caretaker_page = parked.result(), caretaker.result()
         return HealthSnapshot(
             ready={process: readiness for process, (_, readiness) in urls.items()},
             figures=figures,
@@ -121,10 +149,11 @@ class HealthPoller:
             now=now,
             backup_hours=_backup_age_hours(self.marker, last, now),
             backup_asked=self.marker is not None,
-            backup=None
-            if last is None
-            else Backup(last.folder, last.position, last.proof, last.proved),
+            backup=Backup.from_marker(last),
             ways=tuple(ways),
+            caretaker=CARETAKER_STATUS.validate_json(json.dumps(caretaker_page))
+            if caretaker_page
+            else None,
         )
 
     def _discover_processes(
@@ -160,8 +189,11 @@ def format_report(report: HealthReport) -> Iterator[str]:
     if report.needs:
         yield "CẦN NGƯỜI XEM / NEEDS ATTENTION"
         yield from (f"  ! {need}" for need in report.needs)
+    elif report.never_backed_up:
+        yield "CHƯA SAO LƯU / NOT BACKED UP YET"
     else:
         yield "TỐT / GOOD"
+    yield from (f"  lưu ý / warning: {warning}" for warning in report.warnings)
     yield ""
     states = {
         "ready": "sẵn sàng / ready",
@@ -178,6 +210,7 @@ def format_report(report: HealthReport) -> Iterator[str]:
     yield f"vị trí / position             {_format_optional(report.position)}"
     yield f"cổng ghi / gate               {gate}{reason}"
     yield f"đã niêm / sealed              {_format_optional(report.sealed)}"
+    yield f"điểm chốt / commit point      {_describe_commit_point(report.commit_point)}"
     yield f"chậm / lag                    {_format_counts(report.lag)}"
     yield f"chờ xét / waiting             {_format_counts(report.waiting)}"
     yield f"đã ghi / recorded             {_format_optional(report.recorded)}"
@@ -224,26 +257,43 @@ def status(
 
     By default this queries the local ports, on which Compose publishes only the door and the pages.
     """
-    overrides = dict(parse_process_url(option) for option in at or ())
-    watch = HealthPoller(
-        process_urls(overrides, inside=inside),
-        backup_marker,
-        ways=entry_point_urls(profiles) if inside else {},
-    )
-    expected = frozenset(PROCESSES) if inside else PUBLISHED | overrides.keys()
+    urls, expected = select_processes(at or (), inside=inside)
+    watch = HealthPoller(urls, backup_marker, ways=entry_point_urls(profiles) if inside else {})
     before = watch.take_snapshot()
     report = assess_health(before, before, expected)
     if any((*report.lag.values(), *report.waiting.values())):
         time.sleep(seconds)
         report = assess_health(before, watch.take_snapshot(), expected)
     show(report.to_json_dict(), format_report(report), as_json=as_json)
-    if not (inside or overrides) and not before.ready:
+    if not (inside or at) and not before.ready:
         note(
             "Đã bật TLS hay đổi cổng thì từ đây không thấy gì: dùng `make status`. / "
             "With TLS on, or on other ports, nothing is seen from here: use `make status`.\n"
             "Với thidua serve / for thidua serve: thidua admin --data DIR status"
         )
     raise typer.Exit(Exit.FAILED if report.needs else Exit.GOOD)
+
+
+def select_processes(
+    at: Sequence[str], *, inside: bool, published: frozenset[str] = PUBLISHED
+) -> tuple[dict[str, str], frozenset[str]]:
+    """Return the URL of each process to query, and the processes that must respond, given the ``NAME=URL`` options."""
+    overrides = dict(map(parse_process_url, at))
+    # When a whole installation is named, as `thidua admin` does, the default ports belong to another one.
+    is_complete = {option.partition("=")[0] for option in at} >= {
+        "door",
+        *DECIDING,
+        COMBINED_REPORTING,
+    }
+    elsewhere = _ComposeHosts().processes_elsewhere if inside else ()
+    urls = {
+        name: url
+        for name, url in process_urls(overrides, inside=inside).items()
+        if name in overrides or not (is_complete or name in elsewhere)
+    }
+    return urls, frozenset(
+        name for name in urls if inside or name in published or name in overrides
+    )
 
 
 def process_urls(overrides: Mapping[str, str], *, inside: bool) -> dict[str, str]:
@@ -337,6 +387,15 @@ def _describe_backup(backup: Backup | None) -> str:
         return ""
     labels = {"tree": "cây băm / tree", "whole": "kiểm hết / checked", "fails": "HỎNG / FAILS"}
     return f"  {backup.folder} @ {backup.position}  {labels[backup.proof]} {backup.proved}"
+
+
+def _describe_commit_point(commit_point: CommitPointStatus | None) -> str:
+    if commit_point is None:
+        return "?"
+    if commit_point.state == "off":
+        return "không dùng / off"
+    reached = f"đến vị trí / up to position {_format_optional(commit_point.position)}"
+    return f"LỖI / FAILING, {reached}" if commit_point.state == "failing" else reached
 
 
 def _format_optional(value: int | None) -> str:

@@ -28,6 +28,7 @@ OPTIONAL_SECRETS: Final = {
     "THIDUA_SMTP_URL_FILE": "smtp_url",
     "THIDUA_BACKUP_BUCKET_URL_FILE": "backup_bucket_url",
     "THIDUA_WEBHOOKS_FILE": "webhooks.toml",
+    "THIDUA_ALERTS_FILE": "alerts.toml",
     "THIDUA_NOTIFICATION_ROOTS_FILE": "notification_roots.pem",
 }
 """Settings that name a file, and the file in ``secrets`` that is used if it exists."""
@@ -58,6 +59,7 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
         "THIDUA_ARCHIVE_DIR": str(folder.archive_dir),
         "THIDUA_EVIDENCE_FOLDER": str(folder.evidence_dir),
         "THIDUA_NOTIFICATIONS_DIR": str(folder.notifications_dir),
+        "THIDUA_ALERTS_DIR": str(folder.path / "alerts"),
         "THIDUA_REDIS_FOLDER": str(folder.redis_dir),
         "THIDUA_HOME": str(folder.keys_dir),
         "THIDUA_CONFIGURATION": str(folder.settings_file) if folder.settings_file.exists() else "",

@@ -87,6 +87,10 @@ class Metrics(Figures):
         self._memory = self.gauge("redis_memory_bytes", "memory Redis uses")
         self._max_memory = self.gauge("redis_memory_most_bytes", "memory limit of Redis")
         self._writes = self.gauge("redis_writes_ok", "1 while Redis can write to its disk")
+        self._replicas = self.gauge("redis_replicas", "replicas that are connected to Redis")
+        self._committed = self.gauge(
+            "commit_point_position", "last position known to be in the commit point; 0 without one"
+        )
         self._offset = self.gauge("clock_offset_seconds", "this clock minus the one of Redis")
         self._jump = self.gauge(
             "clock_jump_seconds", "how far the clock of Redis jumped; arrivals are held meanwhile"
@@ -120,6 +124,7 @@ class Metrics(Figures):
             tail = await event_log.tail()
             gate = await event_log.gate()
             info = await event_log.client.info()
+            committed = await event_log.client.hget(event_log.names.offsets, "committed")
             seconds, micros = await event_log.client.time()
         except (RedisError, OSError):
             return
@@ -130,6 +135,8 @@ class Metrics(Figures):
             self._lag.labels(name).set(max(0, tail - position))
         self._memory.set(info.get("used_memory", 0))
         self._max_memory.set(info.get("maxmemory", 0))
+        self._replicas.set(info.get("connected_slaves", 0))
+        self._committed.set(int(committed.split()[-1]) if committed else 0)
         # A failure of either kind makes Redis reject all writes.
         states = ("aof_last_write_status", "rdb_last_bgsave_status")
         self._writes.set(all(info.get(name, "ok") == "ok" for name in states))

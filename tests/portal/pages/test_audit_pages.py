@@ -65,6 +65,7 @@ def checked(path: Path, **verdicts: str) -> None:
         "holds": not verdicts,
         "fails": "fails" in verdicts.values(),
         "checks": results,
+        "caveats": [],
     }
     store_check(
         path, check_result_from_report(document, "2026-01-02T03:04:05.000Z", ("DBN", "LCA"))

@@ -1,0 +1,95 @@
+"""The delivery of alerts by e-mail and webhook, and of the heartbeat. None of it needs Redis or the database."""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TYPE_CHECKING
+
+from services.notifications.smtp import Mail
+from services.notifications.webhook import TIMEOUT_SECONDS, WebhookError, new_client, send_webhook
+from thidua.errors import SettingsError, ThiduaError
+
+if TYPE_CHECKING:
+    import ssl
+    from collections.abc import Awaitable, Callable
+
+    from pydantic import SecretStr
+
+    from services.notifications.smtp import SmtpSender
+    from services.notifications.webhook import Target
+    from services.tools.caretaker.alert_message import AlertMessage
+    from services.tools.caretaker.alert_settings import AlertSettings
+
+
+@dataclass(frozen=True, slots=True)
+class Recipient:
+    """
+    A destination of alerts.
+
+    ``name`` is for logs. ``id`` changes with the address, so that a new address learns of open incidents.
+    """
+
+    name: str
+    id: str
+    send: Callable[[AlertMessage], Awaitable[None]] = field(repr=False)
+
+
+def configured_recipients(settings: AlertSettings) -> list[Recipient]:
+    """Return the recipients in ``alerts.toml``; raise ``SettingsError`` if mail is wanted but cannot be sent."""
+    configuration, recipients = settings.alert_file(), []
+    if configuration.mail:
+        if (sender := settings.smtp_sender()) is None:
+            fault = "cần có để gửi cảnh báo qua thư / is required for alerts by e-mail"
+            raise SettingsError("THIDUA_SMTP_URL", fault)
+        for number, address in enumerate(configuration.mail, 1):
+            send = partial(asyncio.to_thread, _send_mail, sender, address)
+            recipients.append(Recipient(f"mail {number}", _digest(address), send))
+    for name, target in configuration.webhooks.items():
+        identity = _digest(f"{name} {target.url.get_secret_value()}")
+        post = partial(_post_webhook, settings.tls(), target)
+        recipients.append(Recipient(f"webhook {name}", identity, post))
+    return recipients
+
+
+def configured_heartbeat(settings: AlertSettings) -> Callable[[], Awaitable[None]] | None:
+    """Return a function that requests the heartbeat URL, if there is one."""
+    url = settings.alert_file().heartbeat
+    return None if url is None else partial(_request_heartbeat, settings.tls(), url)
+
+
+async def delivery_error(delivery: Awaitable[None]) -> str | None:
+    """Await a delivery, and return the reason if it fails. The reason never quotes an address or a secret."""
+    try:
+        await delivery
+    except ThiduaError as error:
+        return str(error)
+    except Exception as error:  # noqa: BLE001 - one recipient must not keep an alert from the others
+        return type(error).__name__
+    return None
+
+
+def _send_mail(sender: SmtpSender, address: str, message: AlertMessage) -> None:
+    with sender.connect() as send:
+        send(Mail(message.id, address, message.subject, message.text, message.at))
+
+
+async def _post_webhook(tls: ssl.SSLContext, target: Target, message: AlertMessage) -> None:
+    async with new_client(tls) as client:
+        await send_webhook(client, target, message.id, message.webhook_body(), message.at)
+
+
+async def _request_heartbeat(tls: ssl.SSLContext, url: SecretStr) -> None:
+    async with (
+        asyncio.timeout(TIMEOUT_SECONDS),
+        new_client(tls) as client,
+        client.stream("GET", url.get_secret_value()) as response,
+    ):
+        if not response.is_success:
+            raise WebhookError(f"HTTP {response.status_code}")
+
+
+def _digest(text: str) -> str:
+    return hashlib.sha256(text.encode()).hexdigest()[:32]

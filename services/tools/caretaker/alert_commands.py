@@ -1,0 +1,98 @@
+"""``thidua alerts``: the commands that test the recipients and acknowledge a finding."""
+
+from __future__ import annotations
+
+import asyncio
+import secrets
+from functools import partial
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated
+
+import typer
+
+from services.archive.acknowledgements import acknowledge, find_wrong_checkpoints
+from services.archive.check_results import read_checks
+from services.tools.caretaker.alert_channels import (
+    configured_heartbeat,
+    configured_recipients,
+    delivery_error,
+)
+from services.tools.caretaker.alert_message import AlertMessage
+from services.tools.caretaker.alert_rules import Alert
+from services.tools.caretaker.alert_settings import AlertSettings
+from thidua.cli.answers import Exit, note
+from thidua.clock import WallClock, format_instant
+from thidua.errors import SettingsError
+
+if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
+app = typer.Typer(
+    no_args_is_help=True, help="Cảnh báo cho người vận hành. / Alerts for the operator."
+)
+
+
+@app.command("test")
+def send_test_alert() -> None:
+    """Gửi cảnh báo thử đến mọi nơi nhận. / Send a test alert to every recipient; exit 1 if a delivery fails."""
+    settings = AlertSettings.from_environment()
+    host, now = settings.alert_file().host, WallClock().now()
+    deliveries: dict[str, Callable[[], Awaitable[None]]] = {
+        recipient.name: partial(
+            recipient.send,
+            AlertMessage(secrets.token_hex(16), Alert("test"), settings.origin, host, now),
+        )
+        for recipient in configured_recipients(settings)
+    }
+    if (heartbeat := configured_heartbeat(settings)) is not None:
+        deliveries["heartbeat"] = heartbeat
+    if not deliveries:
+        raise SettingsError("THIDUA_ALERTS", "alerts.toml chưa có nơi nhận / names no recipient")
+    results = [asyncio.run(_try_delivery(name, send)) for name, send in deliveries.items()]
+    raise typer.Exit(Exit.GOOD if all(results) else Exit.FAILED)
+
+
+@app.command("acknowledge")
+def acknowledge_finding(
+    archive: Annotated[
+        Path,
+        typer.Option(
+            help="The archive's own folder.",
+            envvar="THIDUA_ARCHIVE_DIR",
+            exists=True,
+            file_okay=False,
+        ),
+    ],
+    cases: Annotated[
+        int | None, typer.Option(help="The number of events that you investigated.")
+    ] = None,
+    reason: Annotated[str, typer.Option(help="What you found; kept with the archive.")] = "",
+) -> None:
+    """
+    Xác nhận đã xem xét lỗi V11. / Acknowledge an investigated failure of check V11, so that it no longer alerts.
+
+    Without options, show the finding. A further event with a wrong checkpoint alerts again.
+    """
+    checks = read_checks(archive)
+    if not checks or (finding := find_wrong_checkpoints(checks[0])) is None:
+        note("Lần tự kiểm gần nhất không có lỗi V11. / V11 did not fail in the latest self-check.")
+        raise typer.Exit(Exit.FAILED)
+    typer.echo(f"V11, mục / entry {finding.position}: {finding.description}")
+    typer.echo(f"số sự kiện / events: {finding.cases}")
+    if cases != finding.cases or not reason.strip():
+        note(
+            "Chưa xác nhận. Xem xét xong thì chạy lại với / Not acknowledged. "
+            f'After investigating, run this again with: --cases {finding.cases} --reason "…"'
+        )
+        raise typer.Exit(Exit.FAILED)
+    acknowledge(archive, finding, reason.strip(), format_instant(WallClock().now()))
+    typer.echo("đã xác nhận / acknowledged")
+
+
+async def _try_delivery(name: str, send: Callable[[], Awaitable[None]]) -> bool:
+    reason = await delivery_error(send())
+    outcome = (
+        "đã gửi / delivered" if reason is None else f"không gửi được / not delivered: {reason}"
+    )
+    typer.echo(f"{name}: {outcome}")
+    return reason is None

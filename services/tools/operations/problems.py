@@ -1,0 +1,121 @@
+"""The kinds of problem that need an operator, and what to do about each."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final, Literal
+
+Kind = Literal[
+    "backup",
+    "certificate",
+    "clock",
+    "commit-point",
+    "database",
+    "delivery",
+    "disk",
+    "disk-full",
+    "entry-point",
+    "evidence",
+    "gate",
+    "halted",
+    "parked",
+    "process",
+    "redis",
+    "redis-disk",
+    "redis-memory",
+    "restore",
+    "self-check",
+    "stream",
+    "stuck",
+    "tables",
+]
+
+_READ_LOG: Final = "Đọc nhật ký của tiến trình đó. / Read that process's log."
+_FREE_SPACE: Final = (
+    "Giải phóng hoặc mở rộng ổ đĩa; không xóa dữ liệu của sổ. / "
+    "Free up or extend the disk; do not delete the log's data."
+)
+REMEDIES: Final[dict[Kind, str]] = {
+    "backup": (
+        "Đọc nhật ký của caretaker, kiểm tra chỗ trống và nơi lưu bản sao. / "
+        "Read the caretaker's log, and check the free space and the backup destination."
+    ),
+    "certificate": "Gia hạn chứng thư TLS. / Renew the TLS certificate.",
+    "clock": "Chỉnh lại giờ của máy và bật đồng bộ giờ. / Correct the clock and enable time synchronisation.",
+    "commit-point": (
+        "Kiểm tra mạng, khóa truy cập và dung lượng của kho S3; không tắt điểm chốt. / "
+        "Check the network, and the bucket's keys and quota; do not turn the commit point off."
+    ),
+    "database": "Khởi động cơ sở dữ liệu và đọc nhật ký của nó. / Start the database and read its log.",
+    "delivery": (
+        "Sửa máy chủ thư hoặc báo cho bên nhận webhook. / "
+        "Fix the mail server, or contact the webhook's receiver."
+    ),
+    "disk": _FREE_SPACE,
+    "disk-full": _FREE_SPACE,
+    "entry-point": _READ_LOG,
+    "evidence": (
+        "Địa chỉ /v1/evidence của cổng tiếp nhận nêu nguyên nhân. / "
+        "The door's /v1/evidence names the cause."
+    ),
+    "gate": (
+        "Đọc nhật ký của archive; không sửa dữ liệu trong Redis. / "
+        "Read the archive's log; change nothing in Redis."
+    ),
+    "halted": (
+        "Đọc nhật ký, khắc phục nguyên nhân rồi khởi động lại tiến trình đó. / "
+        "Read that process's log, fix the cause, then restart it."
+    ),
+    "parked": "Gửi lý do cho người phát triển. / Send the reasons to the developers.",
+    "process": _READ_LOG,
+    "redis": "Khởi động Redis và đọc nhật ký của nó. / Start Redis and read its log.",
+    "redis-disk": _FREE_SPACE,
+    "redis-memory": (
+        "Sao lưu để sổ trong Redis được cắt bớt, hoặc tăng giới hạn bộ nhớ. / "
+        "Make a backup so that the log can be trimmed, or raise the memory limit."
+    ),
+    "restore": "Báo cho cơ quan chủ trì. / Contact the authority.",
+    "self-check": (
+        "Giữ một bản sao dữ liệu rồi tìm nguyên nhân; riêng V11, xem `thidua alerts acknowledge`. / "
+        "Keep a copy of the data and find the cause; for V11, see `thidua alerts acknowledge`."
+    ),
+    "stream": (
+        "Địa chỉ /health/ready của cổng tiếp nhận nêu bên gửi. / "
+        "The door's /health/ready names the publisher."
+    ),
+    "stuck": (
+        "Xem CPU và ổ đĩa; tiến trình vẫn đứng thì khởi động lại. / "
+        "Check the CPU and the disk; restart the process if it makes no progress."
+    ),
+    "tables": (
+        "Giữ một bản sao, tìm nguyên nhân rồi dựng lại số liệu. / "
+        "Keep a copy, find the cause, then rebuild the read models."
+    ),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """
+    A condition that needs an operator.
+
+    ``subject`` distinguishes problems of one kind, and stays the same while figures in ``summary`` change.
+    ``detail`` is text from another process. It may quote an event or an address, so alerts never include it.
+    """
+
+    kind: Kind
+    summary: str
+    subject: str = ""
+    detail: str = ""
+
+    @property
+    def key(self) -> str:
+        """The identity of the problem from one check to the next."""
+        return f"{self.kind}:{self.subject}" if self.subject else self.kind
+
+    @property
+    def remedy(self) -> str:
+        return REMEDIES[self.kind]
+
+    def __str__(self) -> str:
+        return f"{self.summary}: {self.detail}" if self.detail else self.summary
