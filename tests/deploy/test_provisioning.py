@@ -79,6 +79,7 @@ def test_two_deployments_share_no_secret(tmp_path: Path) -> None:
     assert all(one[name].startswith(b"#") for name in empty)
     assert sorted(name for name in one if one[name] and one[name] == two[name]) == sorted(empty)
     unset = {"smtp_url", "commit_point_url", "evidence_access_key", "evidence_secret_key"}
+    unset.add("backup_bucket_url")
     assert {name for name in one if not one[name]} == unset
 
 
@@ -155,7 +156,7 @@ def test_a_root_key_that_was_taken_away_after_the_founding_is_not_made_again(
     spki = (tmp_path / "root_spki").read_text()
     (tmp_path / "founding/founded.json").write_text(json.dumps({"root_spki": spki}))
     root.unlink()
-    assert SecretsFolder(tmp_path, owned=False).create_missing_secrets() == []
+    assert SecretsFolder(tmp_path, owned=False).create_missing_secrets() == ["key_digests"]
     assert not root.exists()
 
 

@@ -69,7 +69,8 @@ def assess_backups(
     now: datetime,
 ) -> BackupReport:
     """Return the report on the tasks in *schedule*. It has none if scheduled backups are off."""
-    problems, warnings = {}, {}
+    problems: dict[str, str] = {}
+    warnings: dict[str, str] = {}
     if latest is not None and latest.proof == "fails":
         problems["backup-damaged"] = (
             f"bản sao lưu {latest.folder} hỏng / the last backup failed verification"
@@ -89,7 +90,7 @@ def assess_backups(
             )
     if not schedule.tasks:
         warnings["backups-off"] = "sao lưu tự động đang tắt / scheduled backups are turned off"
-    warnings |= _copy_warnings(schedule, copies, key_digests, now)
+    warnings.update(_copy_warnings(schedule, copies, key_digests, now))
     saved = schedule.tasks["backup"].saved if schedule.tasks else None
     hours = None if saved is None else max(0.0, (now - saved) / HOUR)
     return BackupReport(latest=latest, hours=hours, problems=problems, warnings=warnings)

@@ -69,6 +69,7 @@ def test_a_scheduled_backup_is_restored_from_the_bucket_alone(
     assert (listed["name"], listed["position"]) == (marker.folder, marker.position)
     result = CliRunner().invoke(app, ["fetch", listed["name"], str(tmp_path / "fetched")])
     assert manifest_sha256(tmp_path / "fetched") == marker.sha256, result.output
+    (tmp_path / "new").mkdir()
     with own_redis() as server:
         options = ("--keys", str(played.keys))
         result = restored(tmp_path / "fetched", tmp_path / "new", server.url, *options)
