@@ -13,6 +13,7 @@ from typing import Final, TypeVar
 from tests.bench.answering import answered
 from tests.bench.archives import archives_written
 from tests.bench.auditing import audited
+from tests.bench.commit_point import Sizes, measure_commit_point
 from tests.bench.desk import Crowd, desk_used
 from tests.bench.door import door_measured, door_memory
 from tests.bench.feed import feed_measured
@@ -45,7 +46,7 @@ from thidua.testing.servers import postgres_server
 T = TypeVar("T")
 
 PARTS: Final = ("start", "excel", "door", "log", "votes", "desk")
-LONG: Final = ("peers", "years", "archive", "pages", "import", "parsers", "feed")
+LONG: Final = ("peers", "years", "archive", "pages", "import", "parsers", "feed", "commit-point")
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
 SHORT: Final = (1, 3_000, 6_000, 4.0)
@@ -59,6 +60,8 @@ FULL_PROVINCE: Final = (10, 100)
 SHORT_PROVINCE: Final = (1, 2)
 FULL_FEED: Final = (20.0, 4_000)
 SHORT_FEED: Final = (4.0, 2_000)
+FULL_COMMIT_POINT: Final = Sizes(runs=3, warm_up=700, batched=7_000, single=60)
+SHORT_COMMIT_POINT: Final = Sizes(runs=1, warm_up=70, batched=700, single=10)
 SHORT_YEARS: Final = 4_000
 FULL_ARCHIVE: Final = (100_000, 10_000_000)
 SHORT_ARCHIVE: Final = (3_000, 10_000)
@@ -110,6 +113,9 @@ def main() -> int:
                 feed_measured(
                     report, folder / "feed", *(SHORT_FEED if options.short else FULL_FEED)
                 )
+            if "commit-point" in parts:
+                load = SHORT_COMMIT_POINT if options.short else FULL_COMMIT_POINT
+                measure_commit_point(report, folder / "commit-point", load)
             if "import" in parts:
                 units_imported(report, folder / "import", 2 if options.short else 100)
     print(report.table())

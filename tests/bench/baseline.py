@@ -1,0 +1,87 @@
+"""Release 0.2.0 as a benchmark baseline: its source from git, and a log and a signed load that it prepares."""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any, Final
+
+from tests.bench.load import Signed
+from thidua.deciding.judge_versions import NEWEST
+from thidua.service.embedded_redis import RedisServer
+
+COMMIT: Final = "f8ba2268"
+_REPOSITORY: Final = Path(__file__).parents[2]
+_PREPARE: Final = """
+import asyncio, json, sys
+from pathlib import Path
+import thidua
+from tests.bench.load import cluster, years_for
+from thidua.contracts import SERVICES
+
+assert Path(thidua.__file__).is_relative_to(Path.cwd()), thidua.__file__
+folder, redis_url, count, version = Path(sys.argv[1]), sys.argv[2], *map(int, sys.argv[3:])
+log = cluster(folder, redis_url)
+asyncio.run(log.prepare(years_for(count)))
+load = list(log.reports(count))
+authority, kind = log.founding.authority, "thidua.units.judge-activated.v2"
+activations = [
+    log.say(authority, kind, authority, {"service": s, "version": version, "at_once": True}, load[0].rx_ms)
+    for s in SERVICES
+]
+print(json.dumps([[(e.service, e.subject, e.jws.decode(), e.rx_ms) for e in part] for part in (load, activations)]))
+"""
+"""A script for the baseline's own code. Later releases open the data of earlier ones, but not the reverse."""
+
+
+@dataclass(frozen=True, slots=True)
+class PreparedLog:
+    """
+    A folder with keys and Redis files, and signed events that continue its log.
+
+    The ``activations`` switch the log to the newest decision rules, which the baseline does not have.
+    """
+
+    folder: Path
+    load: list[Signed]
+    activations: list[Signed]
+
+
+class Baseline:
+    """The baseline's source, extracted into *folder*. It runs with this interpreter and its libraries."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder.resolve()
+        folder.mkdir(parents=True)
+        command = ["git", "archive", COMMIT, "services", "shared", "tests/bench"]
+        source = subprocess.run(command, cwd=_REPOSITORY, stdout=subprocess.PIPE, check=True)
+        subprocess.run(["tar", "-x"], cwd=folder, input=source.stdout, check=True)
+
+    def spawn(self, _name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
+        """Start a Python command that imports the baseline's packages instead of the installed ones."""
+        path = os.pathsep.join((str(self.folder), str(self.folder / "shared")))
+        environment = {**options.get("env", os.environ), "PYTHONPATH": path}
+        return subprocess.Popen(command, **{**options, "env": environment, "cwd": self.folder})
+
+    def prepare_log(self, folder: Path, events: int) -> PreparedLog:
+        """Record the seed year up to its reporting stage in *folder*, and sign the next *events* events."""
+        valkey = RedisServer(folder / "valkey")
+        valkey.start()
+        try:
+            arguments = map(str, (folder, valkey.url, events, NEWEST))
+            command = [sys.executable, "-c", _PREPARE, *arguments]
+            script = self.spawn("prepare", command, stdout=subprocess.PIPE)
+            output, _ = script.communicate()
+        finally:
+            valkey.stop()
+        if script.returncode:
+            raise subprocess.CalledProcessError(script.returncode, "the baseline's preparation")
+        load, activations = (
+            [Signed(service, subject, jws.encode(), rx_ms) for service, subject, jws, rx_ms in part]
+            for part in json.loads(output)
+        )
+        return PreparedLog(folder, load, activations)
