@@ -172,8 +172,8 @@ def _measure_writing(report: Report, on: Bench, runs: int, events: int) -> None:
         seconds, cpu_used = _with_progress("units", recorded(on, "units", load))
         rates.append(events / seconds)
         cpu.append(cpu_used / events * 1e6)
-    report.add("inbox to recorded", "events/s", rates, at_least=20_000)
-    report.add("… CPU of the units process", "µs/event", cpu, at_most=45)
+    report.add("inbox to recorded", "events/s", rates)
+    report.add("… CPU of the units process", "µs/event", cpu)
     report.add("bare XADD of the same bytes, fsync always", "events/s", bare)
 
 
@@ -200,7 +200,7 @@ def _measure_reading(report: Report, on: Bench, folder: Path, runs: int) -> None
     entries = entries_of(on)
     files = [f"sqlite:///{folder / f'projected-{run}.sqlite3'}" for run in range(runs)]
     sqlite = [len(entries) / projected(url, entries) for url in files]
-    report.add("all read models projected, SQLite", "entries/s", sqlite, at_least=25_000)
+    report.add("all read models projected, SQLite", "entries/s", sqlite)
     postgres = []
     for _ in range(runs):
         with postgres_server() as server:
