@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 from datetime import date
 
 import pytest
@@ -82,10 +83,8 @@ def test_a_withdrawal_restores_the_registry_and_can_be_made_only_once(mistake) -
     assert_refused(story.when(AT, "/units/LSN", withdrawal(mistake)), Code.ROLE_REQUIRED)
     accept(story, AT, MINISTRY, withdrawal(mistake))
     after = registry(story)
-    assert vars(after) | {"memberships": set(after.memberships), "_members": 0} == vars(before) | {
-        "memberships": set(before.memberships),
-        "_members": 0,
-    }
+    assert set(after.memberships) == set(before.memberships)
+    assert dataclasses.replace(after, memberships=before.memberships) == before
     assert_refused(story.when(AT, MINISTRY, withdrawal(mistake)), Code.ITEM_UNKNOWN)
 
 

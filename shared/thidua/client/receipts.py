@@ -29,6 +29,7 @@ from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Fact
 from thidua.signing import Algorithm, VerifyingKey, parse_jws, parse_payload, sign
 from thidua.signing.base64url import encode_base64url
+from thidua.signing.jws import event_hash, payload_of
 
 if TYPE_CHECKING:
     from thidua.log.entry import Entry
@@ -100,7 +101,7 @@ def tracker_in(entry: Entry) -> str | None:
     """Return the hash of the encrypted vote in a log entry, or ``None`` if the entry does not record such a vote."""
     if not entry.is_recorded:
         return None
-    payload = parse_jws(entry.jws or b"").payload
+    payload = payload_of(entry.jws or b"")
     if type_of(payload) != SecretVoteCast.TYPE:
         return None
     return str(json.loads(payload)["data"]["tracker"])
@@ -110,7 +111,7 @@ def hash_in(entry: Entry) -> str:
     """Return the hash of the event stored in a log entry."""
     if entry.said is not None:
         return str(entry.said["hash"])
-    return parse_jws(entry.jws or b"").hash
+    return event_hash((entry.jws or b"").rpartition(b".")[0])
 
 
 def sign_receipt(receipt: ReceiptClaims, key: SigningKey, kid: str = DOOR_KID) -> str:

@@ -38,17 +38,18 @@ def cited_files_by_owner(
     return {(office, text) for text in texts if text and FILE_HASH.fullmatch(text)}
 
 
-def _file_values(value: object) -> Iterator[str]:
-    if isinstance(value, str):
-        yield value
-    elif isinstance(value, BaseModel):
-        if sha256 := getattr(value, "sha256", None):
-            yield sha256
-        for name in _fields_with_files(type(value)):
-            yield from _file_values(getattr(value, name))
-    elif isinstance(value, tuple):
-        for item in value:
-            yield from _file_values(item)
+def _file_values(model: BaseModel) -> Iterator[str]:
+    # A failing attribute lookup on a pydantic model costs more than the rest of this function.
+    fields = vars(model)
+    if sha256 := fields.get("sha256"):
+        yield sha256
+    for name in _fields_with_files(type(model)):
+        value = fields[name]
+        for item in value if isinstance(value, tuple) else (value,):
+            if isinstance(item, str):
+                yield item
+            elif isinstance(item, BaseModel):
+                yield from _file_values(item)
 
 
 @cache

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import lru_cache
-from typing import Final, Literal
+from typing import Final, Literal, NamedTuple
 
 from thidua.clock import local_day
 from thidua.contracts import Role, wire_names
@@ -139,6 +139,11 @@ class Invitation:
     requested: str | None = None
 
 
+class _CycleMembers(NamedTuple):
+    ranked: tuple[str, ...]
+    active: tuple[str, ...]
+
+
 @dataclass(frozen=True)
 class Registry:
     """
@@ -202,6 +207,9 @@ class Registry:
     files_taken_down: frozenset[str] = frozenset()
     # Not a cached property: replace() would copy its value into a registry with other organisations.
     _organised_years: dict[str, list[int]] = field(
+        default_factory=dict, init=False, repr=False, compare=False
+    )
+    _cycle_members: dict[tuple[str, date, int], _CycleMembers] = field(
         default_factory=dict, init=False, repr=False, compare=False
     )
 
@@ -362,16 +370,27 @@ def members_in_cycle_year(
     From *version* 3 of the decision rules, a day outside the cycle's year is replaced by that year's first or
     last day. Earlier versions use *day* itself.
     """
-    if version >= _YEAR_MEMBERS_SINCE:
-        first, last = cycle_date_range(registry, frame)
-        day = min(max(day, first), last)
-    return registry.members(frame.cluster, day)
+    return _cycle_members(registry, frame, day, version).ranked
 
 
 def active_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
     """Return the cycle's member units that exist on *day*; only they can act, hold office and vote."""
-    members = members_in_cycle_year(registry, frame, day, version)
-    return tuple(unit for unit in members if registry.units[unit].exists(day))
+    return _cycle_members(registry, frame, day, version).active
+
+
+def _cycle_members(registry: Registry, frame: Frame, day: date, version: int) -> _CycleMembers:
+    # Cached because deciding one event asks up to three times, usually with the same registry and day.
+    cache, key = registry._cycle_members, (frame.subject, day, version)
+    members = cache.get(key)
+    if members is None:
+        ranking_day = day
+        if version >= _YEAR_MEMBERS_SINCE:
+            first, last = cycle_date_range(registry, frame)
+            ranking_day = min(max(day, first), last)
+        ranked = registry.members(frame.cluster, ranking_day)
+        active = tuple(unit for unit in ranked if registry.units[unit].exists(day))
+        members = cache[key] = _CycleMembers(ranked, active)
+    return members
 
 
 def regulation_in_force(registry: Registry, frame: Frame) -> u.RegulationIssuedV3 | None:
