@@ -256,7 +256,7 @@ MAY = {
     ("hset", "{p0}:heads"): {"init", *DECIDING},
     ("hset", "{p0}:chains"): {"init", *DECIDING},
     ("hset", "{p0}:ids:5"): {"init", *DECIDING},
-    ("hset", "{p0}:meta"): {"init"},
+    ("hset", "{p0}:meta"): {"init", *DECIDING},
     ("set", "{p0}:open"): {"init", "archive"},
     ("hset", "{p0}:clock"): {"door", *DECIDING},
     ("hincrby", "{p0}:clock"): {"door"},

@@ -182,7 +182,7 @@ class CommittingLog(WholeLog):
                 f"sổ đang chốt ở kho khác, không phải {store.bucket.address}; muốn đổi kho: thidua commit-point disable",
                 "the log is committed to another bucket; to move it, run thidua commit-point disable",
             )
-        if identity is None and not tail:
+        if not (identity or tail):
             return
         self._identity = identity or await asyncio.to_thread(store.set_up)
         if not tail:
