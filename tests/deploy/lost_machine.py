@@ -114,8 +114,10 @@ def prove_lost_machine(stack: Stack, steps: Steps) -> None:
             acknowledged.upload_file(stack)
             stack.operator("backup", "/backups/one", "--secrets", "/secrets", "--keys", "/keys/one")
         with steps.step("the commit point is unreachable: the caretaker sends an alert"):
+            # Without a grace period, the start of the services may have caused an alert too.
+            wait_until(lambda: not _reports_commit_point(alerts), lambda: f"recovery: {alerts}")
             s3.freeze()
-            wait_until(lambda: "commit point" in str(alerts), lambda: f"the alert among {alerts}")
+            wait_until(lambda: _reports_commit_point(alerts), lambda: f"an alert: {alerts}")
             s3.wake()
             acknowledged.register_unit(stack)
         with steps.step("the manual: restored from the commit point and the keys") as notes:
@@ -132,6 +134,10 @@ def _configure(stack: Stack, commit_point_url: str, alerts_url: str) -> None:
     stack.as_root(f"echo '{alerts}' >secrets/alerts.toml")
     stack.overrides["STORES_INTERNAL"] = "false"
     stack.up()
+
+
+def _reports_commit_point(alerts: Sequence[Any]) -> bool:
+    return bool(alerts) and "commit point" in str(alerts[-1]["data"]["open"])
 
 
 def _scheduled_backup(stack: Stack) -> str:
