@@ -23,7 +23,7 @@ LONG_TESTS := tests/rules tests/publishers tests/audit/foreign tests/ballots/kil
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }
 
-.PHONY: help demo run test test-system test-browser test-long test-failover test-failover-short test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
+.PHONY: help demo run test test-system test-browser test-long test-failover test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
 
 help:
 	@echo "make demo           play the example year and serve it on http://127.0.0.1:8080"
@@ -101,9 +101,6 @@ endif
 
 test-failover: servers
 	@$(BIN)/python -m tests.failover $(ARGS)
-
-test-failover-short: servers
-	@$(BIN)/python -m tests.failover --short
 
 test-deploy: engine server
 	@$(BIN)/python -m tests.deploy $(ARGS)
