@@ -35,7 +35,9 @@ ROW = "{:<10} {:>6} {:>12} {:>13} {:>5} {:>8}"
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m tests.failover", description=__doc__)
-    parser.add_argument("--short", action="store_true", help="one round, with fewer events")
+    parser.add_argument(
+        "--short", action="store_true", help="one round, fewer events, and services on two hosts"
+    )
     parser.add_argument("--rounds", type=int, help="rounds of each fault (default: 5)")
     parser.add_argument("--only", choices=FAULTS, action="append", help="only this fault")
     parser.add_argument("--json", action="store_true", help="one JSON object instead of a table")
@@ -93,7 +95,11 @@ def _run_suite(options: argparse.Namespace) -> int:
         stream = sys.stderr if options.json else sys.stdout
         print(f"{time.monotonic() - began:4.0f} s  {text}", file=stream, flush=True)
 
-    installation = Installation(options.inside, has_commit_point=not options.no_commit_point)
+    installation = Installation(
+        options.inside,
+        service_hosts=2 if options.short else 3,
+        has_commit_point=not options.no_commit_point,
+    )
     faults = [name for name in FAULTS if name in (options.only or FAULTS)]
     suite = Suite(installation, faults, 1.0 if options.short else 0.5, show)
     try:

@@ -56,9 +56,9 @@ class FailedError(Exception):
 
 
 class Installation:
-    """Three hosts, each with every service."""
+    """Three hosts with Redis and Sentinel, of which the first *service_hosts* also run every service."""
 
-    def __init__(self, folder: Path, *, has_commit_point: bool = True) -> None:
+    def __init__(self, folder: Path, *, service_hosts: int, has_commit_point: bool) -> None:
         self.folder = folder
         # The server names its sockets in /tmp after its ports, so concurrent runs need different ones.
         self.store = S3Server(folder / "store", OUTSIDE, first_port=30_000 + 8 * randbelow(300))
@@ -66,7 +66,13 @@ class Installation:
         if has_commit_point:
             settings["THIDUA_COMMIT_POINT_URL"] = self.store.url()
         nodes = [Node(number) for number in (1, 2, 3)]
-        self.hosts = [Host(node, folder / node.name, SERVICES, settings) for node in nodes]
+        self.hosts = [
+            Host(
+                node, folder / node.name, SERVICES if node.number <= service_hosts else (), settings
+            )
+            for node in nodes
+        ]
+        self.service_hosts = self.hosts[:service_hosts]
         self.addresses = tuple(node.address for node in nodes)
         self.stream_password = new_password()
         self.home = self.hosts[0].secrets / FOUNDING
@@ -97,6 +103,10 @@ class Installation:
         for host in self.hosts:
             host.start_services()
         self.wait_until_healthy()
+        # Faults hit the primary, so keep that role on the hosts whose services they then hit too.
+        for host in self.hosts[len(self.service_hosts) :]:
+            with host.redis() as client:
+                client.config_set("replica-priority", 200)
 
     def stop(self) -> None:
         for host in self.hosts:

@@ -193,7 +193,7 @@ class StreamPublisher(ContinuousPublisher):
 
 def prepare_publishers(installation: Installation, interval: float) -> list[ContinuousPublisher]:
     """Open this year's cycle of a cluster of three, register the publishers' keys, and return the unstarted publishers."""
-    genesis, hosts = installation.genesis, installation.hosts
+    genesis, hosts = installation.genesis, installation.service_hosts
     folder, authority = installation.folder / "outboxes", f"/authorities/{AUTHORITY}"
     owners = {f"{AUTHORITY}/{name}": authority for name in ("clusters", "officers")}
     owners |= {f"{unit}/1": f"/units/{unit}" for unit in ("SOA", "SOB", STREAM_PUBLISHER)}
@@ -225,7 +225,7 @@ def prepare_publishers(installation: Installation, interval: float) -> list[Cont
             installation.stream_password,
             keys[-1],
             _registrations(STREAM_PUBLISHER),
-            hosts,
+            installation.hosts,
             interval,
         ),
     ]

@@ -84,7 +84,7 @@ class Suite:
                 for publisher in self._publishers:
                     publisher.finishing.set()
             self.installation.wait_until(self._differences_between_hosts)
-            self._compare_read_models(self.installation.hosts)
+            self._compare_read_models(self.installation.service_hosts)
         # These figures are wanted most when a round has failed.
         with self._step("the log agrees with every receipt and checkpoint"):
             self._check_log()
@@ -139,7 +139,7 @@ class Suite:
                 raise FailedError(f"{publisher.name}: {publisher.error!r}")
         if busy := [publisher.name for publisher in self._publishers if publisher.is_alive()]:
             return [f"{name} has unsent events" for name in busy]
-        return _positions_differ(self.installation.hosts)
+        return _positions_differ(self.installation.service_hosts)
 
     def _compare_read_models(self, hosts: Sequence[Host]) -> None:
         self._fingerprints = _fingerprints(hosts[0])
@@ -157,7 +157,9 @@ class Suite:
 
     def _check_log(self) -> None:
         report, acknowledgements = self.report, self._acknowledgements()
-        checkpoints = {root for host in self.installation.hosts for root in _signed_roots(host)}
+        checkpoints = {
+            root for host in self.installation.service_hosts for root in _signed_roots(host)
+        }
         if (primary := self.installation.primary()) is None:
             raise FailedError("there is no primary whose log could be checked")
         entries = self.installation.entries(primary)
