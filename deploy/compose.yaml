@@ -41,7 +41,7 @@ x-service: &service
     timeout: 5s
     retries: 3
     start_period: 120s
-    start_interval: 2s
+    start_interval: 4s
 
 x-environment: &environment
   THIDUA_ORIGIN_FILE: /run/secrets/origin

@@ -158,11 +158,17 @@ def _prove_three_hosts(
     hosts: Sequence[Stack], addresses: Sequence[str], acknowledged: Acknowledged, steps: Steps
 ) -> None:
     first, second, third = hosts
-    with steps.step("make up on three hosts") as notes, ThreadPoolExecutor(3) as pool:
+    with steps.step("make up on three hosts") as notes:
         first.compose("down")
         for host, address in zip(hosts, addresses, strict=True):
             host.overrides |= {"THIDUA_HOSTS": ",".join(addresses), "THIDUA_HOST_ADDRESS": address}
-        list(pool.map(Stack.up, hosts))
+        # Three starts at once overload one machine, so only the servers that the first host waits for start early.
+        for host in (second, third):
+            host.write_settings()
+            run("docker", "tag", first.image, host.image)
+            _compose_host(host, "up", "--detach", "redis")
+        for host in hosts:
+            host.up()
         require([_role(host) for host in hosts] == ["master", "slave", "slave"], "wrong roles")
         notifying = [bool(host.compose("ps", "--quiet", "notifications")) for host in hosts]
         require(notifying == [True, False, False], f"notifications: {notifying}")
@@ -172,7 +178,7 @@ def _prove_three_hosts(
         acknowledged.register_unit(third)
         notes.append(acknowledged.check(third))
     with steps.step("a caretaker makes a backup by itself, and the status is good") as notes:
-        notes.append(wait_until(lambda: _scheduled_backup(third), "a scheduled backup"))
+        notes.append(wait_until(lambda: _scheduled_backup(first), "a scheduled backup"))
         notes.append(third.compose(*STATUS).splitlines()[0])
     with steps.step("the primary's host is killed") as notes:
         _compose_host(first, "kill")
