@@ -91,7 +91,7 @@ class LogReader:
                 latest += page
                 after = page[-1].position
             registries = [subject for subject in heads if "/" not in subject]
-            async for entry in entries_under(self.log, index, registries, position):
+            async for entry in entries_under(self.log, index, registries, position, heads=heads):
                 self.receipts.apply_registry_entry(entry)
             clock_ms = clock_ms if self.sandbox else latest[-1].rx_ms
             self.receipts.initialise_from_entries(latest, clock_ms, chains)

@@ -1,7 +1,7 @@
 -- Append a judged batch: all checks first, then only writes that cannot fail (Lua has no rollback).
 -- KEYS 1 log, 2 open, 3 heads, 4 chains, 5 offsets, 6 inbox, 7 answers, 8 said
 -- ARGV prefix, service, expected offset, new offset, position followed to,
---      step, the commit point's identity, the position before the first entry, lines 'SERVICE EARLIEST-ARRIVAL' (see below),
+--      step, the commit point's identity, the position before the first entry, the services that decided a replayed batch,
 --      n, n x (subject, head), n, n x (chain, before, after),
 --      n, n entries and n lines 'ID-KEY PUBLISHER HASH OUTCOME CODE CHAIN SUBJECT…' with '-' for absent values,
 --      each entry and line ends with a line feed, which entries never contain,
@@ -40,6 +40,10 @@ if not is_replay then
   if committed and redis.call('HGET', KEYS[5], 'numbered:' .. service) ~= run then return {'unnumbered'} end
   local offset = redis.call('HGET', KEYS[5], 'inbox:' .. service) or '0-0'
   if offset ~= ARGV[3] then return {'fenced', offset} end
+  -- The judge may have read these items from another server.
+  if committed and tonumber(string.match(ARGV[4], '^(%d+)')) > tonumber(redis.call('HGET', KEYS[5], 'last:' .. service)) then
+    return {'unnumbered'}
+  end
 end
 
 local n = tonumber(ARGV[at]); at = at + 1
@@ -120,8 +124,8 @@ for i = 1, tonumber(ARGV[answers_at]) do
 end
 if step == 'finish' or is_replay then redis.call('HSET', KEYS[5], 'committed', identity .. ' ' .. last, 'reserved', 0) end
 if is_replay then
-  -- These services must renumber their inboxes before they append again; see renumber_inbox.lua.
-  for name, ms in string.gmatch(ARGV[9], '(%S+) (%d+)\n') do redis.call('HSET', KEYS[5], 'numbered:' .. name, 'after ' .. ms) end
+  -- These services must decide again, even a batch that has no entries and so no preconditions; see renumber_inbox.lua.
+  for name in string.gmatch(ARGV[9], '%S+') do redis.call('HSET', KEYS[5], 'numbered:' .. name, '') end
 else
   redis.call('HSET', KEYS[5], 'inbox:' .. service, ARGV[4])
   local consumed = tonumber(string.match(ARGV[4], '^(%d+)'))

@@ -42,7 +42,7 @@ from thidua.log.event_log import (
 )
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
+    from collections.abc import Iterable, Sequence
 
     from redis.asyncio import Redis
 
@@ -98,15 +98,14 @@ class RedisLog:
         step: str = "",
         identity: str = "",
         after: int = 0,
-        earliest: Mapping[str, int] | None = None,
+        services: Iterable[str] = (),
     ) -> list[Any]:
         """Run append.lua and return its reply. The script describes the arguments, which only a commit point needs."""
         names = self.names
         # A replay changes no inbox, and a judge's Redis user may not name another service's inbox.
         inbox = names.inbox(request.service) if request.service else names.log
         keys = (names.log, names.open, names.heads, names.chains, names.offsets, inbox)
-        arrivals = "".join(f"{name} {rx_ms}\n" for name, rx_ms in (earliest or {}).items())
-        commit = (step, identity, after, arrivals)
+        commit = (step, identity, after, " ".join(services))
         arguments = _build_append_script_arguments(names.prefix, request, commit)
         return await _APPEND_SCRIPT(self.client, (*keys, names.answers, names.said), arguments)
 

@@ -20,7 +20,7 @@ from thidua.errors import StopError
 from thidua.service._bucket import Bucket
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
+    from collections.abc import Generator, Iterator, Mapping
 
     from thidua.service.settings import Settings
 
@@ -166,7 +166,7 @@ class CommitPoint:
                 return None if found is None else self.batch_at(found)
             window *= 10
 
-    def batches(self, after: int = 0) -> Iterator[Batch]:
+    def batches(self, after: int = 0) -> Generator[Batch, None, None]:
         """Yield all entries after position *after* in batches. Raise :class:`CommitPointError` at a gap."""
         start = self.last_batch_from(after) if after else None
         if start is not None and start.last > after:

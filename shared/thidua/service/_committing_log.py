@@ -9,16 +9,16 @@ it. See docs/decisions/0014.
 from __future__ import annotations
 
 import asyncio
+import secrets
 import time
 from contextlib import contextmanager
 from dataclasses import replace
-from itertools import chain
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
 
 from thidua.errors import StopError
-from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed, Shrunk
+from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed
 from thidua.log.names import order
 from thidua.log.redis_log import Script, _parse_append_reply
 from thidua.service._bucket import BucketUnavailableError
@@ -42,6 +42,8 @@ POLL_SECONDS: Final = 5.0
 RESERVED_SECONDS: Final = 0.004
 """The pause while another judge has reserved the next positions."""
 UPLOAD_ENTRIES: Final = 250
+_SKIPPED_IDS: Final = range(100_000, 10_000_000)
+"""A renumbering skips more ids than an inbox holds, and a random number of them, so that two servers do not choose the same."""
 _RENUMBER_SCRIPT: Final = Script("renumber_inbox.lua")
 
 
@@ -50,7 +52,7 @@ class CommittingLog(WholeLog):
     A Redis log that commits each batch to *commit_point* before appending it.
 
     The attribute ``fault`` is the reason why nothing can be committed at present, or ``None``. The attribute
-    ``renumberings`` counts how often this process found that its inbox had moved to another Redis server.
+    ``numbering`` changes whenever the judge's inbox is renumbered, as it is after every failover.
     """
 
     def __init__(
@@ -59,7 +61,7 @@ class CommittingLog(WholeLog):
         super().__init__(client, names, sealed)
         self.commit_point = commit_point
         self.fault: str | None = "the commit point has not been compared with the log yet"
-        self.renumberings = 0
+        self.numbering = 0
         self._identity = ""
         self._next_poll = 0.0
         self._synchronising = asyncio.Lock()
@@ -72,7 +74,7 @@ class CommittingLog(WholeLog):
         except (BucketUnavailableError, StopError):
             return GateClosed(self.fault or "")
         if isinstance(answer, Fenced) and order(answer.have) < order(request.expected_offset):
-            return Fenced(await self.renumber_inbox(request.service, request.expected_offset))
+            return Fenced(await self.renumber_inbox(request.service, request.new_offset))
         return answer
 
     async def keep_up(self, service: str, offset: str, position: int) -> None:
@@ -81,10 +83,10 @@ class CommittingLog(WholeLog):
 
         The judge of *service* has consumed its inbox up to *offset* and read the log up to *position*.
         """
-        renumberings = self.renumberings
+        numbering = self.numbering
         await self.renumber_inbox(service, offset)
         if (
-            renumberings != self.renumberings
+            numbering != self.numbering
             or time.monotonic() >= self._next_poll
             or await self.tail() < position
         ):
@@ -92,9 +94,10 @@ class CommittingLog(WholeLog):
 
     async def renumber_inbox(self, service: str, offset: str) -> str:
         """Renumber a service's pending items if another Redis server may have used their ids, and return the inbox offset."""
-        keys = (self.names.inbox(service), self.names.offsets, self.names.clock)
-        renumbered, new_offset = await _RENUMBER_SCRIPT(self.client, keys, (service, offset))
-        self.renumberings += renumbered
+        keys = (self.names.inbox(service), self.names.offsets)
+        skipped = secrets.choice(_SKIPPED_IDS)
+        base, new_offset = await _RENUMBER_SCRIPT(self.client, keys, (service, offset, skipped))
+        self.numbering = int(base)
         return str(new_offset.decode())
 
     async def synchronise(self) -> None:
@@ -121,8 +124,9 @@ class CommittingLog(WholeLog):
     async def _commit_and_append(self, request: AppendRequest) -> AppendAnswer:
         if not request.entries:
             # A Redis that is behind would tell a publisher that its recorded events are missing.
-            if request.answers and self.fault is None:
-                await self.synchronise()
+            is_final = any(not answer.hash.startswith("dry:") for answer in request.answers)
+            if is_final and await self._add_batches_after(await self._synchronised_tail()):
+                return Behind("", request.followed)
             return await self._handle_reply(request, await self._run_append(request, "answer"))
         if self.fault is not None:
             await self.synchronise()
@@ -154,17 +158,24 @@ class CommittingLog(WholeLog):
     async def _handle_reply(self, request: AppendRequest, reply: list[Any]) -> AppendAnswer:
         match reply:
             case [b"unnumbered"]:
-                return Fenced(await self.renumber_inbox(request.service, request.expected_offset))
+                return Fenced(await self.renumber_inbox(request.service, request.new_offset))
             case [b"unmarked"]:
                 await self.synchronise()
                 return GateClosed("Redis was compared with the commit point again")
-            case [b"shrunk", tail]:
+            case [b"shrunk", _]:
                 await self.synchronise()
                 last = await asyncio.to_thread(self.commit_point.last_batch_from, request.followed)
-                if last is None or last.last < request.followed:
-                    return Shrunk(tail)
-                return GateClosed("Redis was behind the commit point")
+                if last is not None and last.last >= request.followed:
+                    return GateClosed("Redis was behind the commit point")
         return _parse_append_reply(reply)
+
+    async def _synchronised_tail(self) -> int:
+        """Return the log's last position, after comparing Redis with the commit point if that is due."""
+        mark, tail = await self._mark_and_tail()
+        if self.fault is None and mark == f"{self._identity} {tail}":
+            return tail
+        await self.synchronise()
+        return await self.tail()
 
     async def _mark_and_tail(self) -> tuple[str, int]:
         """Return the commit point's mark in Redis and the log's last position, both from the same moment."""
@@ -216,20 +227,22 @@ class CommittingLog(WholeLog):
             if entry.raw != committed:
                 raise _differs(entry.position)
 
-    async def _add_batches_after(self, position: int) -> None:
-        """Append to Redis the batches that follow *position*, which must be the end of a batch."""
-        following = await asyncio.to_thread(self.commit_point.batch_at, position + 1)
-        if following is None:
-            return
-        batches = chain([following], self.commit_point.batches(following.last))
-        while (batch := await asyncio.to_thread(next, batches, None)) is not None:
-            if not await self._replay(batch):
-                return
+    async def _add_batches_after(self, position: int) -> bool:
+        """Append to Redis the batches that follow *position*, the end of a batch. Return whether there are any."""
+        batch = await asyncio.to_thread(self.commit_point.batch_at, position + 1)
+        if batch is None:
+            return False
+        later = self.commit_point.batches(batch.last)
+        while batch is not None and await self._replay(batch):
+            batch = await asyncio.to_thread(next, later, None)
+        # Closing waits for the reads in progress.
+        await asyncio.to_thread(later.close)
+        return True
 
     async def _replay(self, batch: Batch, step: str = "replay") -> bool:
         """Append a committed batch to Redis. Return ``False`` if another process has done so or is about to."""
-        entries, chains, service_arrivals, subject_arrivals = describe_batch(batch)
-        clock, earliest = dict(batch.clock), {**service_arrivals, **batch.clock}
+        entries, chains, services, subject_arrivals = describe_batch(batch)
+        clock = batch.clock
         is_sandbox = self.commit_point.origin.startswith("sandbox/")
         if is_sandbox:
             # A sandbox orders arrivals by subject, and takes their times from the publishers.
@@ -238,13 +251,12 @@ class CommittingLog(WholeLog):
                 subject: max(rx_ms, int(known.get(subject.encode(), 0)))
                 for subject, rx_ms in subject_arrivals.items()
             }
-            earliest = {}
         if batch.first == 1 and not await self.meta():
             meta = {"origin": self.commit_point.origin, "sandbox": int(is_sandbox)}
             await self.client.hset(self.names.meta, mapping=meta)
         heads = {name: ("", head) for name, head in chains.items()}
         request = AppendRequest("", "", "", 0, chains=heads, entries=entries, clock=clock)
-        reply = await self._run_append(request, step, self._identity, batch.first - 1, earliest)
+        reply = await self._run_append(request, step, self._identity, batch.first - 1, services)
         if reply[0] == b"ok" and entries:
             log.info("batch_recovered", first=batch.first, last=batch.last)
         return bool(reply[0] == b"ok")

@@ -17,17 +17,17 @@ if TYPE_CHECKING:
 
 
 class ReplayedBatch(NamedTuple):
-    """The entries of a batch with their metadata, the last event of each chain, and the last arrival by service and subject."""
+    """The entries of a batch with their metadata, the last event of each chain, the deciding services and the last arrival by subject."""
 
     entries: list[NewEntry]
     chains: dict[str, str]
-    service_arrivals: dict[str, int]
+    services: set[str]
     subject_arrivals: dict[str, int]
 
 
 def describe_batch(batch: Batch) -> ReplayedBatch:
     """Return what the judge that decided *batch* stored in Redis, except the erasable bytes of invalid events."""
-    replayed = ReplayedBatch([], {}, {}, {})
+    replayed = ReplayedBatch([], {}, set(), {})
     for position, raw in enumerate(batch.entries, batch.first):
         entry = read_entry(position, raw)
         event, (chain, subjects) = _read_envelope(entry), place_of(entry)
@@ -36,7 +36,7 @@ def describe_batch(batch: Batch) -> ReplayedBatch:
             NewEntry(raw, subjects, used_id, _receipt(entry, event), None, chain)
         )
         replayed.chains[chain] = f"{event['seq']} {event['hash']}"
-        replayed.service_arrivals[judged_by(entry)] = entry.rx_ms
+        replayed.services.add(judged_by(entry))
         replayed.subject_arrivals[event["subject"]] = entry.rx_ms
     return replayed
 

@@ -142,13 +142,13 @@ class Deciding:
 
     async def _keep_up_with_commit_point(self, event_log: CommittingLog) -> None:
         """Repair Redis from the commit point after each failover, until cancelled."""
-        judging, renumberings = self.judging, 0
+        judging, numbering = self.judging, 0
         while True:
             # The log records a failure of the commit point, and readiness reports an unreachable Redis.
             with suppress(RedisError, OSError, ThiduaError):
                 await event_log.keep_up(judging.judge.service, judging.offset, judging.position)
-            if renumberings != event_log.renumberings:
-                renumberings = event_log.renumberings
+            if numbering != event_log.numbering:
+                numbering = event_log.numbering
                 async with self._lock:
                     judging.repeat_wake_ups()
             await asyncio.sleep(TICK_SECONDS)

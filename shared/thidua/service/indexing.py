@@ -14,7 +14,7 @@ from thidua.contracts import CONTRACTS, EventData
 from thidua.contracts.envelope import outline
 from thidua.deciding.log_index import judged_by, recorded_event
 from thidua.deciding.state import touched
-from thidua.errors import LogCorruptError
+from thidua.errors import LogCorruptError, RetryError
 from thidua.log.entry_index import EntryIndex, Place
 from thidua.signing import parse_jws
 
@@ -57,15 +57,26 @@ async def standing(log: RedisLog, index: EntryIndex) -> Standing | None:
 
 
 async def entries_under(
-    log: RedisLog, index: EntryIndex, subjects: Iterable[str], until: int
+    log: RedisLog,
+    index: EntryIndex,
+    subjects: Iterable[str],
+    until: int,
+    *,
+    heads: Mapping[str, int] | None = None,
 ) -> AsyncIterator[Entry]:
     """
     Yield, in log order, the entries of the accepted events about the given subjects.
 
     The argument *until* is the last log position to include. Raise ``LogCorruptError`` if an indexed entry is
-    missing from the log.
+    missing from the log. Raise ``RetryError`` if the index of a subject ends before its position in *heads*,
+    as it can after a failover.
     """
-    positions = {position for subject in subjects for position in await index.under(subject)}
+    positions: set[int] = set()
+    for subject in subjects:
+        indexed = await index.under(subject)
+        if heads is not None and max(indexed, default=0) < heads[subject]:
+            raise RetryError(f"the index of {subject} ends before position {heads[subject]}")
+        positions.update(indexed)
     wanted = sorted(position for position in positions if position <= until)
     for first in range(0, len(wanted), PAGE):
         for entry in await read_all(log, wanted[first : first + PAGE]):

@@ -48,10 +48,12 @@ from thidua.log import (
     Shrunk,
     UnloggedAnswer,
 )
-from thidua.log.entry import arrival_of
+from thidua.log.entry import arrival_of, read_entry
 from thidua.log.names import order
 from thidua.log.redis_log import RedisLog
 from thidua.refusals import problem
+from thidua.service._arrival_order import ArrivalOrder
+from thidua.service._committing_log import CommittingLog
 from thidua.service.metrics import DecidingMetrics
 from thidua.service.recall import Recall
 from thidua.service.tracing import Judged
@@ -105,6 +107,9 @@ class Judging(Generic[S]):
         self._recall = None
         if index is not None and isinstance(event_log, RedisLog):
             self._recall = Recall(self.knowledge, event_log, index)
+        self._order = None
+        if isinstance(event_log, CommittingLog):
+            self._order = ArrivalOrder(judge.service, sandbox=sandbox)
         self.offset = "0-0"
         self._dirty: set[str] = set()
         self._alarms: dict[str, int] = {}
@@ -128,11 +133,21 @@ class Judging(Generic[S]):
                     self._recall = None
                 else:
                     self._dirty.update(subject for subject in open_subjects if "/" in subject)
+            await self._load_arrival_order()
             await self.catch_up()
         finally:
             if collecting:
                 gc.enable()
         await self.ask_offset()
+
+    async def _load_arrival_order(self) -> None:
+        """Read the arrival times of the entries that loading the state through the index has skipped."""
+        while self._order is not None and (missing := self.position - self._order.position):
+            page = await self.log.read(self._order.position, min(PAGE, missing))
+            if not page:
+                raise GateClosedError(f"Redis lacks the entries up to position {self.position}")
+            for entry in page:
+                self._order.take(entry)
 
     async def ask_offset(self) -> None:
         """Fetch from Redis how far this service's inbox has been consumed, since another replica may have consumed more."""
@@ -151,6 +166,8 @@ class Judging(Generic[S]):
     def take(self, entry: Entry) -> None:
         """Apply the next log entry to the state, whichever service wrote it."""
         self._mark_subjects_for_timer_check(self.knowledge.take(entry))
+        if self._order is not None:
+            self._order.take(entry)
 
     async def consume(
         self, items: Sequence[InboxItem], traces: Mapping[str, str] | None = None
@@ -173,12 +190,9 @@ class Judging(Generic[S]):
                 await self.catch_up()
             _parse_inbox_entries_ahead(ready, waiting, size)
             chunk = ready[: _batch_length(ready, size)]
-            last = chunk[-1].item.id
             spans = self._create_batch_spans(chunk, traces)
-            if self._recall is not None:
-                await self._recall.look_up(chunk)
-            with self.metrics.judge.time():
-                draft = await self.answered(partial(self.drafting.draft, chunk))
+            chunk, draft = await self._decide(chunk)
+            last = chunk[-1].item.id
             request = self._build_append_request(draft, last, spans)
             with self.metrics.append.time():
                 answer = await self._append_batch(request, ready, waiting)
@@ -212,6 +226,19 @@ class Judging(Generic[S]):
                     raise GateClosedError(reason)
                 case Shrunk(tail=tail):
                     raise LogShrunkError(self.position, tail)
+
+    async def _decide(self, chunk: list[ReadItem]) -> tuple[list[ReadItem], Draft[S]]:
+        """Decide on the items in *chunk*, or only on the first if their arrival times conflict. Return them and the result."""
+        arrivals = self._order
+        if arrivals is not None:
+            chunk = [arrivals.not_too_early(read) for read in chunk]
+        if self._recall is not None:
+            await self._recall.look_up(chunk)
+        with self.metrics.judge.time():
+            draft = await self.answered(partial(self.drafting.draft, chunk))
+        if arrivals is None or len(chunk) == 1 or arrivals.allows(e.new.raw for e in draft.entries):
+            return chunk, draft
+        return await self._decide(chunk[:1])
 
     def _create_batch_spans(
         self, chunk: Sequence[ReadItem], traces: Mapping[str, str] | None
@@ -373,6 +400,8 @@ class Judging(Generic[S]):
             rx_ms = arrival_of(new.raw)
             knowledge.arrivals.take(self.judge.service, rx_ms)
             knowledge.link(kid, event_hash, position)
+            if self._order is not None:
+                self._order.take(read_entry(position, new.raw))
             if event is not None:
                 knowledge.note(event, new.subjects, position, new.id_key or "")
                 knowledge.clock_ms = max(knowledge.clock_ms, rx_ms)

@@ -89,7 +89,9 @@ class Recall(Generic[S]):
                 knowledge.fold.pass_by(subject)
             else:
                 knowledge.fold.rest(subject, 0)
-        async for entry in entries_under(self._log, self._index, open_subjects, position):
+        async for entry in entries_under(
+            self._log, self._index, open_subjects, position, heads=heads
+        ):
             knowledge.refold(entry, open_subjects)
         return open_subjects
 
@@ -177,12 +179,10 @@ class Recall(Generic[S]):
         while until != heads[subject]:
             folded, until = Knowledge(self._judge), heads[subject]
             await self._complete_index()
-            last = 0
-            async for entry in entries_under(self._log, self._index, (subject,), until):
+            async for entry in entries_under(
+                self._log, self._index, (subject,), until, heads={subject: until}
+            ):
                 folded.refold(entry, (subject,))
-                last = entry.position
-            if last != until:
-                raise NotRecalledError(f"the index of {subject} ends before position {until}")
         self._knowledge.fold.hold(subject, folded.fold.cycle(subject))
 
     async def _load_event_hashes_by_sequence(self, links: Sequence[tuple[str, int]]) -> None:

@@ -10,18 +10,19 @@ from dataclasses import dataclass, field
 import pytest
 from redis.asyncio import Redis
 
-from tests.shared.test_loop import ORIGIN, UNITS, YEAR, a_desk, a_judging
+from tests.shared.test_loop import NOON, ORIGIN, UNITS, YEAR, a_desk, a_judging
 from thidua.audit.authentic import Authenticity
 from thidua.client.receipts import hash_in
-from thidua.errors import GateClosedError, LogShrunkError
+from thidua.deciding.batch import InboxItem
+from thidua.errors import GateClosedError, LogShrunkError, RetryError
 from thidua.log import Admission, Admitted, Names, read_entry
 from thidua.log.entry_index import EntryIndex
 from thidua.log.redis_log import RedisLog
 from thidua.service._bucket import BucketUnavailableError
 from thidua.service._commit_point import Batch, CommitPoint, CommitPointError
 from thidua.service._committing_log import CommittingLog
-from thidua.service.indexing import complete
-from thidua.service.loop import inbox_item
+from thidua.service.indexing import complete, entries_under
+from thidua.service.loop import Judging, inbox_item
 from thidua.signing import parse_jws
 from thidua.testing.servers import own_redis
 
@@ -193,7 +194,7 @@ async def test_a_promoted_replica_that_lags_gets_the_state_of_the_lost_primary(s
                     found[key.decode()] = [fields for _, fields in await server.xrange(key)]
                 case _:
                     found[key.decode()] = await server.get(key)
-        local = (NAMES.open, NAMES.offsets, NAMES.inbox("pledges"), NAMES.said)
+        local = (NAMES.open, NAMES.offsets, NAMES.clock, NAMES.inbox("pledges"), NAMES.said)
         return {key: value for key, value in found.items() if key not in local}
 
     assert await state(site.servers[1]) == await state(site.servers[0])
@@ -238,6 +239,57 @@ async def test_an_arrival_at_the_other_primary_is_raised_to_the_logs_latest(site
     arrivals = [read_entry(1, raw).rx_ms for raw in site.committed()[site.desk.founded :]]
     assert len(arrivals) >= 2
     assert arrivals == sorted(arrivals)
+
+
+@pytest.mark.parametrize("sandbox", [False, True])
+async def test_an_event_that_is_decided_again_after_a_lost_reply_does_not_turn_time_back(
+    site, sandbox
+):
+    site.judging = Judging(
+        site.judging.judge, site.log, site.judging.drafting.signer, sandbox=sandbox
+    )
+    await site.judging.start()
+    first, second = site.desk.signs("LCA"), site.desk.signs("LCA")
+    items = [
+        Admission("pledges", YEAR, "jws", jws.encode(), NOON + delay)
+        for jws, delay in ((second, 10), (first, 20))
+    ]
+    await site.log.admit(items, sandbox=True)
+    site.store.bucket.loses_reply = True
+    with pytest.raises(GateClosedError):
+        await site.judge()
+    await site.log.client.hset(NAMES.offsets, "reserved", 0)
+    await site.judge()
+
+    assert site.committed_hashes() == hashes(first, second)
+    assert [read_entry(1, raw).rx_ms for raw in site.committed()[-2:]] == [NOON + 20] * 2
+
+
+async def test_items_read_from_another_server_do_not_consume_this_servers_items(site):
+    await site.replicate()
+    await site.switch_to(1)
+    await site.keep_up()
+    await site.admit(here := site.desk.signs("LCA"))
+    await site.judging.ask_offset()
+    foreign = InboxItem(f"{10**9}-0", NOON, site.desk.signs("LCH").encode())
+    await site.judging.consume([foreign])
+    await site.judge()
+
+    assert site.committed_hashes() == hashes(here)
+
+
+async def test_the_state_is_not_loaded_from_an_index_that_is_behind(site):
+    index = EntryIndex(site.log.client, NAMES)
+    await complete(site.log, index)
+    await site.replicate()
+    await site.admit(site.desk.signs("LCA"))
+    await site.judge()
+    heads, tail = await site.log.heads(), await site.log.tail()
+    behind = EntryIndex(site.servers[1], NAMES)
+
+    assert [entry async for entry in entries_under(site.log, index, [YEAR], tail, heads=heads)]
+    with pytest.raises(RetryError, match=YEAR):
+        await anext(entries_under(site.log, behind, [YEAR], tail, heads=heads))
 
 
 async def test_a_redis_that_is_behind_does_not_answer_that_a_recorded_event_is_missing(site):

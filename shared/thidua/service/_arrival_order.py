@@ -1,0 +1,75 @@
+"""
+The order of arrival times for a judge whose inbox can move between Redis servers.
+
+A log is valid only if each service's arrival times never decrease. One inbox guarantees that. With a commit
+point, however, an event can wait in one server's inbox while later events are recorded through another.
+"""
+
+from __future__ import annotations
+
+import json
+from copy import deepcopy
+from typing import TYPE_CHECKING, Final
+
+from thidua.clock import to_ms
+from thidua.contracts import wire_names
+from thidua.contracts.envelope import Envelope, FormError, type_of
+from thidua.contracts.units import ClockCorrected
+from thidua.deciding.arrivals import Arrivals
+from thidua.deciding.batch import read_item
+from thidua.deciding.log_index import judged_by, recorded_event
+from thidua.log import read_entry
+from thidua.signing import payload_of
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from thidua.deciding.batch import ReadItem
+    from thidua.log import Entry
+
+_CORRECTIONS: Final = wire_names(ClockCorrected)
+
+
+class ArrivalOrder:
+    """The earliest arrival time that the log allows for a service's next event. It must be given every entry, in order."""
+
+    def __init__(self, service: str, *, sandbox: bool) -> None:
+        self.position = 0
+        self._service = service
+        self._sandbox = sandbox
+        self._arrivals = Arrivals()
+
+    def take(self, entry: Entry) -> None:
+        """Apply the next log entry."""
+        self.position = entry.position
+        self._take(self._arrivals, entry)
+
+    def not_too_early(self, read: ReadItem) -> ReadItem:
+        """Return an inbox item with its arrival time raised, if necessary, to the earliest one allowed."""
+        envelope = read.read.envelope if isinstance(read.read, FormError) else read.read
+        subject = envelope.subject if isinstance(envelope, Envelope) else read.item.wake or ""
+        earliest = self._arrivals.least(self._scope(self._service, subject))
+        if read.item.rx_ms >= earliest:
+            return read
+        return read_item(read.item._replace(rx_ms=earliest))
+
+    def allows(self, entries: Iterable[bytes]) -> bool:
+        """Return whether the log may continue with *entries*. Time may go back only once after a clock correction."""
+        trial = deepcopy(self._arrivals)
+        return all(self._take(trial, read_entry(0, raw)) for raw in entries)
+
+    def _take(self, arrivals: Arrivals, entry: Entry) -> bool:
+        service = judged_by(entry)
+        subject = _subject_of(entry) if self._sandbox else ""
+        is_allowed = arrivals.take(self._scope(service, subject), entry.rx_ms)
+        may_correct = service == "units" and entry.is_recorded and not self._sandbox
+        if may_correct and type_of(payload_of(entry.jws or b"")) in _CORRECTIONS:
+            arrivals.correct(to_ms(recorded_event(entry).time), entry.rx_ms)
+        return is_allowed
+
+    def _scope(self, service: str, subject: str) -> str:
+        return f"{service} {subject}" if self._sandbox else service
+
+
+def _subject_of(entry: Entry) -> str:
+    return str((entry.said or json.loads(payload_of(entry.jws or b"")))["subject"])
