@@ -56,6 +56,8 @@ class Fault:
 def prove_named_faults(stack: Stack, steps: Steps) -> None:
     """Inject each fault into *stack*, which has no containers yet."""
     stack.setup = stack.setup.model_copy(update={"origin": "thidua.test/p0"})
+    # A scheduled backup that met a fault would be reported until its retry, minutes after the fault's end.
+    stack.overrides["THIDUA_BACKUP_HOURS"] = "0"
     stack.write_settings()
     with steps.step("the images"):
         stack.compose("build", "--quiet", "init", "site", seconds=900)
