@@ -35,7 +35,7 @@ PATH = re.compile(
     r"(?:[\w.-]+/)*[\w.-]+\.(?:py|md|lua|html|css|toml|jsonl|json|yaml|cjs)|(?:[\w.-]+/){2,}"
 )
 MADE_WHEN_RUN = re.compile(
-    r"^(thidua\.toml|delegate\.json|lca\.json|outbox\.(?:jsonl|sqlite3))$|^deploy/(\.env|secrets/|backups/)|^founded\.json$|^/|daemon\.json$|^(last-backup|manifest|redis|gate)\.json$"
+    r"^(thidua\.toml|delegate\.json|lca\.json|outbox\.(?:jsonl|sqlite3))$|^deploy/(\.env|secrets/|backups/)|^founded\.json$|^/|daemon\.json$|^(last-backup|log|manifest|redis|gate)\.json$"
     r"|^(secrets/)?alerts\.toml$|^acknowledged-findings\.json$"
 )
 SETTING = re.compile(r"\bTHIDUA_[A-Z_]*[A-Z]\b")

@@ -45,7 +45,7 @@ def configured_recipients(settings: AlertSettings) -> list[Recipient]:
             fault = "cần có để gửi cảnh báo qua thư / is required for alerts by e-mail"
             raise SettingsError("THIDUA_SMTP_URL", fault)
         for number, address in enumerate(configuration.mail, 1):
-            send = partial(asyncio.to_thread, _send_mail, sender, address)
+            send = partial(_send_mail, sender, address)
             recipients.append(Recipient(f"mail {number}", _digest(address), send))
     for name, target in configuration.webhooks.items():
         identity = _digest(f"{name} {target.url.get_secret_value()}")
@@ -71,9 +71,12 @@ async def delivery_error(delivery: Awaitable[None]) -> str | None:
     return None
 
 
-def _send_mail(sender: SmtpSender, address: str, message: AlertMessage) -> None:
-    with sender.connect() as send:
-        send(Mail(message.id, address, message.subject, message.text, message.at))
+async def _send_mail(sender: SmtpSender, address: str, message: AlertMessage) -> None:
+    def deliver() -> None:
+        with sender.connect() as send:
+            send(Mail(message.id, address, message.subject, message.text, message.at))
+
+    await asyncio.to_thread(deliver)
 
 
 async def _post_webhook(tls: ssl.SSLContext, target: Target, message: AlertMessage) -> None:

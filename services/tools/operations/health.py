@@ -125,7 +125,9 @@ class Backup:
 
     @classmethod
     def from_marker(cls, marker: BackupMarker | None) -> Backup | None:
-        return marker and cls(marker.folder, marker.position, marker.proof, marker.proved)
+        if marker is None:
+            return None
+        return cls(marker.folder, marker.position, marker.proof, marker.proved)
 
 
 @dataclass(frozen=True, slots=True)

@@ -167,6 +167,8 @@ class CommittingLog(WholeLog):
                 last = await asyncio.to_thread(self.commit_point.last_batch_from, request.followed)
                 if last is not None and last.last >= request.followed:
                     return GateClosed("Redis was behind the commit point")
+            case _:
+                pass
         return _parse_append_reply(reply)
 
     async def _synchronised_tail(self) -> int:
@@ -195,7 +197,7 @@ class CommittingLog(WholeLog):
             )
         if not (identity or tail):
             return
-        self._identity = identity or await asyncio.to_thread(store.set_up)
+        self._identity = await asyncio.to_thread(store.set_up) if identity is None else identity
         if not tail:
             await self._add_batches_after(0)
             return
