@@ -99,11 +99,6 @@ def prove_fresh_clone(stack: Stack, steps: Steps) -> None:
     finally:
         compose.kill()
         compose.wait()
-        # The containers' users own the secrets.
-        if (clone / "deploy" / "secrets").exists():
-            _operator(
-                clone, environment, "--entrypoint", "sh", "provision", "-c", "rm -rf /secrets/*"
-            )
 
 
 def _copy_tracked_files(clone: Path) -> None:

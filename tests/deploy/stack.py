@@ -187,7 +187,7 @@ class Stack:
             self.compose(
                 "--profile", "*", "down", "--volumes", "--remove-orphans", "--timeout", "0"
             )
-            self.as_root("rm -rf ./*")
+            self.as_root("rm -rf secrets backups backup-keys vault-backups clone")
         except StackError as error:
             print(error, file=sys.stderr)
         subprocess.run(
