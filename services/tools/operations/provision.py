@@ -24,6 +24,7 @@ from services.tools.operations.founding_record import (
 )
 from services.tools.operations.init import (
     CHECKPOINT_KEY,
+    POLICY_FILE,
     RECORD,
     SIGNING_SERVICES,
     load_or_create_key,
@@ -406,8 +407,9 @@ class SecretsFolder:
         for service in SIGNING_SERVICES:
             load_or_create_key(keys / f"{service}.pem", Algorithm.EDDSA)
         load_or_create_key(keys / CHECKPOINT_KEY, Algorithm.EDDSA)
-        for key in keys.glob("*.pem"):
-            self._chown(key, APPLICATION_UID)
+        # Files that were copied from a backup of the keys belong to root, and the caretaker reads the record.
+        for path in (*keys.glob("*.pem"), *home.glob(RECORD), *home.glob(POLICY_FILE)):
+            self._chown(path, APPLICATION_UID)
         self._write_if_changed("key_digests", APPLICATION_UID, key_digests(home))
         if (keys / "root.pem").exists():
             root = SigningKey.from_pem((keys / "root.pem").read_bytes())
