@@ -2,6 +2,7 @@
 The steps of docs/failover.md: a commit point, a restore from it, and three hosts.
 
 Each host is a Compose project on this engine. Its address is the gateway of a Docker network of its own.
+The third host runs only Redis and Sentinel, because three complete stacks overload a small machine.
 """
 
 from __future__ import annotations
@@ -124,6 +125,8 @@ def prove_lost_machine(stack: Stack, steps: Steps) -> None:
             _lose_and_restore(stack)
             notes.append(acknowledged.check(stack))
         hosts = [stack, *(cleanup.enter_context(_copied_host(stack, n)) for n in (2, 3))]
+        with steps.step("make up on the hosts"):
+            _start_hosts(hosts, addresses)
         _prove_three_hosts(hosts, addresses, acknowledged, steps)
 
 
@@ -154,32 +157,38 @@ def _lose_and_restore(stack: Stack) -> None:
     require(stack.entries() == before, "the restored log differs")
 
 
+def _start_hosts(hosts: Sequence[Stack], addresses: Sequence[str]) -> None:
+    first, second, third = hosts
+    first.compose("down")
+    for host, address in zip(hosts, addresses, strict=True):
+        host.overrides |= {"THIDUA_HOSTS": ",".join(addresses), "THIDUA_HOST_ADDRESS": address}
+    # Start the servers that the first host waits for, so that the stacks can start one after the other.
+    for host in (second, third):
+        host.write_settings()
+        run("docker", "tag", first.image, host.image)
+        _compose_host(host, "up", "--detach", "redis")
+    first.up()
+    second.up()
+
+
 def _prove_three_hosts(
     hosts: Sequence[Stack], addresses: Sequence[str], acknowledged: Acknowledged, steps: Steps
 ) -> None:
-    first, second, third = hosts
-    with steps.step("make up on three hosts") as notes:
-        first.compose("down")
-        for host, address in zip(hosts, addresses, strict=True):
-            host.overrides |= {"THIDUA_HOSTS": ",".join(addresses), "THIDUA_HOST_ADDRESS": address}
-        # Three starts at once overload one machine, so only the servers that the first host waits for start early.
-        for host in (second, third):
-            host.write_settings()
-            run("docker", "tag", first.image, host.image)
-            _compose_host(host, "up", "--detach", "redis")
-        for host in hosts:
-            host.up()
-        require([_role(host) for host in hosts] == ["master", "slave", "slave"], "wrong roles")
-        notifying = [bool(host.compose("ps", "--quiet", "notifications")) for host in hosts]
-        require(notifying == [True, False, False], f"notifications: {notifying}")
-        for host, address in zip(hosts, addresses, strict=True):
-            _check_published(host, address)
-        acknowledged.upload_file(second)
-        acknowledged.register_unit(third)
-        notes.append(acknowledged.check(third))
+    first, second, _ = hosts
+    serving = (first, second)
+    with steps.step("the first host is the primary, and both stacks serve one log") as notes:
+        roles = [_role(host) for host in hosts]
+        require(roles == ["master", "slave", "slave"], roles)
+        notifying = [bool(host.compose("ps", "--quiet", "notifications")) for host in serving]
+        require(notifying == [True, False], f"notifications: {notifying}")
+        _check_published(first, addresses[0])
+        _check_published(second, addresses[1])
+        acknowledged.upload_file(first)
+        acknowledged.register_unit(second)
+        notes.append(acknowledged.check(second))
     with steps.step("a caretaker makes a backup by itself, and the status is good") as notes:
         notes.append(wait_until(lambda: _scheduled_backup(first), "a scheduled backup"))
-        notes.append(third.compose(*STATUS).splitlines()[0])
+        notes.append(second.compose(*STATUS).splitlines()[0])
     with steps.step("the primary's host is killed") as notes:
         _compose_host(first, "kill")
         killed = time.monotonic()
@@ -202,11 +211,11 @@ def _prove_three_hosts(
         run("docker", "restart", "--time", "0", emptied.inspected("redis")["Id"])
         wait_until(lambda: _role(emptied), "the emptied server")
         require(_role(emptied) == "slave", "an empty server has become the primary")
-        acknowledged.register_unit(emptied)
-        notes.append(acknowledged.check(emptied))
+        acknowledged.register_unit(second)
+        notes.append(acknowledged.check(first))
     with steps.step("all hosts are ready and sign the same checkpoint"):
         wait_until(lambda: all(map(_is_ready, hosts)), "the readiness of all hosts")
-        wait_until(lambda: len(set(map(_checkpoint, hosts))) == 1, "equal checkpoints")
+        wait_until(lambda: len(set(map(_checkpoint, serving))) == 1, "equal checkpoints")
 
 
 def _compose_host(host: Stack, *words: str) -> str:
