@@ -401,7 +401,7 @@ services:
       - ${THIDUA_SECRETS:-./secrets}/founding:/founding:ro
       - ${THIDUA_SECRETS:-./secrets}/mounts/caretaker:/run/secrets:ro
     # The second one hides the keys, which are stored beside the genesis record.
-    tmpfs: ["/tmp:size=64m,mode=1777", "/founding/keys:size=4k,mode=0555,ro"]
+    tmpfs: ["/tmp:size=64m,mode=1777", "/founding/keys:size=4k,ro"]
     networks: [backend, database, edge]
     depends_on: *provisioned
 
