@@ -28,7 +28,7 @@ from tests.deploy.registrar import registration
 from tests.deploy.stack import DEPLOY, Stack, StackError, run
 from tests.door.evidence.files import pdf
 from tests.s3_server import S3Server
-from thidua.client.door_client import DoorClient, DoorUnreachableError
+from thidua.client.door_client import DoorBusyError, DoorClient, DoorUnreachableError
 from thidua.client.uploads import EvidenceClient
 from thidua.signing import parse_jws
 from thidua.testing.waiting import wait_until
@@ -66,7 +66,7 @@ class Acknowledged:
                 if door.send(event, wait=2).outcome != "recorded":
                     return False
                 self.receipts[parse_jws(event).hash] = door.signed_receipt(parse_jws(event).hash)
-            except DoorUnreachableError:
+            except (DoorBusyError, DoorUnreachableError):
                 return False
             return True
 
