@@ -44,8 +44,12 @@ class BucketStore:
         if self.size(sha256) is None:
             with _translate_errors():
                 self.bucket.create_from_file(_content_name(sha256), source)
-        for _ in self.read(sha256):
-            pass
+        try:
+            for _ in self.read(sha256):
+                pass
+        except FileNotFoundError as error:
+            reason = f"{self.bucket.address}: {sha256} is missing after it was written"
+            raise StoreUnavailableError(reason) from error
 
     def size(self, sha256: str) -> int | None:
         """Return the size of a stored file in bytes, or ``None`` if it is not stored."""

@@ -1,25 +1,50 @@
-"""The move of evidence files from the local folder to the commit point, after one has been configured."""
+"""The move of evidence files from the local folder to a bucket, after one has been configured."""
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import TYPE_CHECKING
 
-from services.door.evidence.store import SPOOL_FOLDER, copy_upload
+from services.door.evidence.store import SPOOL_FOLDER, StoreUnavailableError, copy_upload
+from thidua.service._bucket import BucketUnavailableError
+from thidua.service._commit_point import CommitPointError
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
     from services.door.evidence.store import EvidenceStore, FileUsageRecord, FolderStore
+    from thidua.service._commit_point import CommitPoint
 
 
 class MigratingStore:
-    """An evidence store that writes to *bucket*, and also serves and deletes the files that are still in *local*."""
+    """
+    An evidence store that writes to *bucket*, and also serves and deletes the files that are still in *local*.
 
-    def __init__(self, local: FolderStore, bucket: EvidenceStore) -> None:
+    If the bucket is part of a *commit_point*, it counts as unavailable until the judges have set that up for
+    this log: they may reject it, and its files may be another log's.
+    """
+
+    def __init__(
+        self, local: FolderStore, bucket: EvidenceStore, commit_point: CommitPoint | None = None
+    ) -> None:
         self.local = local
-        self.bucket = bucket
+        self._bucket = bucket
+        self._unconfirmed = commit_point
+
+    @property
+    def bucket(self) -> EvidenceStore:
+        """The store in the bucket. Raises :class:`StoreUnavailableError` until it is known to be this log's."""
+        if (commit_point := self._unconfirmed) is not None:
+            try:
+                identity = commit_point.identity()
+                commit_point.check_open()
+            except (BucketUnavailableError, CommitPointError) as error:
+                raise StoreUnavailableError(str(error)) from error
+            if identity is None:
+                reason = f"{commit_point.bucket.address} is not set up as the commit point yet"
+                raise StoreUnavailableError(reason)
+            self._unconfirmed = None
+        return self._bucket
 
     def put(self, sha256: str, source: Path) -> None:
         """Store the file *source* in the bucket."""
@@ -57,6 +82,6 @@ class MigratingStore:
         """Copy a local upload to the bucket, verify the copy, and delete the original. Hold the deletion lock."""
         if use in self.local.usage_records(use.sha256):
             # A record without content is left by an interrupted move or deletion, which this completes.
-            with suppress(FileNotFoundError):
+            if self.size(use.sha256) is not None:
                 copy_upload(use, self, self.bucket, self.local.folder / SPOOL_FOLDER)
             self.local.delete(use)

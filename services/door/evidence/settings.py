@@ -13,6 +13,7 @@ from services.door.evidence.migration import MigratingStore
 from services.door.evidence.store import SPOOL_FOLDER, EvidenceStore, FolderStore
 from thidua.errors import MalformedError, SettingsError
 from thidua.service._bucket import BucketAddress
+from thidua.service._commit_point import CommitPoint
 from thidua.service.settings import Settings
 from thidua.signing import SigningKey
 
@@ -57,7 +58,8 @@ class EvidenceStoreSettings(Settings):
         if address is None:
             return FolderStore(folder)
         bucket = BucketStore(address, scratch=folder / SPOOL_FOLDER)
-        return bucket if self.evidence_bucket else MigratingStore(FolderStore(folder), bucket)
+        commit_point = None if self.evidence_bucket else CommitPoint.from_settings(self)
+        return MigratingStore(FolderStore(folder), bucket, commit_point)
 
 
 class EvidenceSettings(EvidenceStoreSettings):

@@ -37,7 +37,7 @@ RELOAD_MS: Final = 60_000
 REJECTION_RETENTION_MS: Final = 7 * 86_400_000
 """The time in milliseconds for which the reason for a rejected upload is kept."""
 MOVES_PER_ROUND: Final = 10
-"""The number of local files that are moved to the commit point before new uploads get their turn."""
+"""The number of local files that are moved to the bucket before new uploads get their turn."""
 _BLOCKING_REASONS: Final[dict[type[Exception], str]] = {
     ScannerUnavailableError: "scanner",
     StoreFullError: "room",
@@ -78,7 +78,7 @@ class StorageWorker:
             self._update_cache(cached, self.store.usage_records(sha256))
 
     def durable_uses(self) -> list[FileUsageRecord]:
-        """Return the usage records, oldest first, except those that have yet to be moved to the commit point."""
+        """Return the usage records, oldest first, except those that have yet to be moved to the bucket."""
         return sorted(use for name, use in [*self.uses.items()] if name not in self._unmoved)
 
     def usage_records_for_file(self, sha256: str) -> list[FileUsageRecord]:

@@ -119,6 +119,11 @@ class AtomicFolderWriter:
             shutil.rmtree(self.folder, ignore_errors=True)
             os.close(self._lock)
 
+    @property
+    def previous(self) -> Path | None:
+        """The folder with which unchanged files are shared, if any."""
+        return self._disk_use.previous
+
     def check_space(self, needed: int) -> None:
         """Raise :class:`DiskSpaceError` unless the disk has room for *needed* bytes, a 10 % margin and the reserve."""
         free, reserve = shutil.disk_usage(self.folder).free, self._disk_use.reserve

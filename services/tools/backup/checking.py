@@ -7,14 +7,18 @@ refuse an event.
 
 from __future__ import annotations
 
-import json
 from dataclasses import dataclass
 from itertools import islice
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.backup.create import ARCHIVE, read_model_schemas
-from services.tools.backup.evidence_copy import EVIDENCE
+from services.tools.backup.evidence_copy import (
+    EVIDENCE,
+    NOT_FOUND,
+    evidence_recorded_as_stored,
+    noted_files,
+)
 from services.tools.backup.manifest import (
     MANIFEST,
     MAX_FILE_BYTES,
@@ -27,20 +31,13 @@ from services.tools.backup.manifest import (
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, parse_snapshot
 from services.tools.operations.restore_log import LogToRestore, verify_for_restore
-from thidua.contracts import wire_names
-from thidua.contracts.envelope import type_of
-from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
 from thidua.log import EntryError
-from thidua.signing import parse_jws
 from thidua.tlog.tiles import read_inside
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable
     from pathlib import Path
 
     from thidua.tlog.policy import Policy
-
-_STORED: Final = wire_names(EvidenceStoredV2)
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +47,7 @@ class VerifiedBackup:
 
     The field ``equal`` lists the read models that were rebuilt and matched the content hashes in the backup.
     The field ``unlike`` lists the read models that could not be compared, because their schema has changed
-    since the backup.
+    since the backup. The field ``missing_evidence`` lists the hashes of the evidence files that it lacks.
     """
 
     manifest: Manifest
@@ -58,15 +55,18 @@ class VerifiedBackup:
     beyond: RedisSnapshot
     equal: tuple[str, ...]
     unlike: tuple[str, ...]
+    missing_evidence: tuple[str, ...] = ()
 
 
-def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> VerifiedBackup:
+def verify_backup(
+    folder: Path, policy: Policy, *, figures: bool = True, allow_noted_gaps: bool = False
+) -> VerifiedBackup:
     """
     Verify a backup against a trust policy (a list of trusted keys) that does not come from the backup itself.
 
     If the argument *figures* is true, also rebuild the read models and compare them with the hashes in the
-    backup. Raises :class:`InvalidBackupError` or an archive verification error that names the file or log
-    position.
+    backup. If *allow_noted_gaps* is true, evidence files may be missing if the manifest notes that. Raises
+    :class:`InvalidBackupError` or an archive verification error that names the file or log position.
     """
     manifest = read_manifest(folder)
     check_files(folder, manifest.files)
@@ -88,8 +88,9 @@ def verify_backup(folder: Path, policy: Policy, *, figures: bool = True) -> Veri
         actual = str(restoration.kept.position)
         raise InvalidBackupError(REDIS, f"{manifest.log.position} entries", actual)
     equal, unlike = _compare_read_models(manifest.figures if figures else None, restoration)
-    _check_evidence(folder, manifest, restoration)
-    return VerifiedBackup(manifest, restoration, beyond, equal, unlike)
+    missing = noted_files(manifest.absent, NOT_FOUND) if allow_noted_gaps else ()
+    _check_evidence(folder, manifest, restoration, missing)
+    return VerifiedBackup(manifest, restoration, beyond, equal, unlike, missing)
 
 
 def read_log_page(restoration: LogToRestore, after: int, most: int) -> list[tuple[int, bytes]]:
@@ -125,12 +126,14 @@ def _compare_read_models(
     return tuple(equal), tuple(unlike)
 
 
-def _check_evidence(folder: Path, manifest: Manifest, restoration: LogToRestore) -> None:
+def _check_evidence(
+    folder: Path, manifest: Manifest, restoration: LogToRestore, excused: tuple[str, ...]
+) -> None:
     """
     Check a backup's evidence files.
 
     Each file must be named after its hash, and every file that the log lists as stored must be present,
-    unless a later entry records its deletion.
+    unless a later entry records its deletion or its hash is in *excused*.
     """
     files = folder / EVIDENCE / "files"
     present = {path.name for path in files.rglob("*") if path.is_file()}
@@ -141,26 +144,8 @@ def _check_evidence(folder: Path, manifest: Manifest, restoration: LogToRestore)
     if manifest.evidence is None:
         return
     for position, sha256 in evidence_recorded_as_stored(restoration.entries(0)):
-        if sha256 not in present:
+        if sha256 not in present and sha256 not in excused:
             where = f"{EVIDENCE} {sha256}"
             raise InvalidBackupError(
                 where, f"stored (position {position})", "không có / is missing"
             )
-
-
-def evidence_recorded_as_stored(entries: Iterable[tuple[int, bytes]]) -> Iterable[tuple[int, str]]:
-    """Return the log position and hash of each evidence file that the log records as stored and not as deleted since."""
-    stored: dict[tuple[str, str, str], tuple[int, str]] = {}
-    for position, raw in entries:
-        entry = json.loads(raw)
-        if "jws" not in entry or "refused" in entry:
-            continue
-        payload = parse_jws(entry["jws"].encode()).payload
-        if type_of(payload) in _STORED:
-            event = json.loads(payload)
-            sha256 = event["data"]["evidence"]["sha256"]
-            stored[event["subject"], event["data"]["unit"], sha256] = position, sha256
-        elif type_of(payload) == EvidenceDeleted.TYPE:
-            event = json.loads(payload)
-            stored.pop((event["subject"], event["data"]["unit"], event["data"]["sha256"]), None)
-    return stored.values()

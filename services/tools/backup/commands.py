@@ -194,6 +194,8 @@ async def write_backup(
     engine: Engine | None,
     configuration: tuple[Path, ...],
     disk_use: DiskUse = INDEPENDENT,
+    *,
+    fills_evidence_gaps: bool = False,
 ) -> tuple[Manifest, str]:
     """Write a backup like :func:`back_up_from_settings`, without allowing the log to be trimmed up to it."""
     address = settings.commit_point_evidence_address
@@ -203,13 +205,14 @@ async def write_backup(
             archive=settings.archive_dir,
             policy=policy,
             engine=engine,
-            evidence=settings.local_evidence_folder,
+            evidence=settings.evidence_folder,
             bucket=settings.evidence_bucket,
             vault=settings.vault_url is not None,
             configuration=configuration,
             notifications=settings.notifications_dir,
             committed_evidence=None if address is None else BucketStore(address),
             has_commit_point=await log.has_commit_point(),
+            fills_evidence_gaps=fills_evidence_gaps,
         )
         return await create_backup(
             sources, folder, WallClock().now(), _print_waiting_message, disk_use

@@ -12,9 +12,9 @@ import typer
 from services.archive.store import SealedLog
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.store import FolderStore, StoreDamagedError, copy_upload
-from services.tools.backup.checking import evidence_recorded_as_stored
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
 from services.tools.backup.discarding import StillRunningError
+from services.tools.backup.evidence_copy import evidence_recorded_as_stored
 from services.tools.backup.restore import AcceptLoss, KeysFolder, Reason, run_restore
 from services.tools.backup.restore_files import chown_to_folder_owner
 from services.tools.operations.committed_log import (
@@ -73,6 +73,7 @@ def check(
         restoration = LogToRestore.empty(trust_policy)
         with configured_commit_point(trust_policy.log.name) as configured:
             commit_point = require_commit_point(configured)
+            commit_point.check_open()
             commit_point.probe()
             # A file that is deleted during the check is in the first listing, a new one in the second.
             stored = _stored_evidence(settings.commit_point_evidence_address)
@@ -147,7 +148,7 @@ def disable(
     Thôi dùng điểm chốt. / Stop using the commit point, so that services without the setting may write again.
 
     Stop the services first. The entries that Redis lacks and the evidence files are copied from the bucket,
-    which is left unchanged. If the bucket is lost, run this without THIDUA_COMMIT_POINT_URL.
+    whose folder is then marked as closed. If the bucket is lost, run this without THIDUA_COMMIT_POINT_URL.
     """
     with exit_on_error():
         settings = BackupSettings.with_overrides(
@@ -168,21 +169,24 @@ async def _disable(
         raise StillRunningError(running)
     mark = await log.client.hget(log.names.offsets, "committed")
     identity = None if commit_point is None else await asyncio.to_thread(commit_point.identity)
-    is_read, copied, failed = False, 0, list[str]()
+    copied, failed = 0, list[str]()
     # The setting may already name the bucket to which the log is about to be moved.
-    if commit_point and identity and (mark is None or mark.decode().startswith(identity)):
-        if mark is not None:
-            await fill_redis(log, commit_point, archive=settings.archive_dir)
-        if (address := settings.commit_point_evidence_address) is not None:
-            copied, failed = await asyncio.to_thread(
-                _download_evidence, address, settings.evidence_folder
-            )
-        is_read = True
+    own = commit_point if identity and (not mark or mark.decode().startswith(identity)) else None
+    # If the folder is closed already, an interrupted run has filled Redis.
+    if own and mark and not await asyncio.to_thread(own.is_closed):
+        await fill_redis(log, own, archive=settings.archive_dir)
+    # A folder without an identity may still hold the only copies of evidence files.
+    if (own or identity is None) and (address := settings.commit_point_evidence_address):
+        copied, failed = await asyncio.to_thread(
+            _download_evidence, address, settings.evidence_folder
+        )
+    if own:
+        await asyncio.to_thread(own.mark_closed)
     await log.client.hdel(log.names.offsets, "committed", "reserved")
     return {
         "position": await log.tail(),
         "was_enabled": mark is not None,
-        "bucket_read": is_read,
+        "bucket_read": own is not None or copied > 0,
         "evidence": copied,
         "missing_evidence": failed,
     }

@@ -20,6 +20,7 @@ import asyncio
 import time
 from dataclasses import dataclass
 from importlib.metadata import version
+from itertools import chain
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -56,6 +57,7 @@ from thidua.tlog.addresses import read_address
 from thidua.tlog.notes import MOST_NOTE_BYTES, read_checkpoint
 from thidua.tlog.tiles import (
     CHECKPOINT,
+    TileFolder,
     read_inside,
 )
 
@@ -134,6 +136,7 @@ class BackupSources:
     - ``bucket``: the object store for evidence files, if that is used instead of a folder.
     - ``committed_evidence``: the evidence files in the commit point.
     - ``has_commit_point``: whether a bucket receives every entry, and so will have later ones than the backup.
+    - ``fills_evidence_gaps``: whether to take lost evidence files from the previous backup, or else note them.
     - ``notifications``: the folder of the notification service's store, which holds the mail addresses.
     - ``configuration``: the configuration files, which must contain no secrets.
     """
@@ -149,6 +152,7 @@ class BackupSources:
     notifications: Path | None = None
     committed_evidence: BucketStore | None = None
     has_commit_point: bool = False
+    fills_evidence_gaps: bool = False
 
 
 async def create_backup(
@@ -218,6 +222,10 @@ def _write_backup(
     draft.write(f"{ARCHIVE}/{CHECKPOINT}", checkpoint.note.encode())
     check_merkle_tree(draft.folder / ARCHIVE, checkpoint)
     draft.write(REDIS, beyond.model_dump_json().encode())
+    if sources.fills_evidence_gaps and not sources.bucket:
+        archived = TileFolder(draft.folder / ARCHIVE, checkpoint.size).entries()
+        entries = chain(archived, enumerate(beyond.entries, checkpoint.size + 1))
+        evidence.fill_gaps(entries, draft.previous)
     if read_unannounced_restores(public.parent):
         draft.copy(public.parent / RESTORES, RESTORES)
     for path in sources.configuration:
@@ -235,7 +243,8 @@ def _write_backup(
         ),
         figures=figures,
         waiting=beyond.pending_event_count,
-        evidence=evidence.count,
+        # With an evidence bucket, the backup has only the files that have not been moved there yet.
+        evidence=None if sources.bucket else evidence.count,
         absent=[*_describe_omissions(sources, figures), *evidence.omissions],
         files=draft.files,
     )

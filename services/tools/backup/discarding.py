@@ -29,7 +29,7 @@ from thidua.deciding.log_index import recorded_event
 from thidua.errors import RejectError
 from thidua.log import Names, read_entry
 from thidua.log.redis_log import RedisLog
-from thidua.service._commit_point import IDENTITY, CommitPoint, CommitPointError
+from thidua.service._commit_point import CLOSED, IDENTITY, CommitPoint, CommitPointError
 from thidua.service.stream_reader import new_client, wait_for_redis
 
 if TYPE_CHECKING:
@@ -199,7 +199,7 @@ def _delete_commit_point(commit_point: CommitPoint) -> None:
     """Delete the evidence, then the log from its end, so that an interrupted run leaves a log that is recognised."""
     bucket = commit_point.bucket
     batches = sorted(bucket.names("log/"), reverse=True)
-    for name in (*bucket.names(f"{COMMIT_POINT_FOLDER}/"), *batches, IDENTITY):
+    for name in (*bucket.names(f"{COMMIT_POINT_FOLDER}/"), *batches, CLOSED, IDENTITY):
         bucket.delete(name)
 
 

@@ -2,12 +2,18 @@
 
 from __future__ import annotations
 
+import json
 from contextlib import nullcontext
 from typing import TYPE_CHECKING, Final
 
 from services.door.evidence.store import SPOOL_FOLDER, StoreDamagedError, deletion_lock
+from thidua.contracts import wire_names
+from thidua.contracts.envelope import type_of
+from thidua.contracts.units import EvidenceDeleted, EvidenceStoredV2
+from thidua.signing import parse_jws
 
 if TYPE_CHECKING:
+    from collections.abc import Iterable
     from contextlib import AbstractContextManager
     from pathlib import Path
 
@@ -15,6 +21,10 @@ if TYPE_CHECKING:
     from services.tools.backup.atomic_folder import AtomicFolderWriter
 
 EVIDENCE: Final = "evidence"
+NOT_FOUND: Final = "không còn bản nguyên vẹn / no intact copy was found"
+FROM_PREVIOUS: Final = "lấy từ bản sao lưu trước / taken from the previous backup"
+"""The notes on evidence files that the store could not supply. Manifests contain these exact texts."""
+_STORED: Final = wire_names(EvidenceStoredV2)
 
 
 class EvidenceBackupCopier:
@@ -27,7 +37,7 @@ class EvidenceBackupCopier:
     nothing.
 
     With a commit point, the files are in *bucket*, except those that have not been moved there yet. Another
-    host's deletions cannot be paused; if one removes a file that the snapshot lists, verification fails.
+    host's deletions cannot be paused; if one removes a file that the snapshot lists, the copy lacks it.
     """
 
     def __init__(
@@ -38,6 +48,7 @@ class EvidenceBackupCopier:
         self._bucket = bucket
         self._copied: set[str] = set()
         self._damaged: set[str] = set()
+        self._notes: list[str] = []
 
     @property
     def count(self) -> int | None:
@@ -46,8 +57,9 @@ class EvidenceBackupCopier:
 
     @property
     def omissions(self) -> list[str]:
-        """A line for each file that was left out because its content does not match its hash."""
-        return [f"{name}: hỏng trong kho / damaged in the store" for name in sorted(self._damaged)]
+        """A line for each file that is damaged in the store, and the notes of :meth:`fill_gaps`."""
+        damaged = [f"{name}: hỏng trong kho / damaged in the store" for name in self._damaged]
+        return sorted(damaged + self._notes)
 
     def copy_contents(self) -> None:
         """Copy the stored files that are not in the backup yet, skipping any that are deleted meanwhile."""
@@ -115,6 +127,28 @@ class EvidenceBackupCopier:
             self._copied.remove(name)
         self.copy_contents()
 
+    def fill_gaps(self, entries: Iterable[tuple[int, bytes]], previous: Path | None) -> None:
+        """Take from the *previous* backup the files that the log's *entries* list but the copy lacks, and note each."""
+        if self.count is None:
+            return
+        for sha256 in {sha256 for _, sha256 in evidence_recorded_as_stored(entries)}:
+            if (name := _content_name(sha256)) not in self._copied:
+                is_found = previous is not None and self._copy_previous(previous, sha256)
+                self._notes.append(f"{name}: {FROM_PREVIOUS if is_found else NOT_FOUND}")
+
+    def _copy_previous(self, previous: Path, sha256: str) -> bool:
+        name, records = _content_name(sha256), f"{EVIDENCE}/uses/{sha256}"
+        if not (previous / name).is_file():
+            return False
+        if self._draft.copy(previous / name, name) != sha256:
+            self._draft.remove_file(name)
+            return False
+        self._copied.add(name)
+        if not (self._draft.folder / records).exists():
+            for record in (previous / records).glob("*.json"):
+                self._draft.copy(record, f"{records}/{record.name}")
+        return True
+
     def _list_store_files(self, kind: str) -> dict[str, Path]:
         """Return the files in one of the store's folders, by their path in the backup."""
         if self._folder is None:
@@ -124,6 +158,30 @@ class EvidenceBackupCopier:
             for path in sorted((self._folder / kind).rglob("*"))
             if path.is_file()
         }
+
+
+def noted_files(omissions: Iterable[str], note: str) -> tuple[str, ...]:
+    """Return the hashes of the evidence files that have *note* among a manifest's *omissions*."""
+    lines = (line.partition(": ") for line in omissions)
+    return tuple(name.rpartition("/")[2] for name, _, text in lines if text == note)
+
+
+def evidence_recorded_as_stored(entries: Iterable[tuple[int, bytes]]) -> Iterable[tuple[int, str]]:
+    """Return the log position and hash of each evidence file that the log records as stored and not as deleted since."""
+    stored: dict[tuple[str, str, str], tuple[int, str]] = {}
+    for position, raw in entries:
+        entry = json.loads(raw)
+        if "jws" not in entry or "refused" in entry:
+            continue
+        payload = parse_jws(entry["jws"].encode()).payload
+        if type_of(payload) in _STORED:
+            event = json.loads(payload)
+            sha256 = event["data"]["evidence"]["sha256"]
+            stored[event["subject"], event["data"]["unit"], sha256] = position, sha256
+        elif type_of(payload) == EvidenceDeleted.TYPE:
+            event = json.loads(payload)
+            stored.pop((event["subject"], event["data"]["unit"], event["data"]["sha256"]), None)
+    return stored.values()
 
 
 def _content_name(sha256: str) -> str:

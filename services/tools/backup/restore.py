@@ -32,6 +32,7 @@ from services.tools.backup.committed_restore import (
     without_logged_events,
 )
 from services.tools.backup.create import LATER_ENTRIES_COMMITTED
+from services.tools.backup.evidence_copy import EVIDENCE
 from services.tools.backup.redis_state import (
     RedisSnapshot,
     restore_pending_events,
@@ -103,7 +104,7 @@ AcceptLoss = Annotated[
     bool,
     typer.Option(
         "--accept-loss",
-        help="Continue even if witnesses have or may have seen later entries, which are then lost permanently.",
+        help="Continue even if later entries may exist (by the witnesses, or after commit-point disable); they are then lost permanently.",
     ),
 ]
 KeysFolder = Annotated[
@@ -186,11 +187,19 @@ def run_restore(
         )
     with ExitStack() as stack:
         commit_point = stack.enter_context(configured_commit_point(trust_policy.log.name))
+        is_closed = commit_point is not None and commit_point.is_closed()
+        if is_closed and not accept_loss:
+            raise NotRestoredError(
+                "sổ đã thôi dùng điểm chốt này nên có thể còn các mục sau đó: hãy dùng kho hiện tại hoặc bản sao lưu mới hơn; nếu không còn thì dùng --accept-loss",
+                "this commit point was closed, so later entries may exist: use the current one or a newer backup, or --accept-loss if there is none",
+            )
+        missing_evidence: tuple[str, ...] = ()
         if backup is None:
             require_commit_point(commit_point)
             restoration, snapshot = LogToRestore.empty(trust_policy), _NO_SNAPSHOT
         else:
-            checked = verify_backup(backup, trust_policy, figures=verify)
+            checked = verify_backup(backup, trust_policy, figures=verify, allow_noted_gaps=True)
+            missing_evidence = checked.missing_evidence
             restoration, snapshot = checked.restoration, checked.beyond
             is_continued = LATER_ENTRIES_COMMITTED in checked.manifest.absent
             if is_continued and commit_point is None and not accept_loss:
@@ -218,6 +227,8 @@ def run_restore(
             reason,
             accept_loss,
             verify,
+            is_closed,
+            missing_evidence,
         )
         # Keep the services' log output out of the command's result.
         with redirect_stdout(sys.stderr):
@@ -257,6 +268,8 @@ class _RestorePlan:
     reason: str
     accept_loss: bool
     verify: bool
+    is_closed: bool
+    missing_evidence: tuple[str, ...]
 
     async def run(self) -> dict[str, Any]:
         client = new_client(self.settings.redis_url.get_secret_value())
@@ -277,7 +290,7 @@ class _RestorePlan:
             if self.keys is not None:
                 restore_keys(self.keys, self.home)
             now_ms = WallClock().now_ms()
-            may_have_lost = self.commit_point is None or not is_confirmed
+            may_have_lost = self.commit_point is None or self.is_closed or not is_confirmed
             if may_have_lost:
                 self._add_final_entries(now_ms)
             result = self._write_files(target)
@@ -322,14 +335,19 @@ class _RestorePlan:
                 raise CommitPointError(
                     "một máy khác vẫn đang ghi sổ này", "another machine is still writing this log"
                 )
+            if self.is_closed:
+                self.commit_point.reopen()
 
     def _write_files(self, target: RestoreTarget) -> dict[str, Any]:
         """Write the evidence, the subscriptions, the archive and the read models."""
-        evidence, missing = 0, tuple[str, ...]()
+        evidence, missing = 0, self.missing_evidence
         if (address := self.settings.commit_point_evidence_address) is not None:
             evidence, missing = complete_evidence(address, self.restoration, self.backup)
         elif self.backup is not None and target.evidence is not None:
             evidence = restore_evidence(self.backup, target.evidence)
+        elif self.backup and self.settings.evidence_folder and (self.backup / EVIDENCE).exists():
+            # The door moves these files to the evidence bucket.
+            evidence = restore_evidence(self.backup, self.settings.evidence_folder)
         if target.notifications is not None:
             restore_subscriptions(self.backup, target.notifications)
         restore_archive(self.restoration, self.backup, target.archive)

@@ -39,6 +39,7 @@ from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
 from services.tools.operations.key_digests import key_digests
 from services.tools.operations.log_commands import HOME, Home, exit_on_error
+from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
 from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant
 from thidua.errors import RejectError, SettingsError
@@ -155,9 +156,10 @@ def delete_series(
             doomed = [name for name in names if name.series == series]
             if not doomed:
                 raise BackupNotInBucketError(series, address)
-            if names[-1].series == series:
+            if not _is_superseded(bucket, doomed, names[names.index(doomed[-1]) + 1 :]):
                 raise BackupChoiceError(
-                    f"{series}: có bản sao lưu mới nhất nên không xóa / has the newest backup, so it is not deleted"
+                    f"{series}: không xóa, vì chưa có bản sao lưu mới hơn của cùng sổ với đủ các mục / "
+                    "not deleted, because no newer backup of the same log has as many entries"
                 )
             if yes:
                 bucket.delete_series(series)
@@ -250,13 +252,29 @@ def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> Backup
         )
     if backup is not None:
         return BackupCopy(made=parse_instant(backup.made), place=place)
-    digests = frozenset(file.sha256 for file in files if file.path.endswith(".pem"))
+    digests = frozenset(
+        file.sha256 for file in files if file.path.endswith((".pem", COMMIT_POINT_FILE))
+    )
     if not digests.issuperset(key_digests(home).split()):
         raise CopyRejectedError(
             folder,
             "thiếu khóa đang dùng; hãy sao lại / lacks a current key; copy them again: thidua backups copy-keys",
         )
     return KeysCopy(digests=digests, place=place)
+
+
+def _is_superseded(bucket: BackupBucket, old: list[BackupName], newer: list[BackupName]) -> bool:
+    """Return whether, for each readable backup in *old*, one in *newer* is of the same log and reaches as far."""
+
+    def extents(names: list[BackupName]) -> list[tuple[str, int]]:
+        rows = (_describe("bucket", name, bucket.read_manifest) for name in names)
+        return [(row["origin"], row["position"]) for row in rows if row["origin"]]
+
+    successors = extents(newer)
+    return bool(successors) and all(
+        any(other == origin and reached >= position for other, reached in successors)
+        for origin, position in extents(old)
+    )
 
 
 def _latest_backup(bucket: BackupBucket) -> BackupName | None:

@@ -12,7 +12,14 @@ if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator
 
     from services.tools.backup.retention import BackupName
-    from services.tools.caretaker.backup_state import Copies, Failure, Schedule, Task, TaskState
+    from services.tools.caretaker.backup_state import (
+        Copies,
+        EvidenceGaps,
+        Failure,
+        Schedule,
+        Task,
+        TaskState,
+    )
     from services.tools.operations.backup_marker import BackupMarker
 
 HOUR: Final = timedelta(hours=1)
@@ -67,6 +74,7 @@ def assess_backups(
     key_digests: set[str],
     interval: timedelta,
     now: datetime,
+    gaps: EvidenceGaps | None = None,
 ) -> BackupReport:
     """Return the report on the tasks in *schedule*. It has none if scheduled backups are off."""
     problems: dict[str, str] = {}
@@ -88,12 +96,28 @@ def assess_backups(
             (problems if is_serious else warnings)[f"{task}-failed"] = (
                 f"chưa {vietnamese} được, sẽ thử lại / {english} failed and will be retried{reason}"
             )
+    if schedule.tasks and gaps is not None:
+        if gaps.missing:
+            problems["evidence-missing"] = (
+                "tệp kiểm chứng bị mất hoặc hỏng, bản sao lưu mới nhất không có / "
+                f"evidence is lost or damaged, and the latest backup lacks it: {_list_files(gaps.missing)}"
+            )
+        if gaps.recovered:
+            warnings["evidence-only-in-backup"] = (
+                "tệp kiểm chứng bị mất hoặc hỏng, hãy chép lại từ bản sao lưu mới nhất / "
+                f"evidence is lost or damaged; copy it back from the latest backup: {_list_files(gaps.recovered)}"
+            )
     if not schedule.tasks:
         warnings["backups-off"] = "sao lưu tự động đang tắt / scheduled backups are turned off"
     warnings.update(_copy_warnings(schedule, copies, key_digests, now))
     saved = schedule.tasks["backup"].saved if schedule.tasks else None
     hours = None if saved is None else max(0.0, (now - saved) / HOUR)
     return BackupReport(latest=latest, hours=hours, problems=problems, warnings=warnings)
+
+
+def _list_files(hashes: tuple[str, ...]) -> str:
+    first, *others = hashes
+    return f"{first} (+{len(others)})" if others else first
 
 
 def _is_overdue(state: TaskState, interval: timedelta, now: datetime) -> bool:

@@ -28,9 +28,11 @@ from services.tools.caretaker.backup_rules import (
 )
 from services.tools.caretaker.backup_state import (
     COPIES_FILE,
+    EVIDENCE_FILE,
     SCHEDULE_FILE,
     WORK_FOLDER,
     Copies,
+    EvidenceGaps,
     Failure,
     Schedule,
     TaskState,
@@ -122,6 +124,7 @@ class BackupScheduler:
             set(self._settings.key_digests.split()),
             self._interval,
             now,
+            read_record(EvidenceGaps, folder / EVIDENCE_FILE, schedule.log) if folder else None,
         )
 
     def schedule(self, now: datetime) -> Schedule | None:
@@ -217,7 +220,9 @@ class BackupScheduler:
             return name.made
         # Rotating first frees space, and expires old backups even while new ones fail.
         await self._rotate(folder, last_good)
-        previous = () if last_good is None else (str(last_good),)
+        # Even a backup that failed a later check may hold the last intact copy of an evidence file.
+        latest = self._read_latest(schedule)
+        previous = () if latest is None else (latest.folder,)
         await self._run_child((task, str(name), *previous), lock, folder)
         await self._rotate(folder, name)
         return name.made

@@ -13,6 +13,7 @@ if TYPE_CHECKING:
 
 SCHEDULE_FILE: Final = "schedule.json"
 COPIES_FILE: Final = "copies.json"
+EVIDENCE_FILE: Final = "evidence.json"
 WORK_FOLDER: Final = ".work"
 """The subfolder for everything unfinished. It is deleted before and after each task."""
 UNVERIFIED_FOLDER: Final = "unverified"
@@ -81,7 +82,19 @@ class Copies(_Record):
     keys: KeysCopy | None = None
 
 
-R = TypeVar("R", Schedule, Copies)
+class EvidenceGaps(_Record):
+    """
+    The hashes of the evidence files that the store could not supply for the latest backup of the log ``log``.
+
+    The ``recovered`` ones were taken from the previous backup; the backup lacks the ``missing`` ones.
+    """
+
+    log: str
+    missing: tuple[str, ...] = ()
+    recovered: tuple[str, ...] = ()
+
+
+R = TypeVar("R", Schedule, Copies, EvidenceGaps)
 
 
 def read_record(kind: type[R], path: Path, log: str) -> R | None:
@@ -93,6 +106,6 @@ def read_record(kind: type[R], path: Path, log: str) -> R | None:
     return record if record.log == log else None
 
 
-def write_record(path: Path, record: Schedule | Copies) -> None:
+def write_record(path: Path, record: Schedule | Copies | EvidenceGaps) -> None:
     """Replace a record atomically."""
     write_whole(path, record.model_dump_json(indent=1).encode())

@@ -19,11 +19,18 @@ from services.tools.backup.atomic_folder import DiskUse
 from services.tools.backup.bucket_copy import BackupBucket
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.commands import BackupSettings, allow_trimming, write_backup
+from services.tools.backup.evidence_copy import FROM_PREVIOUS, NOT_FOUND, noted_files
 from services.tools.backup.marker import record_backup, record_verification
 from services.tools.backup.retention import BackupName
-from services.tools.caretaker.backup_scheduler import list_backups
+from services.tools.caretaker.backup_scheduler import list_backups, log_identifier
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
-from services.tools.caretaker.backup_state import UNVERIFIED_FOLDER, WORK_FOLDER
+from services.tools.caretaker.backup_state import (
+    EVIDENCE_FILE,
+    UNVERIFIED_FOLDER,
+    WORK_FOLDER,
+    EvidenceGaps,
+    write_record,
+)
 from services.tools.operations.doctor import redact_secrets
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import POLICY_FILE, RECORD
@@ -65,18 +72,24 @@ def back_up_log(settings: BackupScheduleSettings, name: BackupName, previous: st
     files, engine = tuple(_configuration_files(settings)), sources.open_database()
     try:
         manifest, sha256 = asyncio.run(
-            write_backup(sources, policy, draft, engine, files, disk_use)
+            write_backup(sources, policy, draft, engine, files, disk_use, fills_evidence_gaps=True)
         )
     finally:
         if engine is not None:
             engine.dispose()
     try:
-        verify_backup(draft, policy)
+        verify_backup(draft, policy, allow_noted_gaps=True)
     except VERIFICATION_ERRORS:
         shutil.rmtree(folder / UNVERIFIED_FOLDER, ignore_errors=True)
         draft.rename(folder / UNVERIFIED_FOLDER)
         raise
     _move(draft, target)
+    gaps = EvidenceGaps(
+        log=log_identifier(home) or "",
+        missing=noted_files(manifest.absent, NOT_FOUND),
+        recovered=noted_files(manifest.absent, FROM_PREVIOUS),
+    )
+    write_record(folder / EVIDENCE_FILE, gaps)
     record_backup(target, manifest, sha256)
     record_verification(target, "whole", WallClock().now())
     shutil.rmtree(folder / UNVERIFIED_FOLDER, ignore_errors=True)

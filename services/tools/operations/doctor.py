@@ -29,6 +29,11 @@ _SECRET: Final = (
     re.compile(r"-----BEGIN [A-Z ]+-----.*?(?:-----END [A-Z ]+-----|\Z)", re.DOTALL),
     re.compile(r"(?<=password=)[^&\s\"\\]+"),
     re.compile(r"\bBearer\s+\S+", re.IGNORECASE),
+    # THIDUA_SECRETS, THIDUA_SECRETS_DIR and the _FILE settings are only paths.
+    re.compile(
+        r"\bTHIDUA_(?!SECRETS(?:_DIR)?\b)(?:\w*SECRET\w*|PUBLISHER_TOKENS|READ_TOKEN|WEBHOOKS|ALERTS)(?<!_FILE)"
+        r"""[ \t]*=[ \t]*(?:"[^"]+"|'[^']+'|(?:(?<==)#|[^\s"'#])[^\n"\\]*)"""
+    ),
 )
 
 
@@ -67,7 +72,7 @@ def build_support_bundle(snapshot: HealthSnapshot, expected: frozenset[str]) -> 
 
 
 def redact_secrets(text: str) -> str:
-    """Return *text* with URL credentials, private keys and bearer tokens redacted."""
+    """Return *text* with URL credentials, private keys, bearer tokens and secret settings redacted."""
     for pattern in _SECRET:
         text = pattern.sub("…", text)
     return text

@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 DEFAULTS: Final = {"THIDUA_REDIS_ENTRIES": "100000"}
 OPTIONAL_SECRETS: Final = {
     "THIDUA_COMMIT_POINT_URL_FILE": "commit_point_url",
+    "THIDUA_EVIDENCE_ACCESS_KEY_FILE": "evidence_access_key",
+    "THIDUA_EVIDENCE_SECRET_KEY_FILE": "evidence_secret_key",
     "THIDUA_WITNESSES": "witnesses",
     "THIDUA_PUBLISHER_TOKENS_FILE": "publisher_tokens",
     "THIDUA_SIGNATURE_ROOTS": "signature_roots.pem",

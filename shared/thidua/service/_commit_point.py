@@ -26,6 +26,7 @@ if TYPE_CHECKING:
 
 FORMAT: Final = 1
 IDENTITY: Final = "log.json"
+CLOSED: Final = "closed"
 _FOLDER: Final = "log/"
 _PARALLEL_READS: Final = 8
 _SEARCH_WINDOW: Final = 1000
@@ -124,6 +125,26 @@ class CommitPoint:
             document = {"v": FORMAT, "origin": self.origin, "id": secrets.token_hex(8)}
             self.bucket.create(IDENTITY, json.dumps(document).encode())
         return identity
+
+    def mark_closed(self) -> None:
+        """Record that the log continues without this commit point, which may therefore lack later entries."""
+        self.bucket.create(CLOSED, b"thidua commit-point disable\n")
+
+    def is_closed(self) -> bool:
+        """Return whether the log has left this commit point."""
+        return self.bucket.read(CLOSED) is not None
+
+    def check_open(self) -> None:
+        """Raise :class:`CommitPointError` if the log has left this commit point."""
+        if self.is_closed():
+            raise CommitPointError(
+                f"sổ đã thôi dùng {self.bucket.address}; hãy đặt địa chỉ kho hiện tại hoặc một thư mục trống",
+                "the folder was closed by commit-point disable; set the current URL or an empty folder",
+            )
+
+    def reopen(self) -> None:
+        """Let the log continue here, once the loss of any later entries has been recorded."""
+        self.bucket.delete(CLOSED)
 
     def probe(self) -> None:
         """Raise :class:`CommitPointError` unless the bucket lets only one of several writers create an object."""

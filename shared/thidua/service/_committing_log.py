@@ -197,6 +197,7 @@ class CommittingLog(WholeLog):
             )
         if not (identity or tail):
             return
+        await asyncio.to_thread(store.check_open)
         self._identity = await asyncio.to_thread(store.set_up) if identity is None else identity
         if not tail:
             await self._add_batches_after(0)

@@ -24,6 +24,7 @@ from tests.door.evidence.sender import STORED, Sender
 from tests.door.stack import CYCLE, DoorStack, running_app
 from thidua.audit.rejudging import Rejudging
 from thidua.contracts.units import FileTakenDown
+from thidua.service._commit_point import CommitPoint
 from thidua.service.embedded_redis import free_port
 from thidua.signing import parse_jws
 from thidua.testing.waiting import until
@@ -198,6 +199,7 @@ async def test_gateways_on_two_hosts_announce_each_file_once_and_serve_each_othe
 ):
     contents = [pdf(4500 + number, "two hosts") for number in range(4)]
     hashes = [hashlib.sha256(content).hexdigest() for content in contents]
+    CommitPoint(bucket, house.founding.origin).set_up()
     orphan = kept(tmp_path, pdf(4510, "its gateway died"))
     dead_host = FolderStore(tmp_path / "evidence")
     shared = BucketStore(bucket.address.subfolder("evidence"))
@@ -246,6 +248,7 @@ async def test_local_files_and_new_uploads_wait_for_the_commit_point_and_then_mo
         assert await said_of(house, old_hash) == []
 
     shared = BucketStore(bucket.address.subfolder("evidence"))
+    CommitPoint(bucket, house.founding.origin).set_up()
     expected = {old_hash, hashlib.sha256(new).hexdigest()}
     async with door_on_host(house, tmp_path, bucket_url) as door:
         await Sender(door, "SOA").becomes(url, new, "recorded")

@@ -7,7 +7,7 @@ import uuid
 import pytest
 
 from services.door.evidence.store import FolderStore
-from services.tools.backup.checking import evidence_recorded_as_stored
+from services.tools.backup.evidence_copy import evidence_recorded_as_stored
 from tests.door.evidence.files import pdf
 from tests.door.evidence.sender import Sender
 from tests.door.stack import CYCLE

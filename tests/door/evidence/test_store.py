@@ -10,8 +10,10 @@ from pathlib import Path
 import pytest
 
 from services.door.evidence.bucket import BucketStore
+from services.door.evidence.migration import MigratingStore
 from services.door.evidence.settings import EvidenceStoreSettings
 from services.door.evidence.store import (
+    SPOOL_FOLDER,
     EvidenceStore,
     FileUsageRecord,
     FolderStore,
@@ -23,6 +25,7 @@ from services.door.evidence.store import (
 from tests.door.evidence.files import pdf
 from thidua.service import _bucket
 from thidua.service._bucket import BucketAddress
+from thidua.service._commit_point import CommitPoint
 from thidua.service.embedded_redis import free_port
 
 FILE = pdf(3_000_000)
@@ -180,11 +183,49 @@ def test_an_evidence_bucket_keeps_its_layout_and_takes_precedence_over_the_commi
         evidence_access_key="key",
         evidence_secret_key="secret",
     )
-    store_upload(settings.open_store(tmp_path), USE, source)
+    store_upload(FolderStore(tmp_path), USE, source)
+    store = settings.open_store(tmp_path)
+    assert (store.usage_records(), store.size(SHA)) == ([USE], len(FILE))
+    (tmp_path / SPOOL_FOLDER).mkdir()
+    store.move(USE)
     assert list(bucket.names()) == [
         f"own/files/{SHA[:2]}/{SHA}",
         f"own/uses/{SHA}/BVHTTDL.BGPB.2020.LCA.json",
     ]
+
+
+@pytest.mark.parametrize("state", ["not set up", "another log", "closed"])
+def test_a_commit_point_that_the_judges_have_not_accepted_is_not_used(
+    bucket, bucket_url, source, tmp_path, state
+):
+    settings = EvidenceStoreSettings(origin="so.test/p0", commit_point_url=bucket_url)
+    commit_point = CommitPoint(bucket, "other.test/p0" if state == "another log" else "so.test/p0")
+    if state != "not set up":
+        commit_point.set_up()
+    if state == "closed":
+        commit_point.mark_closed()
+    store = settings.open_store(tmp_path)
+    store_upload(store.local, USE, source)
+    for action in (lambda: store.move(USE), lambda: store.put(SHA, source), store.usage_records):
+        with pytest.raises(StoreUnavailableError, match=state):
+            action()
+    assert (b"".join(store.read(SHA)), list(bucket.names("evidence/"))) == (FILE, [])
+
+
+def test_the_original_is_kept_if_its_copy_cannot_be_read_back(
+    bucket, source, tmp_path, monkeypatch
+):
+    local, forgetful = FolderStore(tmp_path), BucketStore(bucket.address)
+    (tmp_path / SPOOL_FOLDER).mkdir()
+    store_upload(local, USE, source)
+    monkeypatch.setattr(forgetful.bucket, "create_from_file", lambda *_: True)
+    with pytest.raises(StoreUnavailableError):
+        MigratingStore(local, forgetful).move(USE)
+    assert (local.usage_records(), local.size(SHA)) == ([USE], len(FILE))
+
+    local._file_path(SHA).unlink()
+    MigratingStore(local, forgetful).move(USE)
+    assert local.usage_records() == []
 
 
 def test_a_file_too_large_for_one_request_is_created_once_in_parts(bucket, tmp_path, monkeypatch):

@@ -4,7 +4,9 @@ from services.tools.backup.atomic_folder import AtomicFolderWriter
 from services.tools.backup.manifest import LogSummary, Manifest
 
 
-def write_small_backup(folder, files, origin="thidua.test/p0", made="2026-11-24T19:00:00.000Z"):
+def write_small_backup(
+    folder, files, origin="thidua.test/p0", made="2026-11-24T19:00:00.000Z", position=1
+):
     """Write *files*, a mapping of paths to contents, with a manifest; return the manifest and its hash."""
     with AtomicFolderWriter(folder) as draft:
         for path, content in files.items():
@@ -13,7 +15,7 @@ def write_small_backup(folder, files, origin="thidua.test/p0", made="2026-11-24T
             origin=origin,
             made=made,
             release="0.3.0",
-            log=LogSummary(position=1, sealed=1, root="0" * 64, checkpoint="", final=True),
+            log=LogSummary(position=position, sealed=1, root="0" * 64, checkpoint="", final=True),
             figures=None,
             waiting=0,
             evidence=None,

@@ -131,3 +131,12 @@ def test_a_retired_series_is_deleted_but_not_the_one_with_the_newest_backup(
     assert (command("delete-series", B).exit_code, backups.names()) == (0, names)
     assert command("delete-series", B, "--yes").exit_code == 0
     assert (backups.names(), list(bucket.names("backups/files/"))) == (names[1:], [object_of(b"1")])
+
+
+def test_a_series_is_deleted_only_if_a_newer_one_has_as_much_of_the_same_log(upload, command):
+    upload(0, B, {"a": b"1"}, position=5)
+    upload(1, "0000000c", {"a": b"1"}, origin="sandbox/other", position=9)
+    upload(2, A, {"a": b"1"}, position=4)
+    assert "not deleted" in command("delete-series", B, "--yes").output
+    upload(3, A, {"a": b"1"}, position=5)
+    assert command("delete-series", B, "--yes").exit_code == 0

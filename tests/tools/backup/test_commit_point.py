@@ -294,3 +294,24 @@ def test_witnesses_notice_a_commit_point_that_lost_its_end_and_an_accepted_loss_
     assert log_in_redis(redis_url)[last.first - 1 :] == [announcement]
     data = recorded_event(read_entry(last.first, announcement)).data
     assert data == LogRestored(position=last.first - 1, reason=REASON)
+
+
+def test_a_disabled_commit_point_is_used_again_only_if_a_loss_is_accepted(
+    lost, commit_point, tmp_path, redis_url
+):
+    succeeded(run("disable", tmp_path / "old", redis_url, "--home", lost.house.home))
+    options = ["--home", str(lost.house.home), "--redis-url", redis_url, "--reason", REASON]
+    assert "was closed" in RUN.invoke(log_commands, ["restore", str(lost.backup), *options]).output
+    assert "--accept-loss" in run("restore", tmp_path, redis_url, "--keys", lost.keys).output
+    assert log_in_redis(redis_url) == []
+    accepting = ("--keys", lost.keys, "--accept-loss", "--reason", REASON)
+    assert succeeded(run("restore", tmp_path, redis_url, *accepting))["announced"]
+    assert len(log_in_redis(redis_url)) == len(lost.entries) + 1
+
+
+def test_disabling_fetches_the_evidence_from_a_folder_without_an_identity(
+    lost, commit_point, tmp_path, redis_url
+):
+    commit_point.bucket.delete("log.json")
+    disabled = succeeded(run("disable", tmp_path, redis_url, "--home", lost.house.home))
+    assert disabled["evidence"] == len(FILES)

@@ -8,9 +8,12 @@ import pytest
 import redis
 from typer.testing import CliRunner
 
-from services.tools.backup.manifest import InvalidBackupError, manifest_sha256
+from services.tools.backup.checking import verify_backup
+from services.tools.backup.evidence_copy import EvidenceBackupCopier
+from services.tools.backup.manifest import InvalidBackupError, manifest_sha256, read_manifest
 from services.tools.backup.retention import BackupName
 from services.tools.caretaker.backup_commands import app
+from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.backup_tasks import back_up_log
 from services.tools.operations.backup_marker import FILE, read_marker
@@ -84,9 +87,51 @@ def test_a_scheduled_backup_is_restored_from_the_bucket_alone(
 def test_a_backup_that_fails_verification_is_set_aside_and_allows_no_trimming(
     store, folder, tmp_path, monkeypatch
 ):
+    monkeypatch.setattr(EvidenceBackupCopier, "fill_gaps", lambda *_: None)
     monkeypatch.setenv("THIDUA_EVIDENCE_FOLDER", str(tmp_path / "emptied"))
     name = BackupName(datetime(2026, 11, 25, tzinfo=UTC), "0000000a")
     with pytest.raises(InvalidBackupError, match="evidence"):
         back_up_log(BackupScheduleSettings.from_environment(), name, None)
     assert {path.name for path in folder.iterdir()} == {".work", "unverified"}
     assert store.get(Names().backup) is None
+
+
+def test_lost_evidence_is_taken_from_the_previous_backup_or_else_reported(
+    played, folder, tmp_path, redis_url, monkeypatch
+):
+    monkeypatch.setenv("THIDUA_EVIDENCE_FOLDER", str(tmp_path / "emptied"))
+    monkeypatch.setenv("THIDUA_DATABASE_URL", f"sqlite:///{tmp_path / 'none.sqlite3'}")
+    settings, now = BackupScheduleSettings.from_environment(), datetime(2026, 11, 25, tzinfo=UTC)
+    scheduler = BackupScheduler(settings, {}, lambda: now)
+    first, second = BackupName(now, "0000000a"), BackupName(now, "0000000b")
+    shutil.copytree(played.last / "evidence", folder / "previous" / "evidence")
+    back_up_log(settings, first, "previous")
+    [content] = (folder / str(first)).glob("evidence/files/*/*")
+    assert list((folder / str(first)).glob(f"evidence/uses/{content.name}/*.json"))
+    report = scheduler.report(now)
+    assert (report.problems, content.name in report.warnings["evidence-only-in-backup"]) == (
+        {},
+        True,
+    )
+
+    content.write_bytes(b"damaged")
+    back_up_log(settings, second, str(first))
+    assert content.name in scheduler.report(now).problems["evidence-missing"]
+    with pytest.raises(InvalidBackupError, match=content.name):
+        verify_backup(folder / str(second), played.house.policy)
+    (tmp_path / "new").mkdir()
+    options = ("--keys", str(played.keys), "--no-verify", "--json")
+    result = restored(folder / str(second), tmp_path / "new", redis_url, *options)
+    assert json.loads(result.stdout)["missing_evidence"] == [content.name], result.output
+
+
+def test_files_that_have_not_reached_the_evidence_bucket_are_backed_up(
+    folder, tmp_path, monkeypatch
+):
+    monkeypatch.setenv("THIDUA_EVIDENCE_BUCKET", "s3://never-contacted")
+    monkeypatch.setenv("THIDUA_EVIDENCE_ENDPOINT", "http://127.0.0.1:1")
+    monkeypatch.setenv("THIDUA_DATABASE_URL", f"sqlite:///{tmp_path / 'none.sqlite3'}")
+    name = BackupName(datetime(2026, 11, 25, tzinfo=UTC), "0000000a")
+    back_up_log(BackupScheduleSettings.from_environment(), name, None)
+    assert list((folder / str(name)).glob("evidence/files/*/*"))
+    assert read_manifest(folder / str(name)).evidence is None

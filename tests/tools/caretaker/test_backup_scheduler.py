@@ -271,6 +271,16 @@ def test_confirmed_keys_count_until_a_key_changes(machine):
     assert "lacks a current key" in machine.command("confirm-copy", keys, "--place", "x").output
 
 
+def test_the_keys_must_be_copied_again_when_the_commit_point_changes(machine):
+    for name in ("old", "new"):
+        (machine.home / "commit_point_url").write_text(f"{BUCKET}/{name}")
+        machine.start()
+        assert "keys-not-copied" in machine.report.warnings
+        machine.command("copy-keys", machine.root / name)
+        machine.command("confirm-copy", machine.root / name, "--place", "Két sắt")
+        assert "keys-not-copied" not in machine.report.warnings
+
+
 def test_a_confirmed_backup_counts_for_a_week_if_it_is_intact_and_of_this_log(machine):
     def confirm(name, record, damage=b""):
         files = {"configuration/founded.json": record}
