@@ -108,7 +108,8 @@ AcceptLoss = Annotated[
     ),
 ]
 KeysFolder = Annotated[
-    Path | None, typer.Option(help="A key folder created by backup --keys, to be copied to HOME.")
+    Path | None,
+    typer.Option(help="The folder from backup --keys or backups copy-keys, to copy to HOME."),
 ]
 _NO_SNAPSHOT = RedisSnapshot(
     entries=[], waiting={}, incoming={}, receipts={}, answers=[], said={}, clock={}
