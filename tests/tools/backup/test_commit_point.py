@@ -178,6 +178,8 @@ def test_a_restore_from_the_commit_point_and_the_keys_answers_every_receipt(
         submit_report(door, lost.player, "SOB")
         archive = SealedLog(tmp_path / "archive")
         wait_until(lambda: archive.position > len(lost.entries), "a new checkpoint")
+        fingerprints = tmp_path / "archive" / "archive" / "fingerprints"
+        wait_until(lambda: any(fingerprints.rglob("*[0-9]")), "published fingerprints")
         door.close()
         checked = succeeded(run("check", tmp_path, None))
         assert checked["position"] == checked["compared"] == len(box.entries())
