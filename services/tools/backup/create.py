@@ -48,7 +48,7 @@ from services.tools.backup.manifest import (
 )
 from services.tools.backup.redis_state import FILE as REDIS
 from services.tools.backup.redis_state import RedisSnapshot, take_snapshot
-from services.tools.operations.doctor import redact_secrets
+from services.tools.operations.doctor import contains_credentials
 from services.tools.operations.restore_log import archive_folder, check_merkle_tree
 from services.tools.operations.secret_mounts import MOUNTS
 from thidua.clock import WallClock, format_instant
@@ -170,7 +170,7 @@ async def create_backup(
     :class:`NotArchivedYetError`, in which case nothing is written.
     """
     for path in sources.configuration:
-        if redact_secrets(text := path.read_text(encoding="utf-8")) != text:
+        if contains_credentials(path.read_text(encoding="utf-8")):
             raise SecretInConfigurationError(path)
     origin = (await sources.log.meta()).get("origin")
     if origin != sources.policy.log.name:

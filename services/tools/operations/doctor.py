@@ -24,11 +24,14 @@ if TYPE_CHECKING:
 
 DATE: Final = (1980, 1, 1, 0, 0, 0)
 """The fixed timestamp of every zip member, which makes the bundle reproducible."""
-_SECRET: Final = (
+_CREDENTIALS: Final = (
     re.compile(r"(?<=://)[^/@\s\"]+(?=@)"),
     re.compile(r"-----BEGIN [A-Z ]+-----.*?(?:-----END [A-Z ]+-----|\Z)", re.DOTALL),
     re.compile(r"(?<=password=)[^&\s\"\\]+"),
     re.compile(r"\bBearer\s+\S+", re.IGNORECASE),
+)
+_SECRET: Final = (
+    *_CREDENTIALS,
     # THIDUA_SECRETS, THIDUA_SECRETS_DIR and the _FILE settings are only paths.
     re.compile(
         r"\bTHIDUA_(?!SECRETS(?:_DIR)?\b)(?:\w*SECRET\w*|PUBLISHER_TOKENS|READ_TOKEN|WEBHOOKS|ALERTS)(?<!_FILE)"
@@ -69,6 +72,11 @@ def build_support_bundle(snapshot: HealthSnapshot, expected: frozenset[str]) -> 
         ),
     }
     return {name: redact_secrets(text) for name, text in members.items()}
+
+
+def contains_credentials(text: str) -> bool:
+    """Return whether *text* contains URL credentials, a private key or a bearer token."""
+    return any(pattern.search(text) for pattern in _CREDENTIALS)
 
 
 def redact_secrets(text: str) -> str:

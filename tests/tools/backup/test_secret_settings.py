@@ -2,7 +2,7 @@
 
 import pytest
 
-from services.tools.operations.doctor import redact_secrets
+from services.tools.operations.doctor import contains_credentials, redact_secrets
 
 
 @pytest.mark.parametrize(
@@ -36,3 +36,8 @@ def test_a_secret_setting_is_recognised(line):
 def test_a_path_or_an_empty_setting_is_no_secret(line):
     text = f'{line}\nTHIDUA_ACCESS="public"\n'
     assert redact_secrets(text) == text
+
+
+def test_a_manual_backup_accepts_the_settings_that_release_0_2_0_accepted():
+    assert not contains_credentials("THIDUA_EVIDENCE_SECRET_KEY=hidden\n")
+    assert contains_credentials("THIDUA_REDIS_URL=redis://door:hidden@redis/0\n")
