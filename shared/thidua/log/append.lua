@@ -2,6 +2,7 @@
 -- KEYS 1 log, 2 open, 3 heads, 4 chains, 5 offsets, 6 inbox, 7 answers, 8 said
 -- ARGV prefix, service, expected offset, new offset, position followed to,
 --      step, the commit point's identity, the position before the first entry, the services that decided a replayed batch,
+--      the judge's token,
 --      n, n x (subject, head), n, n x (chain, before, after),
 --      n, n entries and n lines 'ID-KEY PUBLISHER HASH OUTCOME CODE CHAIN SUBJECT…' with '-' for absent values,
 --      each entry and line ends with a line feed, which entries never contain,
@@ -11,15 +12,13 @@
 --      n, n x (service, ms): the time from which its arrivals continue after a clock correction,
 --      further id keys that must be unused, each ended by a line feed
 -- The step is '' for a log without a commit point. Otherwise it is one of:
---      'reserve': only check, and keep other judges from the next positions while the caller commits the batch,
---      'finish': append the caller's committed batch,
---      'answer': consume inbox items that produced no entries,
---      'replay': append a batch that was committed through another server; 'take over' does so despite a reservation.
--- The offsets field 'committed' holds '<identity> <last position>'. The field 'reserved' holds the reservation's end in ms;
--- it only spares the bucket slow races, and no guarantee depends on it.
-local RESERVED_MS = 3000
-local prefix, service, step, identity, at = ARGV[1], ARGV[2], ARGV[6], ARGV[7], 10
-local is_replay = step == 'replay' or step == 'take over'
+--      'check': only check the preconditions, before the caller commits the batch,
+--      'finish': append the caller's committed batch, and end its turn (see take_turn.lua),
+--      'answer': consume inbox items that produced no entries, and end the turn,
+--      'replay': append a batch that was committed through another server.
+-- The offsets field 'committed' holds '<identity> <last position>'.
+local prefix, service, step, identity, token, at = ARGV[1], ARGV[2], ARGV[6], ARGV[7], ARGV[10], 11
+local is_replay = step == 'replay'
 local run = string.match(redis.call('INFO', 'server'), 'run_id:(%w+)')
 if not is_replay and redis.call('GET', KEYS[2]) ~= run then return {'gate'} end
 
@@ -34,7 +33,7 @@ if last < tonumber(ARGV[5]) then return {'shrunk', last} end
 
 local committed = redis.call('HGET', KEYS[5], 'committed')
 if step == '' and committed then return {'unmarked'} end
-if (step == 'reserve' or step == 'finish') and committed ~= identity .. ' ' .. last then return {'unmarked'} end
+if (step == 'check' or step == 'finish') and committed ~= identity .. ' ' .. last then return {'unmarked'} end
 if (step == 'finish' or is_replay) and last ~= tonumber(ARGV[8]) then return {'moved'} end
 if not is_replay then
   if committed and redis.call('HGET', KEYS[5], 'numbered:' .. service) ~= run then return {'unnumbered'} end
@@ -66,16 +65,13 @@ for id in string.gmatch(lines .. ARGV[#ARGV], '(%S+)[^\n]*\n') do
     return {'id', id}
   end
 end
-if step == 'reserve' or step == 'replay' then
-  local time = redis.call('TIME')
-  local now = tonumber(time[1]) * 1000 + math.floor(tonumber(time[2]) / 1000)
-  -- A reservation from a server with another clock may end too far in the future.
-  local remaining = tonumber(redis.call('HGET', KEYS[5], 'reserved') or '0') - now
-  if remaining > 0 and remaining <= RESERVED_MS then return {'reserved'} end
-  if step == 'reserve' then
-    redis.call('HSET', KEYS[5], 'reserved', string.format('%.0f', now + RESERVED_MS))
-    return {'free', last}
-  end
+if step == 'check' then return {'free', last} end
+local turn_ends, holder = nil, nil
+if step ~= '' then turn_ends, holder = string.match(redis.call('HGET', KEYS[5], 'reserved') or '', '^(%d+) (%S+)') end
+if is_replay and holder and holder ~= token then
+  -- The judge whose turn it is may be about to append this batch itself, with its erasable bytes.
+  local remaining = tonumber(turn_ends) / 1000 - tonumber(redis.call('TIME')[1])
+  if remaining > 0 and remaining <= 4 then return {'reserved'} end
 end
 local erasable_at = at + 3
 local answers_at = erasable_at + 1 + 2 * tonumber(ARGV[erasable_at])
@@ -122,7 +118,8 @@ for i = 1, tonumber(ARGV[answers_at]) do
   end
   at = at + 3
 end
-if step == 'finish' or is_replay then redis.call('HSET', KEYS[5], 'committed', identity .. ' ' .. last, 'reserved', 0) end
+if step == 'finish' or is_replay then redis.call('HSET', KEYS[5], 'committed', identity .. ' ' .. last) end
+if holder == token and not is_replay then redis.call('HSET', KEYS[5], 'reserved', '') end
 if is_replay then
   -- These services must decide again, even a batch that has no entries and so no preconditions; see renumber_inbox.lua.
   for name in string.gmatch(ARGV[9], '%S+') do redis.call('HSET', KEYS[5], 'numbered:' .. name, '') end

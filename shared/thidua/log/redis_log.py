@@ -99,13 +99,14 @@ class RedisLog:
         identity: str = "",
         after: int = 0,
         services: Iterable[str] = (),
+        token: str = "",
     ) -> list[Any]:
         """Run append.lua and return its reply. The script describes the arguments, which only a commit point needs."""
         names = self.names
         # A replay changes no inbox, and a judge's Redis user may not name another service's inbox.
         inbox = names.inbox(request.service) if request.service else names.log
         keys = (names.log, names.open, names.heads, names.chains, names.offsets, inbox)
-        commit = (step, identity, after, " ".join(services))
+        commit = (step, identity, after, " ".join(services), token)
         arguments = _build_append_script_arguments(names.prefix, request, commit)
         return await _APPEND_SCRIPT(self.client, (*keys, names.answers, names.said), arguments)
 

@@ -38,6 +38,7 @@ class ArrivalOrder:
         self._service = service
         self._sandbox = sandbox
         self._arrivals = Arrivals()
+        self._is_corrected = False
 
     def take(self, entry: Entry) -> None:
         """Apply the next log entry."""
@@ -54,16 +55,20 @@ class ArrivalOrder:
         return read_item(read.item._replace(rx_ms=earliest))
 
     def allows(self, entries: Iterable[bytes]) -> bool:
-        """Return whether the log may continue with *entries*. Time may go back only once after a clock correction."""
+        """Return whether the log may continue with *entries*. An inbox is in order except at a clock correction, after which time may go back only once."""
+        if not self._is_corrected:
+            return True
         trial = deepcopy(self._arrivals)
         return all(self._take(trial, read_entry(0, raw)) for raw in entries)
 
     def _take(self, arrivals: Arrivals, entry: Entry) -> bool:
         service = judged_by(entry)
-        subject = _subject_of(entry) if self._sandbox else ""
+        # The subjects of other services' entries do not matter here, and reading them is slow.
+        subject = _subject_of(entry) if self._sandbox and service == self._service else ""
         is_allowed = arrivals.take(self._scope(service, subject), entry.rx_ms)
         may_correct = service == "units" and entry.is_recorded and not self._sandbox
         if may_correct and type_of(payload_of(entry.jws or b"")) in _CORRECTIONS:
+            self._is_corrected = True
             arrivals.correct(to_ms(recorded_event(entry).time), entry.rx_ms)
         return is_allowed
 

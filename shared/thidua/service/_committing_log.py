@@ -11,11 +11,12 @@ from __future__ import annotations
 import asyncio
 import secrets
 import time
-from contextlib import contextmanager
+from contextlib import asynccontextmanager, contextmanager, suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
+from redis.exceptions import RedisError
 
 from thidua.errors import StopError
 from thidua.log import AppendAnswer, Appended, AppendRequest, Behind, Fenced, GateClosed
@@ -27,7 +28,7 @@ from thidua.service._replayed_append import describe_batch
 from thidua.service.whole_log import WholeLog, whole_log
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import AsyncIterator, Iterator
 
     from redis.asyncio import Redis
 
@@ -39,11 +40,13 @@ log = structlog.get_logger(__name__)
 
 POLL_SECONDS: Final = 5.0
 """The interval at which an idle judge looks for batches that were committed through another Redis server."""
-RESERVED_SECONDS: Final = 0.004
-"""The pause while another judge has reserved the next positions."""
+TURN_MS: Final = 3000
+"""The time after which the turn of a judge that has died or stalled ends. append.lua relies on this limit."""
+TURN_POLL_SECONDS: Final = 0.005
 UPLOAD_ENTRIES: Final = 250
 _SKIPPED_IDS: Final = range(100_000, 10_000_000)
 """A renumbering skips more ids than an inbox holds, and a random number of them, so that two servers do not choose the same."""
+_TURN_SCRIPT: Final = Script("take_turn.lua")
 _RENUMBER_SCRIPT: Final = Script("renumber_inbox.lua")
 
 
@@ -63,8 +66,33 @@ class CommittingLog(WholeLog):
         self.fault: str | None = "the commit point has not been compared with the log yet"
         self.numbering = 0
         self._identity = ""
+        self._token = secrets.token_hex(8)
+        self._has_turn = False
+        self._is_committing = False
         self._next_poll = 0.0
         self._synchronising = asyncio.Lock()
+
+    @asynccontextmanager
+    async def turn(self, service: str, offset: str) -> AsyncIterator[Fenced | None]:
+        """
+        Wait until no other judge is deciding or committing, and keep the others waiting during the block.
+
+        Provide :class:`Fenced` instead of waiting if another replica has consumed the inbox beyond *offset*.
+        """
+        keys, token = (self.names.offsets,), self._token
+        while True:
+            reply = await _TURN_SCRIPT(self.client, keys, (token, TURN_MS, service, offset))
+            if reply != [b"reserved"]:
+                break
+            await asyncio.sleep(TURN_POLL_SECONDS)
+        self._has_turn = reply == [b"ok"]
+        try:
+            yield None if self._has_turn else Fenced(reply[1].decode())
+        finally:
+            # A successful append has already ended the turn, and an unreachable Redis lets it expire.
+            if self._has_turn:
+                with suppress(RedisError, OSError):
+                    await _TURN_SCRIPT(self.client, keys, (token, 0))
 
     async def append(self, request: AppendRequest) -> AppendAnswer:
         """Commit and append the entries of *request* if its preconditions are met. Nothing is appended while the bucket fails."""
@@ -73,6 +101,8 @@ class CommittingLog(WholeLog):
                 answer = await self._commit_and_append(request)
         except (BucketUnavailableError, StopError):
             return GateClosed(self.fault or "")
+        if isinstance(answer, Appended):
+            self._has_turn = False
         if isinstance(answer, Fenced) and order(answer.have) < order(request.expected_offset):
             return Fenced(await self.renumber_inbox(request.service, request.new_offset))
         return answer
@@ -127,33 +157,33 @@ class CommittingLog(WholeLog):
             is_final = any(not answer.hash.startswith("dry:") for answer in request.answers)
             if is_final and await self._add_batches_after(await self._synchronised_tail()):
                 return Behind("", request.followed)
-            return await self._handle_reply(request, await self._run_append(request, "answer"))
+            reply = await self._run_append(request, "answer", token=self._token)
+            return await self._handle_reply(request, reply)
         if self.fault is not None:
             await self.synchronise()
-        reply = await self._reserve_positions(request)
-        if reply[0] != b"free":
-            return await self._handle_reply(request, reply)
-        batch = Batch(reply[1] + 1, tuple(new.raw for new in request.entries), request.clock)
-        stored = await asyncio.to_thread(self.commit_point.commit, batch)
-        if stored == batch:
-            reply = await self._run_append(request, "finish", self._identity, batch.first - 1)
-            if isinstance(answer := _parse_append_reply(reply), Appended):
-                self._next_poll = time.monotonic() + POLL_SECONDS
-                return answer
-        # The judge reads these entries from the log, and finds that it has already decided any events among them.
-        if await self._replay(stored, "take over"):
-            await self._add_batches_after(stored.last)
-        return Behind("", stored.last)
-
-    async def _reserve_positions(self, request: AppendRequest) -> list[Any]:
-        """Wait until no other judge is committing, check the preconditions, and return the script's reply."""
         # The preconditions need no entry's bytes.
         outline = replace(request, entries=[new._replace(raw=b"") for new in request.entries])
-        while True:
-            reply = await self._run_append(outline, "reserve", self._identity)
-            if reply != [b"reserved"]:
-                return reply
-            await asyncio.sleep(RESERVED_SECONDS)
+        reply = await self._run_append(outline, "check", self._identity)
+        if reply[0] != b"free":
+            return await self._handle_reply(request, reply)
+        after = reply[1]
+        batch = Batch(after + 1, tuple(new.raw for new in request.entries), request.clock)
+        self._is_committing = True
+        try:
+            stored = await asyncio.to_thread(self.commit_point.commit, batch)
+            if stored == batch:
+                reply = await self._run_append(
+                    request, "finish", self._identity, after, (), self._token
+                )
+        finally:
+            self._is_committing = False
+        if reply[0] == b"ok":
+            self._next_poll = time.monotonic() + POLL_SECONDS
+            return _parse_append_reply(reply)
+        # The judge reads these entries from the log, and finds that it has already decided any events among them.
+        if await self._replay(stored):
+            await self._add_batches_after(stored.last)
+        return Behind("", stored.last)
 
     async def _handle_reply(self, request: AppendRequest, reply: list[Any]) -> AppendAnswer:
         match reply:
@@ -242,7 +272,7 @@ class CommittingLog(WholeLog):
         await asyncio.to_thread(later.close)
         return True
 
-    async def _replay(self, batch: Batch, step: str = "replay") -> bool:
+    async def _replay(self, batch: Batch) -> bool:
         """Append a committed batch to Redis. Return ``False`` if another process has done so or is about to."""
         entries, chains, services, subject_arrivals = describe_batch(batch)
         clock = batch.clock
@@ -257,9 +287,13 @@ class CommittingLog(WholeLog):
         if batch.first == 1 and not await self.meta():
             meta = {"origin": self.commit_point.origin, "sandbox": int(is_sandbox)}
             await self.client.hset(self.names.meta, mapping=meta)
+        # While this judge is committing, a background check must leave the batch to it.
+        token = "" if self._is_committing else self._token
         heads = {name: ("", head) for name, head in chains.items()}
         request = AppendRequest("", "", "", 0, chains=heads, entries=entries, clock=clock)
-        reply = await self._run_append(request, step, self._identity, batch.first - 1, services)
+        reply = await self._run_append(
+            request, "replay", self._identity, batch.first - 1, services, token
+        )
         if reply[0] == b"ok" and entries:
             log.info("batch_recovered", first=batch.first, last=batch.last)
         return bool(reply[0] == b"ok")

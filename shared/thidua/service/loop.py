@@ -15,6 +15,7 @@ import asyncio
 import gc
 import json
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import AbstractAsyncContextManager, nullcontext
 from functools import partial
 from itertools import dropwhile
 from typing import TYPE_CHECKING, Generic, TypeVar
@@ -185,31 +186,20 @@ class Judging(Generic[S]):
         ready: list[ReadItem] = []
         answer: AppendAnswer | None = None
         while waiting:
-            # A successful append already shows where the log ends, so no read is needed.
-            if not (isinstance(answer, Appended) and answer.last == self.position):
-                await self.catch_up()
             _parse_inbox_entries_ahead(ready, waiting, size)
             chunk = ready[: _batch_length(ready, size)]
-            spans = self._create_batch_spans(chunk, traces)
-            chunk, draft = await self._decide(chunk)
-            last = chunk[-1].item.id
-            request = self._build_append_request(draft, last, spans)
-            with self.metrics.append.time():
-                answer = await self._append_batch(request, ready, waiting)
-            if spans is not None:
-                spans.answered(answer)
+            # A successful append shows where the log ends, unless other judges have had their turns since.
+            is_current = isinstance(answer, Appended) and answer.last == self.position
+            async with self._turn() as fenced:
+                if fenced is not None:
+                    answer = fenced
+                else:
+                    if not is_current or self._order is not None:
+                        await self.catch_up()
+                    chunk, answer = await self._decide_and_append(chunk, ready, waiting, traces)
             match answer:
-                case Appended(first=first):
-                    self.metrics.appended(request)
-                    self.metrics.answered(
-                        [
-                            response.code
-                            for response in draft.answers
-                            if response.code and response.trial is None
-                        ]
-                    )
-                    await self._apply_appended_batch(draft, first)
-                    self.offset = last
+                case Appended():
+                    self.offset = chunk[-1].item.id
                     del waiting[: len(chunk)], ready[: len(chunk)]
                     size = min(BATCH, size * 2)
                 case Fenced(have=have):
@@ -226,6 +216,39 @@ class Judging(Generic[S]):
                     raise GateClosedError(reason)
                 case Shrunk(tail=tail):
                     raise LogShrunkError(self.position, tail)
+
+    def _turn(self) -> AbstractAsyncContextManager[Fenced | None]:
+        """Return the context in which to decide a batch. With a commit point, judges take turns, because a conflict would be costly."""
+        if isinstance(self.log, CommittingLog):
+            return self.log.turn(self.judge.service, self.offset)
+        return nullcontext()
+
+    async def _decide_and_append(
+        self,
+        chunk: list[ReadItem],
+        ready: list[ReadItem],
+        waiting: Sequence[InboxItem],
+        traces: Mapping[str, str] | None,
+    ) -> tuple[list[ReadItem], AppendAnswer]:
+        """Decide on the items in *chunk* and try to append the results. Return the decided items and the log's answer."""
+        spans = self._create_batch_spans(chunk, traces)
+        chunk, draft = await self._decide(chunk)
+        request = self._build_append_request(draft, chunk[-1].item.id, spans)
+        with self.metrics.append.time():
+            answer = await self._append_batch(request, ready, waiting)
+        if spans is not None:
+            spans.answered(answer)
+        if isinstance(answer, Appended):
+            self.metrics.appended(request)
+            self.metrics.answered(
+                [
+                    response.code
+                    for response in draft.answers
+                    if response.code and response.trial is None
+                ]
+            )
+            await self._apply_appended_batch(draft, answer.first)
+        return chunk, answer
 
     async def _decide(self, chunk: list[ReadItem]) -> tuple[list[ReadItem], Draft[S]]:
         """Decide on the items in *chunk*, or only on the first if their arrival times conflict. Return them and the result."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import json
 import random
 from contextlib import suppress
@@ -150,7 +151,6 @@ async def test_while_the_bucket_is_away_an_event_stays_pending_with_its_arrival_
     assert not await site.log.client.exists(NAMES.receipts("LCA"))
 
     site.store.bucket.is_away = False
-    await site.log.client.hset(NAMES.offsets, "reserved", 0)
     await site.judge()
     assert (await site.log.read(site.desk.founded, 1))[0].rx_ms == rx_ms
     assert await site.in_redis(0) == site.committed()
@@ -163,7 +163,6 @@ async def test_a_lost_reply_of_the_bucket_doubles_nothing(site):
     await site.admit(events[0])
     with pytest.raises(GateClosedError):
         await site.judge()
-    await site.log.client.hset(NAMES.offsets, "reserved", 0)
     await site.admit(events[1])
     await site.judge()
 
@@ -258,7 +257,6 @@ async def test_an_event_that_is_decided_again_after_a_lost_reply_does_not_turn_t
     site.store.bucket.loses_reply = True
     with pytest.raises(GateClosedError):
         await site.judge()
-    await site.log.client.hset(NAMES.offsets, "reserved", 0)
     await site.judge()
 
     assert site.committed_hashes() == hashes(first, second)
@@ -303,6 +301,25 @@ async def test_a_redis_that_is_behind_does_not_answer_that_a_recorded_event_is_m
 
     assert not await stale.log.client.xrange(NAMES.answers)
     assert hashes(second)[0] in site.committed_hashes()
+
+
+async def test_a_replica_waits_for_its_turn_and_skips_what_the_other_has_decided(site):
+    await site.keep_up()
+    await site.judging.ask_offset()
+    replica = Site(site.desk, site.store, site.servers)
+    await replica.start_judge()
+    await site.admit(event := site.desk.signs("LCA"))
+
+    [(name, fields)] = await site.log.client.xrange(NAMES.inbox("pledges"))
+
+    async with site.log.turn("pledges", site.judging.offset):
+        waiting = asyncio.create_task(replica.judging.consume([inbox_item(name.decode(), fields)]))
+        await site.judge()
+    await waiting
+
+    assert site.committed_hashes() == hashes(event)
+    assert replica.judging.offset == site.judging.offset
+    assert replica.judging.position == site.desk.founded
 
 
 async def test_a_judge_without_the_setting_cannot_append(site):
@@ -396,7 +413,6 @@ async def test_two_primaries_and_lost_replies_leave_one_authentic_history(site, 
     events, seen = [], []
     for _ in range(60):
         judge, act = chance.choice((site, other)), chance.random()
-        await judge.log.client.hset(NAMES.offsets, "reserved", 0)
         if act < 0.35:
             events.append(site.desk.signs(chance.choice(UNITS)))
             await judge.admit(events[-1])
@@ -415,7 +431,6 @@ async def test_two_primaries_and_lost_replies_leave_one_authentic_history(site, 
         await other.open_gate()
         seen += [await site.in_redis(0), await site.in_redis(1)]
     # The publishers' outboxes send again whatever has no receipt.
-    await site.log.client.hset(NAMES.offsets, "reserved", 0)
     await site.log.synchronise()
     await site.keep_up()
     for jws in events:
