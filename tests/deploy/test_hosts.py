@@ -42,6 +42,8 @@ def secrets(tmp_path: Path) -> Path:
     root_spki = (folder / "root_spki").read_text()
     write_genesis_record(folder / "founding", "thidua.test/p0", 9, "SNV/root", root_spki)
     (folder / "commit_point_url").write_text(COMMIT_POINT)
+    # The URL counts as a key, so the next start records its digest.
+    provision(folder)
     return folder
 
 
