@@ -117,13 +117,10 @@ def type_in(stack: Stack, scratch: Path, text: str) -> str:
 
 
 def _adapt_to_stack(stack: Stack, scratch: Path, text: str) -> str:
-    # The default ports of the unpublished processes may belong to another installation.
-    urls = dict.fromkeys(OURS, "none") | {"door": stack.door_url, "web": stack.pages_url}
-    seen = " ".join(f"--at {name}={url}" for name, url in urls.items())
     for pattern, here in (
         (r"\bthidua_(?=[a-z])", f"{stack.project}_"),
         (r"\bthidua-archive-1\b", f"{stack.project}-archive-1"),
-        (r"(?<!exec archive )\bthidua (status|doctor)\b", rf"thidua \1 {seen}"),
+        (r"(?<!exec archive )\bthidua (status|doctor)\b", lambda found: f"{found[0]} {_at(stack)}"),
         (r"\bthidua doctor\b", f"thidua doctor --out {scratch / 'doctor.zip'}"),
         (r"\bthidua parked list\b", f"thidua parked list --reporting {stack.pages_url}"),
         (r"http://127\.0\.0\.1:8081", stack.door_url),
@@ -135,3 +132,12 @@ def _adapt_to_stack(stack: Stack, scratch: Path, text: str) -> str:
     ):
         text = re.sub(pattern, here, text)
     return text
+
+
+def _at(stack: Stack) -> str:
+    """Return the options that name the stack's processes, because the default ports may belong to another installation."""
+    urls = {"door": stack.door_url, "web": stack.pages_url}
+    for name in set(OURS) - set(urls):
+        network, *_ = stack.inspected(name)["NetworkSettings"]["Networks"].values()
+        urls[name] = f"http://{network['IPAddress']}:8000"
+    return " ".join(f"--at {name}={url}" for name, url in urls.items())

@@ -56,6 +56,8 @@ def prove_year(stack: Stack, steps: Steps, *, short: bool = False) -> None:
     with steps.step("the log: nothing lost, nothing doubled") as notes:
         notes.append(check_log(stack, scenario, root))
     with steps.step("the operator's screen, from inside: nobody is needed") as notes:
+        # A scheduled backup that met one of the crashes is reported until the next one succeeds.
+        stack.compose("exec", "--no-TTY", "caretaker", "thidua", "backups", "run")
         notes.append(stack.compose(*SCREEN).splitlines()[0])
     if not short:
         _prove_the_manual(stack, scenario, steps, root)
