@@ -152,7 +152,10 @@ class Judging(Generic[S]):
 
     async def ask_offset(self) -> None:
         """Fetch from Redis how far this service's inbox has been consumed, since another replica may have consumed more."""
-        self.offset = await self.log.offset(self.judge.service)
+        stored = await self.log.offset(self.judge.service)
+        # The inbox reader waits after the old offset. With a commit point, a lost inbox is renumbered beyond it.
+        is_kept = isinstance(self.log, CommittingLog) and order(stored) < order(self.offset)
+        self.offset = self.offset if is_kept else stored
 
     async def catch_up(self, until: int | None = None) -> None:
         """Read and apply entries up to position *until*, or to the end of the log by default."""

@@ -276,6 +276,19 @@ async def test_items_read_from_another_server_do_not_consume_this_servers_items(
     assert site.committed_hashes() == hashes(here)
 
 
+async def test_an_emptied_inbox_is_renumbered_beyond_the_id_at_which_its_reader_waits(site):
+    await site.log.renumber_inbox("pledges", f"{10**9}-0")
+    await site.judging.ask_offset()
+    waiting_after = site.judging.offset
+    await site.switch_to(1)
+    await site.judging.ask_offset()
+    await site.keep_up()
+    await site.keep_up()
+    await site.admit(site.desk.signs("LCA"))
+
+    assert await site.log.client.xrange(NAMES.inbox("pledges"), min=f"({waiting_after}")
+
+
 async def test_the_state_is_not_loaded_from_an_index_that_is_behind(site):
     index = EntryIndex(site.log.client, NAMES)
     await complete(site.log, index)
