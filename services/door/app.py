@@ -71,6 +71,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         most_waiting=settings.max_waiting,
         key=settings.parsed_signing_key,
         tracing=tracing,
+        has_commit_point=settings.commit_point_address is not None,
     )
     entries = Follower(
         broker,

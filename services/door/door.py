@@ -73,11 +73,14 @@ class Door:
         key: SigningKey | None = None,
         metrics: DoorMetrics | None = None,
         tracing: Tracing | None = None,
+        has_commit_point: bool = False,
     ) -> None:
         self.log = event_log
         self.origin = origin
         self.sandbox = sandbox
-        self.reading = LogReader(event_log, origin=origin, sandbox=sandbox, key=key)
+        self.reading = LogReader(
+            event_log, origin=origin, sandbox=sandbox, key=key, has_commit_point=has_commit_point
+        )
         self.receipts = self.reading.receipts
         self.rates = rates or RateLimiter()
         self.proofs = proofs or ClientAuthentication()

@@ -51,10 +51,17 @@ class LogReader:
     A reader that follows the log for one gateway replica and answers queries about events and receipts.
 
     The argument *key* is the private key that signs receipts. It is used only if it is registered in the log.
+    If the log *has_commit_point* or replicas, Redis can fall behind and be refilled while the gateway runs.
     """
 
     def __init__(
-        self, event_log: RedisLog, *, origin: str, sandbox: bool, key: SigningKey | None = None
+        self,
+        event_log: RedisLog,
+        *,
+        origin: str,
+        sandbox: bool,
+        key: SigningKey | None = None,
+        has_commit_point: bool = False,
     ) -> None:
         self.log = event_log
         self.origin = origin
@@ -65,7 +72,8 @@ class LogReader:
         self._key = key
         self._kid: str | None = None
         self._lock = asyncio.Lock()
-        self._primary: object = None
+        self._can_fall_behind = has_commit_point or isinstance(event_log.client, ReplicatedRedis)
+        self._run_id: str | None = None
 
     async def load_initial_state(self, index: EntryIndex) -> None:
         """
@@ -104,12 +112,12 @@ class LogReader:
                 await self._apply_entries(page)
 
     async def recover_from_failover(self) -> None:
-        """Repair what a new Redis primary may lack: pending events and the end of the index. Call this periodically."""
-        client, position = self.log.client, self.receipts.position
-        if not isinstance(client, ReplicatedRedis):
+        """Repair what a new Redis server may lack: pending events and the end of the index. Call this periodically."""
+        if not self._can_fall_behind:
             return
-        previous, self._primary = self._primary, client.primary
-        if previous not in (None, self._primary):
+        position = self.receipts.position
+        previous, self._run_id = self._run_id, (await self.log.gate()).run_id
+        if previous not in (None, self._run_id):
             self.receipts.forget_pending()
         if await self.places.stored_position() < position:
             async with self._lock:
@@ -117,11 +125,11 @@ class LogReader:
 
     async def require_complete_log(self) -> None:
         """
-        Raise :class:`NotAdmittedError` (``BUSY``) while a new Redis primary may still lack recorded events.
+        Raise :class:`NotAdmittedError` (``BUSY``) while a new Redis server may still lack recorded events.
 
         Call this before reporting that the log lacks something, which a client would take for a loss.
         """
-        if isinstance(self.log.client, ReplicatedRedis):
+        if self._can_fall_behind:
             position = self.receipts.position
             if await self.log.tail() < position or not (await self.log.gate()).is_open:
                 raise busy_error()

@@ -5,6 +5,7 @@ from redis.asyncio import Redis
 
 from services.door.admission import NotAdmittedError
 from services.door.drafts import DraftStore, HandedOver
+from services.door.event_index import EventIndex
 from services.door.log_reader import LogReader
 from services.tools.operations.redis_access import RedisAccessManager, ReplicasNotChangedError
 from tests.audit.signed_log import ORIGIN, signed_log
@@ -15,39 +16,42 @@ from thidua.log._replication import NotReplicatedError, ReplicatedRedis
 from thidua.log.redis_log import RedisLog
 from thidua.refusals import Code
 from thidua.service.stream_reader import new_client
-from thidua.testing.servers import redis_binary
+from thidua.testing.servers import own_redis, redis_binary
 from thidua.testing.waiting import until
 
 NAMES = Names()
 
 
-@pytest.fixture
-async def reader(redis_url, tmp_path):
-    """A gateway's reader that has read a short log."""
-    async with ReplicatedRedis.from_url(redis_url) as client:
+@pytest.fixture(params=["replicas", "commit point"])
+async def reader(request, redis_url, tmp_path):
+    """A gateway's reader that has read a short log from a Redis that can fall behind."""
+    is_single = request.param == "commit point"
+    async with (Redis if is_single else ReplicatedRedis).from_url(redis_url) as client:
         for position, raw in enumerate(signed_log(tmp_path, 40).entries, 1):
             await client.xadd(NAMES.log, {"e": raw}, f"{position}-0")
         log = RedisLog(client, NAMES)
         await log.open_gate((await log.gate()).run_id)
-        reader = LogReader(log, origin=ORIGIN, sandbox=True)
+        reader = LogReader(log, origin=ORIGIN, sandbox=True, has_commit_point=is_single)
         await reader.catch_up()
         yield reader
 
 
 async def test_a_failover_ends_pending_answers_and_the_lost_index_is_rebuilt(reader):
-    client = reader.log.client
     first = hash_in((await reader.log.read(0, 1))[0])
-    client.connection_pool.master_address = ("first", 1)
     reader.receipts.mark_pending([("lost", 5)])
     await reader.recover_from_failover()
     await reader.recover_from_failover()
     assert reader.receipts.pending_since("lost") == 5
 
-    client.connection_pool.master_address = ("second", 1)
-    await client.delete(*await client.keys(f"{NAMES.prefix}[pe][ln]*"))
-    await reader.recover_from_failover()
-    assert reader.receipts.pending_since("lost") is None
-    assert await reader.places.find([first]) == {first: 1}
+    client = reader.log.client
+    with own_redis(appendonly=False) as server:
+        async with Redis.from_url(server.url) as successor:
+            await successor.restore(NAMES.log, 0, await client.dump(NAMES.log))
+            reader.log.client = successor
+            reader.places = EventIndex(successor, NAMES)
+            await reader.recover_from_failover()
+            assert reader.receipts.pending_since("lost") is None
+            assert await reader.places.find([first]) == {first: 1}
 
 
 @pytest.mark.parametrize("state", ["behind", "not compared"])
