@@ -103,7 +103,7 @@ class WriteGateController:
         self._history = history
         self._trimming = trimming
         self._patrol_position = 0
-        self._closed_for: tuple[str, str] | None = None
+        self._closed_for: str | None = None
 
     async def open_gate_if_safe(self) -> bool:
         """Allow writes to the log if that is safe, and return whether they are allowed."""
@@ -121,9 +121,11 @@ class WriteGateController:
 
         Otherwise block writes and record the reason.
         """
+        alarm = self.archive.read_alarm()
+        truncation = None if alarm else await self._describe_log_truncation()
         reason = (
-            self.archive.read_alarm()
-            or await self._describe_log_truncation()
+            alarm
+            or truncation
             # Check this before the slow comparison, because it is retried for as long as the database is
             # down.
             or (None if self._history is None else await self._history())
@@ -140,15 +142,20 @@ class WriteGateController:
             return True
         # With a commit point the log cannot fork, so this host's fault need not stop the others: the gate
         # is closed once, and stays closed unless another host's archive finds the log in order.
-        if self._closed_for != (run_id, reason) or not await has_commit_point(self.log):
+        is_committing = await has_commit_point(self.log)
+        if self._closed_for != run_id or not is_committing:
             await self.log.open_gate(CLOSED)
-        self._closed_for = run_id, reason
+        self._closed_for = run_id
         stored_gate = self.archive.read_gate_state()
         if (stored_gate.run_id, stored_gate.is_open, stored_gate.reason) != (run_id, False, reason):
             await asyncio.to_thread(
                 self.archive.store_gate_state, run_id, is_open=False, reason=reason
             )
-            log.critical("gate_stays_closed", run_id=run_id, reason=reason)
+            if truncation and is_committing:
+                # This follows most failovers. The judges refill Redis, and readiness reports a gap that lasts.
+                log.warning("gate_waits_for_commit_point", run_id=run_id, reason=reason)
+            else:
+                log.critical("gate_stays_closed", run_id=run_id, reason=reason)
         return False
 
     async def _describe_log_truncation(self) -> str | None:

@@ -143,6 +143,23 @@ async def test_one_hosts_fault_keeps_the_log_closed_only_without_a_commit_point(
         await client.aclose()
 
 
+async def test_a_host_that_is_ahead_closes_a_growing_log_only_once(redis_url, tmp_path, year):
+    async with new_client(redis_url) as client:
+        log = RedisLog(client, Names())
+        await client.hset(log.names.offsets, "committed", "00ff 1")
+        archive = Archive(tmp_path, signer(), lambda: AcceptAllAuthenticity(ORIGIN))
+        archive.start()
+        ahead = WriteGateController(archive, log, {"projector": lambda: 5})
+        try:
+            assert not await ahead.open_gate_if_safe()
+            await log.open_gate((await log.gate()).run_id)
+            await client.xadd(log.names.log, {"e": year.raw[0][1]}, id="1-0")
+            assert not await ahead.open_gate_if_safe()
+            assert (await log.gate()).is_open
+        finally:
+            archive.stop()
+
+
 def sealing_in(
     folder: Path, broker: Any, log: RedisLog, others: dict[str, Callable[[], int]]
 ) -> LogArchiver:
