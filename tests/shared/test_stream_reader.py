@@ -16,6 +16,7 @@ from thidua.errors import GateClosedError, LogShrunkError
 from thidua.service import stream_reader
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.service.stream_reader import SEVERAL, Follower, new_broker, new_client
+from thidua.testing.servers import own_redis
 from thidua.testing.waiting import until
 
 if TYPE_CHECKING:
@@ -136,6 +137,14 @@ async def test_a_line_that_was_cut_without_a_word_is_made_anew(
             line.set()
         await add(redis_url, 2)
         await until(lambda: taker.taken == ["1-0", "2-0"], "it follows again")
+
+
+async def test_the_first_command_after_a_restart_of_redis_succeeds():
+    with own_redis(appendonly=False) as server:
+        async with new_client(server.url) as client:
+            await client.ping()
+            await asyncio.to_thread(server.restart)
+            assert await client.ping()
 
 
 async def test_a_line_about_one_entry_names_the_trace_that_stands_beside_it(

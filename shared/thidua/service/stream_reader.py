@@ -82,7 +82,8 @@ def new_client(url: str) -> Redis:
     The client never retries, because only the caller knows whether a command is safe to repeat after a lost
     reply.
     """
-    options: dict[str, Any] = {"retry": Retry(NoBackoff(), 0), **_timeouts()}
+    # With RESP3, redis-py 8 hands out pooled connections that a restarted server has closed.
+    options: dict[str, Any] = {"retry": Retry(NoBackoff(), 0), "protocol": 2, **_timeouts()}
     if is_sentinel_url(url):
         return new_sentinel_client(SentinelUrl.parse(url), **options)
     return Redis.from_url(url, **options)

@@ -125,18 +125,15 @@ class Served:
         event = {"type": "thidua.units.unit-registered.v1", "subject": AUTHORITY, "data": data}
         path = self.folder / f"{unit}.json"
         path.write_text(json.dumps(event), encoding="utf-8")
-        publisher = {
-            "THIDUA_KID": record["root_kid"],
-            "THIDUA_SOURCE": f"/authorities/{AUTHORITY}",
-            "THIDUA_KEY_FILE": str(home / "keys" / "root.pem"),
-            "THIDUA_ORIGIN": record["origin"],
-            "THIDUA_URL": url or self.url,
-            "THIDUA_OUTBOX": str(self.folder / f"outbox-{unit}"),
-        }
-        sent = thidua("event", "send", path, "--json", "--wait", "30", **publisher)
-        if sent.returncode == 7:
-            # After a restart of Redis, the door answers BUSY once for each connection that it had kept open.
-            sent = thidua("outbox", "flush", "--json", "--patience", "60", **publisher)
+        sent = thidua(
+            *("event", "send", path, "--json", "--wait", "30"),
+            THIDUA_KID=record["root_kid"],
+            THIDUA_SOURCE=f"/authorities/{AUTHORITY}",
+            THIDUA_KEY_FILE=str(home / "keys" / "root.pem"),
+            THIDUA_ORIGIN=record["origin"],
+            THIDUA_URL=url or self.url,
+            THIDUA_OUTBOX=str(self.folder / f"outbox-{unit}"),
+        )
         return json.loads(succeeded(sent))["events"][0]["answer"]["position"]
 
 
