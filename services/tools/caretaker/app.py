@@ -44,11 +44,15 @@ def create_app() -> FastAPI:
         BackupScheduleSettings.from_environment(), environment, WallClock().now
     )
     registry.register(BackupMetrics(backups))
-    watch = HealthWatch(AlertSettings.from_environment(), backups.report, WallClock().now)
-    jobs = [
-        Job("backups", backups.run_due_tasks, BACKUP_POLL_SECONDS, BACKUP_DELAY_SECONDS),
-        Job("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS),
-    ]
+    jobs = [Job("backups", backups.run_due_tasks, BACKUP_POLL_SECONDS, BACKUP_DELAY_SECONDS)]
+
+    def job_faults() -> list[str]:
+        return [fault for job in jobs if (fault := job.fault)]
+
+    watch = HealthWatch(
+        AlertSettings.from_environment(), backups.report, job_faults, WallClock().now
+    )
+    jobs.append(Job("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
@@ -61,8 +65,8 @@ def create_app() -> FastAPI:
             log.info("service_stopped")
 
     async def ready() -> tuple[str, list[str]]:
-        # A failed job does not count: `docker compose up --wait` must succeed while a backup is overdue.
-        return "caretaker position=0", []
+        # A failed backup does not count: `docker compose up --wait` must succeed while a backup is overdue.
+        return "caretaker position=0", job_faults()
 
     async def metrics() -> bytes:
         return generate_latest(registry)

@@ -40,18 +40,23 @@ CHECK_SECONDS: Final = 30.0
 
 
 class HealthWatch:
-    """The periodic health check. Invalid settings raise ``SettingsError`` on construction."""
+    """
+    The periodic health check. Invalid settings raise ``SettingsError`` on construction.
+
+    The caretaker does not poll itself: *backups* and *own_faults* supply what it would answer.
+    """
 
     def __init__(
         self,
         settings: AlertSettings,
         backups: Callable[[datetime], BackupReport],
+        own_faults: Callable[[], list[str]],
         now: Callable[[], datetime],
     ) -> None:
         # httpx would log each of the twenty requests of every check.
         logging.getLogger("httpx").setLevel(logging.WARNING)
         configuration = settings.alert_file()
-        self._backups, self._now = backups, now
+        self._backups, self._own_faults, self._now = backups, own_faults, now
         self._reaches_somebody = configuration.reaches_somebody
         self._alerter = Alerter(
             settings.origin, configuration, configured_recipients(settings), settings.alerts_dir
@@ -89,7 +94,9 @@ class HealthWatch:
             await self._send_heartbeat()
 
     def _take_snapshot(self) -> HealthSnapshot:
-        return replace(self._poller.take_snapshot(count_entries=False), caretaker=self.status())
+        snapshot, faults = self._poller.take_snapshot(count_entries=False), self._own_faults()
+        ready = {**snapshot.ready, CARETAKER: (not faults, " ".join(faults))}
+        return replace(snapshot, ready=ready, caretaker=self.status())
 
     async def _send_heartbeat(self) -> None:
         if self._heartbeat is None:

@@ -92,8 +92,9 @@ def all_channels(configure, site, mails, hooks):
     )
 
 
-def new_watch(backups=BACKED_UP):
-    return HealthWatch(AlertSettings.from_environment(), lambda _: backups, WallClock().now)
+def new_watch(backups=BACKED_UP, own_faults=()):
+    settings = AlertSettings.from_environment()
+    return HealthWatch(settings, lambda _: backups, lambda: list(own_faults), WallClock().now)
 
 
 @pytest.mark.usefixtures("all_channels")
@@ -143,6 +144,13 @@ async def test_the_heartbeat_stops_while_a_problem_has_reached_nobody(site, mail
     await new_watch(overdue).check()
     assert "the backup is overdue (" in mails.mails[0].get_content()
     assert site.heartbeats == 1
+
+
+@pytest.mark.usefixtures("all_channels")
+async def test_the_caretaker_alerts_about_its_own_crashing_job(hooks):
+    await new_watch(own_faults=["the backups job has crashed"]).check()
+    [problem] = json.loads(hooks.requests[0].body)["data"]["open"]
+    assert problem["key"] == "process:caretaker"
 
 
 async def test_without_recipients_problems_and_unsafe_replicas_are_logged_once(configure, site):
