@@ -2,6 +2,7 @@
 Composition root of the ``caretaker`` process.
 
 It connects to nothing when it starts, because it must keep working while Redis or the database is down.
+Invalid alert settings turn the alerts off and make the process unready, but do not stop the backups.
 """
 
 from __future__ import annotations
@@ -21,8 +22,10 @@ from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
 from services.tools.caretaker.jobs import Job
+from services.tools.operations.health import CaretakerStatus
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua.clock import WallClock
+from thidua.errors import SettingsError
 from thidua.service.health_routes import tell_health
 from thidua.service.tasks import ended
 
@@ -45,14 +48,21 @@ def create_app() -> FastAPI:
     )
     registry.register(BackupMetrics(backups))
     jobs = [Job("backups", backups.run_due_tasks, BACKUP_POLL_SECONDS, BACKUP_DELAY_SECONDS)]
+    watch: HealthWatch | None = None
+    settings_fault: str | None = None
 
-    def job_faults() -> list[str]:
-        return [fault for job in jobs if (fault := job.fault)]
+    def faults() -> list[str]:
+        return [fault for fault in (settings_fault, *(job.fault for job in jobs)) if fault]
 
-    watch = HealthWatch(
-        AlertSettings.from_environment(), backups.report, job_faults, WallClock().now
-    )
-    jobs.append(Job("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
+    try:
+        watch = HealthWatch(
+            AlertSettings.from_environment(), backups.report, faults, WallClock().now
+        )
+    except SettingsError as error:
+        settings_fault = _describe_invalid_alerts(error)
+        log.error("alert_settings_invalid", reason=settings_fault)  # noqa: TRY400 - a traceback would not help the operator
+    else:
+        jobs.append(Job("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
@@ -66,7 +76,7 @@ def create_app() -> FastAPI:
 
     async def ready() -> tuple[str, list[str]]:
         # A failed backup does not count: `docker compose up --wait` must succeed while a backup is overdue.
-        return "caretaker position=0", job_faults()
+        return "caretaker position=0", faults()
 
     async def metrics() -> bytes:
         return generate_latest(registry)
@@ -76,6 +86,22 @@ def create_app() -> FastAPI:
 
     @app.get(CARETAKER_STATUS_PATH)
     def status() -> Response:
-        return Response(CARETAKER_STATUS.dump_json(watch.status()), media_type="application/json")
+        current = (
+            CaretakerStatus(backups.report(WallClock().now()), alerts_reach_somebody=False)
+            if watch is None
+            else watch.status()
+        )
+        return Response(CARETAKER_STATUS.dump_json(current), media_type="application/json")
 
     return app
+
+
+def _describe_invalid_alerts(error: SettingsError) -> str:
+    """Return where the mistake is, what it is and how to correct it."""
+    is_in_file = error.name.removesuffix("_FILE") == "THIDUA_ALERTS"
+    place = "secrets/alerts.toml (THIDUA_ALERTS)" if is_in_file else error.name
+    return (
+        f"cảnh báo đang tắt vì thiết lập sai / alerts are off because of a mistake in {place}: {error.fault}; "
+        "hãy sửa rồi khởi động lại caretaker hoặc thidua serve / correct it, then restart the caretaker or thidua serve "
+        "(docs/vi/van-hanh.md, docs/alerts.md)"
+    )

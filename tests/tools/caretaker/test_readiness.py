@@ -1,0 +1,97 @@
+"""What ``thidua status`` reports about a caretaker with invalid alert settings or a crashing job."""
+
+import socket
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import contextmanager
+
+import pytest
+import uvicorn
+from structlog.testing import capture_logs
+
+from services.tools.caretaker import app, backup_scheduler
+from services.tools.caretaker.backup_scheduler import BackupScheduler
+from services.tools.operations.health import CARETAKER, assess_health
+from services.tools.operations.status import HealthPoller
+from tests.tools.caretaker.test_backup_scheduler import TASK
+from thidua.service.embedded_redis import LOOPBACK
+from thidua.testing.waiting import wait_until
+
+
+@pytest.fixture
+def alerts(tmp_path, monkeypatch):
+    """Configure a caretaker whose backup is due at once, and return its empty ``alerts.toml``."""
+    file = tmp_path / "alerts.toml"
+    file.touch()
+    (tmp_path / "founded.json").write_text("{}")
+    for name, value in {
+        "ROOT": tmp_path,
+        "THIDUA_ORIGIN": "thidua.test/p0",
+        "THIDUA_HOME": tmp_path,
+        "THIDUA_BACKUP_DIR": tmp_path / "backups",
+        "THIDUA_BACKUP_RESERVE": 0,
+        "THIDUA_ALERTS_DIR": tmp_path / "alerts",
+        "THIDUA_ALERTS_FILE": file,
+    }.items():
+        monkeypatch.setenv(name, str(value))
+    monkeypatch.setattr(backup_scheduler, "TASK_COMMAND", ("/bin/sh", "-c", TASK, "task"))
+    monkeypatch.setattr(app, "BACKUP_DELAY_SECONDS", 0)
+    monkeypatch.setattr(app, "BACKUP_POLL_SECONDS", 0.01)
+    return file
+
+
+@contextmanager
+def running_caretaker():
+    """Run a caretaker, and yield a function that returns the status report on it."""
+
+    def report():
+        snapshot = poller.take_snapshot()
+        return assess_health(snapshot, snapshot, frozenset({CARETAKER}))
+
+    server = uvicorn.Server(uvicorn.Config(app.create_app(), ws="none", log_config=None))
+    with socket.create_server((LOOPBACK, 0)) as listener, ThreadPoolExecutor(1) as thread:
+        poller = HealthPoller({CARETAKER: f"http://{LOOPBACK}:{listener.getsockname()[1]}"})
+        thread.submit(server.run, [listener])
+        try:
+            wait_until(lambda: server.started, "the caretaker")
+            yield report
+        finally:
+            server.should_exit = True
+
+
+@pytest.mark.parametrize(
+    ("content", "where", "what"),
+    [
+        (b"heartbeat = https://host.invalid/hunter2", "alerts.toml", "line 1"),
+        (b'heartbeet = "https://host.invalid/hunter2"', "alerts.toml", "heartbeet: "),
+        ('host = "hunter2"'.encode("utf-16"), "alerts.toml", "utf-8"),
+        (b'mail = ["hunter2@example.vn"]', "THIDUA_SMTP_URL", "is required"),
+    ],
+)
+def test_invalid_alert_settings_fail_the_status_but_do_not_stop_the_backups(
+    alerts, content, where, what
+):
+    alerts.write_bytes(content)
+    with capture_logs() as logs, running_caretaker() as report:
+        wait_until(lambda: report().backup, "a backup")
+        [need] = report().needs
+    [error] = [line for line in logs if line["log_level"] == "error"]
+    assert (error["event"], error["reason"] in need) == ("alert_settings_invalid", True)
+    for part in (where, what, "hãy sửa rồi khởi động lại", "correct it, then restart"):
+        assert part in error["reason"]
+    assert "hunter2" not in f"{need} {logs}"
+
+
+@pytest.mark.usefixtures("alerts")
+def test_a_job_that_keeps_crashing_fails_the_status_until_it_succeeds(monkeypatch):
+    errors = [ValueError]
+
+    async def run_due_tasks(_):
+        for error in errors:
+            raise error
+
+    monkeypatch.setattr(BackupScheduler, "run_due_tasks", run_due_tasks)
+    with running_caretaker() as report:
+        [need] = wait_until(lambda: report().needs, "a problem")
+        assert "the backups job has crashed" in need
+        errors.clear()
+        wait_until(lambda: not report().needs, "the recovery")
