@@ -255,7 +255,10 @@ def status(
     """
     Mọi thứ có ổn không, trên một màn hình. / Show the system's health; exit 1 if it needs attention.
 
-    By default this queries the local ports, on which Compose publishes only the door and the pages.
+    With Compose, run `make status` to query every process. By default this command queries the local ports,
+    on which Compose publishes only the door and the pages.
+
+    With `thidua serve`, run `thidua admin --data DIR status`, which supplies the address of every process.
     """
     urls, expected = select_processes(at or (), inside=inside)
     watch = HealthPoller(urls, backup_marker, ways=entry_point_urls(profiles) if inside else {})
