@@ -172,7 +172,8 @@ def commit_point(founded, bucket, bucket_url, monkeypatch):
     return store
 
 
-def test_a_discarded_log_frees_its_commit_point_for_the_next_one(founded, commit_point):
+def test_a_discarded_log_frees_even_a_closed_commit_point_for_the_next_one(founded, commit_point):
+    commit_point.mark_closed()
     assert founded.discard("--yes").exit_code == 0
     assert list(commit_point.bucket.names()) == []
     founded.found(REAL)

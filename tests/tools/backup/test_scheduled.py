@@ -2,6 +2,7 @@
 
 import json
 import shutil
+import sys
 from datetime import UTC, datetime
 
 import pytest
@@ -12,6 +13,7 @@ from services.tools.backup.checking import verify_backup
 from services.tools.backup.evidence_copy import EvidenceBackupCopier
 from services.tools.backup.manifest import InvalidBackupError, manifest_sha256, read_manifest
 from services.tools.backup.retention import BackupName
+from services.tools.caretaker import backup_scheduler
 from services.tools.caretaker.backup_commands import app
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
@@ -23,6 +25,23 @@ from thidua.log import Names
 from thidua.testing.servers import own_redis
 
 pytestmark = pytest.mark.system
+
+TASK_ON_A_FULL_DISK = """
+import errno, sys
+from services.tools.backup.atomic_folder import AtomicFolderWriter
+from services.tools.caretaker.backup_tasks import main
+
+prepare = AtomicFolderWriter._prepare_path
+
+def prepare_on_a_full_disk(draft, relative):
+    if len(draft.files) == 3:
+        raise OSError(errno.ENOSPC, "No space left on device", str(draft.folder / relative))
+    return prepare(draft, relative)
+
+AtomicFolderWriter._prepare_path = prepare_on_a_full_disk
+sys.exit(main())
+"""
+"""The real task, on a disk that passes the check for space and is full after three files."""
 
 
 @pytest.fixture
@@ -94,6 +113,19 @@ def test_a_backup_that_fails_verification_is_set_aside_and_allows_no_trimming(
         back_up_log(BackupScheduleSettings.from_environment(), name, None)
     assert {path.name for path in folder.iterdir()} == {".work", "unverified"}
     assert store.get(Names().backup) is None
+
+
+def test_a_backup_onto_a_full_disk_leaves_nothing_and_fails_the_status(store, folder, monkeypatch):
+    monkeypatch.setattr(
+        backup_scheduler, "TASK_COMMAND", (sys.executable, "-c", TASK_ON_A_FULL_DISK)
+    )
+    result = CliRunner().invoke(app, ["run"])
+    assert (result.exit_code, "No space left" in result.output) == (1, True), result.output
+    assert [path.name for path in folder.iterdir()] == ["schedule.json"]
+    assert store.get(Names().backup) is None
+    now = datetime.now(UTC)
+    scheduler = BackupScheduler(BackupScheduleSettings.from_environment(), {}, lambda: now)
+    assert "No space left" in scheduler.report(now).problems["backup-failed"]
 
 
 def test_lost_evidence_is_taken_from_the_previous_backup_or_else_reported(

@@ -7,6 +7,7 @@ import sys
 
 import pytest
 
+from services.door.evidence.settings import EvidenceStoreSettings
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import LogLostError
 from services.tools.serve.children import kill_orphans, spawn
@@ -91,6 +92,17 @@ def test_settings_apply_but_cannot_lead_to_another_deployments_stores(folder, mo
     assert settings.log_level == "debug"
     assert settings.redis_url.get_secret_value() == "redis://own"
     assert str(folder.path) in settings.database_url.get_secret_value()
+
+
+def test_the_evidence_keys_in_the_secrets_folder_reach_the_services(folder, monkeypatch):
+    folder.redis_url_file.write_text("redis://own")
+    (folder.secrets_dir / "evidence_access_key").write_text("access\n")
+    (folder.secrets_dir / "evidence_secret_key").write_text("secret\n")
+    for name, value in service_environment(folder).items():
+        monkeypatch.setenv(name, value)
+    settings = EvidenceStoreSettings(origin="thidua.test/p0")
+    assert settings.evidence_access_key == "access"
+    assert settings.evidence_secret_key.get_secret_value() == "secret"
 
 
 def test_a_folder_with_other_files_is_left_untouched(tmp_path):
