@@ -178,8 +178,7 @@ class BackupScheduler:
             try:
                 lock = stack.enter_context(_lock_folder(folder))
                 schedule = self._require_schedule()
-                # The series must be on disk before any backup is named after it.
-                self._save(schedule)
+                self._save_before_task(schedule)
                 saved = await self._run_task(task, schedule, lock)
             except (TaskFailedError, OSError) as error:
                 return self._record_failure(task, error)
@@ -294,6 +293,17 @@ class BackupScheduler:
         self._last_seen, self._is_unsaved = schedule, True
         write_record(self._settings.require_backup_dir() / SCHEDULE_FILE, schedule)
         self._is_unsaved = False
+
+    def _save_before_task(self, schedule: Schedule) -> None:
+        """Store the schedule. Raise ``OSError`` only if its series, which names the backups, is not on disk."""
+        try:
+            self._save(schedule)
+        except OSError:
+            # On a full disk the task must still run, because it deletes the expired backups.
+            path = self._settings.require_backup_dir() / SCHEDULE_FILE
+            stored = read_record(Schedule, path, schedule.log)
+            if stored is None or stored.series != schedule.series:
+                raise
 
     def _require_schedule(self) -> Schedule:
         if (schedule := self.schedule(self._now())) is None:

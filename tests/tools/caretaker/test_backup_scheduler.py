@@ -1,5 +1,6 @@
 """The backup scheduler, with a clock that the test sets and a short script in place of the tasks."""
 
+import errno
 import fcntl
 import json
 import os
@@ -186,6 +187,31 @@ async def test_a_backup_is_stopped_and_removed_when_the_disk_reaches_its_reserve
     assert not partial.parent.exists()
     machine.start(backup_reserve=11)
     assert await machine.tasks_after(hours=1) == []
+
+
+def fill_the_disk(monkeypatch):
+    def write_record(*_):
+        raise OSError(errno.ENOSPC, "No space left on device")
+
+    monkeypatch.setattr(backup_scheduler, "write_record", write_record)
+
+
+async def test_expired_backups_are_deleted_even_from_a_full_disk(machine, monkeypatch):
+    vault = machine.root / "vault-backups"
+    machine.start(vault_url="sqlite:///vault", vault_backup_dir=vault)
+    await machine.tasks_after()
+    await machine.tasks_after(days=1)
+    fill_the_disk(monkeypatch)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: SimpleNamespace(free=0))
+    await machine.tasks_after(days=60)
+    assert (len(list_backups(machine.folder)), list_backups(vault)) == (1, [])
+    assert "0 MiB free" in machine.report.problems["backup-overdue"]
+
+
+async def test_no_backup_is_named_after_a_series_that_could_not_be_stored(machine, monkeypatch):
+    fill_the_disk(monkeypatch)
+    assert await machine.tasks_after() == []
+    assert "No space left" in machine.report.problems["backup-failed"]
 
 
 async def test_a_folder_that_cannot_be_written_is_reported(machine):
