@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final, TypeVar
 import httpx
 
 from tests.deploy.proof import require
-from tests.deploy.stack import DEPLOY, run
+from tests.deploy.stack import DEPLOY, get, run
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -124,7 +124,7 @@ def _wait_for(look: Callable[[], T | None], what: str) -> T:
 
 def _get(url: str) -> httpx.Response:
     try:
-        return httpx.get(url, timeout=60)
+        return get(url)
     except httpx.TransportError:
         return httpx.Response(503)
 

@@ -19,13 +19,11 @@ from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from typing import TYPE_CHECKING, Any, Final
 
-import httpx
-
 from tests.deploy.large_uploads import AUTHORITY, CYCLE, start_year
 from tests.deploy.manual import BLOCK, ROOT, type_in
 from tests.deploy.proof import require
 from tests.deploy.registrar import registration
-from tests.deploy.stack import DEPLOY, Stack, StackError, run
+from tests.deploy.stack import DEPLOY, Stack, StackError, get, run
 from tests.door.evidence.files import pdf
 from tests.s3_server import S3Server
 from thidua.client.door_client import DoorBusyError, DoorClient, DoorUnreachableError
@@ -237,7 +235,7 @@ def _check_published(host: Stack, address: str) -> None:
         bindings = host.inspected(service)["HostConfig"]["PortBindings"].values()
         require([bound["HostIp"] for port in bindings for bound in port] == [address], bindings)
     for port in ("PAGES_PORT", "DOOR_PORT"):
-        response = httpx.get(f"http://{address}:{host.ports[port]}/health/ready", trust_env=False)
+        response = get(f"http://{address}:{host.ports[port]}/health/ready", trust_env=False)
         require(response.is_success, f"{port}: {response.text}")
 
 
@@ -246,7 +244,7 @@ def _is_ready(host: Stack) -> bool:
 
 
 def _checkpoint(host: Stack) -> bytes:
-    return httpx.get(f"{host.pages_url}/archive/checkpoint").raise_for_status().content
+    return get(f"{host.pages_url}/archive/checkpoint").raise_for_status().content
 
 
 @contextmanager

@@ -14,7 +14,7 @@ from services.reporting.temporary_rebuilds import fingerprints_of_log
 from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
 from services.tools.scenarios.sandbox import JUDGES
 from tests.deploy.expected import differences
-from tests.deploy.stack import OURS, STORES, StackError, run
+from tests.deploy.stack import OURS, STORES, StackError, get, run
 from thidua.audit.rejudging import Rejudging
 from thidua.client.door_client import DoorClient
 from thidua.deciding.genesis import BY as GENESIS
@@ -42,10 +42,10 @@ def require(holds: bool, otherwise: object) -> None:
 def check_pages(stack: Stack) -> str:
     """Check that the pages respond in both languages and are marked as a sandbox."""
     for path, marker in (("/", "SỔ THỬ"), ("/en/", "SANDBOX"), ("/bo-phieu", "Bỏ phiếu kín")):
-        page = httpx.get(f"{stack.pages_url}{path}", timeout=10)
+        page = get(f"{stack.pages_url}{path}")
         require(page.status_code == 200 and marker in page.text, f"{path}: {page.status_code}")
     for path in ("/v1/status", "/v1/refusals", "/v1/evidence", "/v1/door/openapi.json"):
-        from_site, from_door = (httpx.get(url + path) for url in (stack.pages_url, stack.door_url))
+        from_site, from_door = (get(url + path) for url in (stack.pages_url, stack.door_url))
         require(
             from_site.status_code == from_door.status_code == 200,
             f"{path}: {from_site.status_code}",
@@ -83,14 +83,14 @@ def check_guards(stack: Stack) -> str:
 def check_tls(stack: Stack) -> str:
     """Check that only TLS is exposed, with the door's size limit, no internal routes, and no access to the stores."""
     for url, own in ((stack.pages_url, "/"), (stack.door_url, "/v1/status")):
-        page = httpx.get(url + own)
+        page = get(url + own)
         require(page.is_success, f"{url}: {page.status_code}")
         require("max-age" in page.headers.get("strict-transport-security", ""), f"{url}: no HSTS")
         for path in ("/metrics", "/health/ready", "/health/live"):
-            require(httpx.get(url + path).status_code == 404, f"{url}{path} can be seen")
-    large = httpx.post(f"{stack.door_url}/v1/events", content=b"x" * 4_194_305)
+            require(get(url + path).status_code == 404, f"{url}{path} can be seen")
+    large = httpx.post(f"{stack.door_url}/v1/events", content=b"x" * 4_194_305, timeout=60)
     require(large.status_code == 413, f"a body over the limit: {large.status_code}")
-    voting = httpx.get(f"{stack.door_url}/bo-phieu", follow_redirects=True)
+    voting = get(f"{stack.door_url}/bo-phieu", follow_redirects=True)
     require(voting.is_success, f"the voting page: {voting.status_code}")
     for name in ("DOOR_PORT", "PAGES_PORT", "VOTING_PORT"):
         with socket.socket() as plain:
@@ -181,7 +181,7 @@ def check_log(stack: Stack, scenario: Scenario, root: SigningKey, *, restored: i
         JUDGES, origin=scenario.setup.origin, root_spki=root.verifying_key.spki
     ).run(entries)
     require(rejudging.signatures == len(entries) - rejudging.said, f"not verified: {rejudging}")
-    api = httpx.get(f"{stack.pages_url}/v1/fingerprints", timeout=60).raise_for_status().json()
+    api = get(f"{stack.pages_url}/v1/fingerprints").raise_for_status().json()
     require(fingerprints_of_log(entries) == api["fingerprints"], "the fingerprints differ")
     return f"{len(entries)} entries, verified, fingerprints equal"
 
@@ -207,7 +207,7 @@ def check_restored(stack: Stack) -> str:
 
 
 def _fingerprints(stack: Stack) -> dict[str, str]:
-    answer = httpx.get(f"{stack.pages_url}/v1/fingerprints", timeout=60)
+    answer = get(f"{stack.pages_url}/v1/fingerprints")
     return dict(answer.raise_for_status().json()["fingerprints"])
 
 
@@ -229,5 +229,5 @@ def _is_derived(entry: Entry) -> bool:
 
 def _outcome(stack: Stack, scenario: Scenario) -> dict[str, Any]:
     cycle = next(line.subject for line in scenario.lines if "/" in line.subject)
-    answer = httpx.get(f"{stack.pages_url}/v1/outcome", params={"cycle": cycle}, timeout=60)
+    answer = get(f"{stack.pages_url}/v1/outcome", params={"cycle": cycle})
     return dict(answer.raise_for_status().json())

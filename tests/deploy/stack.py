@@ -13,6 +13,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
+import httpx
+
 from thidua.log import Entry, read_entry
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.signing import SigningKey
@@ -22,6 +24,7 @@ if TYPE_CHECKING:
 
 DEPLOY: Final = Path(__file__).parents[2] / "deploy"
 BACK_SECONDS: Final = 240.0
+RESPONSE_SECONDS: Final = 60.0
 PORTS: Final = ("PAGES_PORT", "DOOR_PORT", "VOTING_PORT", "PAGES_TLS_PORT", "DOOR_TLS_PORT")
 STORES: Final = ("redis", "postgres")
 OURS: Final = (
@@ -242,6 +245,11 @@ class Stack:
             "COMPOSE_PROJECT_NAME": self.project,
             "THIDUA_ENV_FILE": str(self.settings),
         }
+
+
+def get(url: str, **options: Any) -> httpx.Response:
+    """Request a page with enough time for a first request on a busy machine, which compiles the templates."""
+    return httpx.get(url, timeout=RESPONSE_SECONDS, **options)
 
 
 def run(*command: str, environment: dict[str, str] | None = None, seconds: float = 120) -> str:

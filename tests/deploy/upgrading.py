@@ -5,12 +5,10 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING, Any, Final
 
-import httpx
-
 from tests.deploy.manual import ROOT, commands
 from tests.deploy.proof import require
 from tests.deploy.registrar import register
-from tests.deploy.stack import run
+from tests.deploy.stack import get, run
 from thidua.signing import SigningKey
 
 if TYPE_CHECKING:
@@ -76,9 +74,9 @@ def _register_unit(stack: Stack, unit: str) -> None:
 
 def _entries(stack: Stack) -> list[Any]:
     """Return every log entry as served by the reporting API."""
-    position = httpx.get(f"{stack.door_url}/v1/status").json()["position"]
+    position = get(f"{stack.door_url}/v1/status").json()["position"]
     return [
-        httpx.get(f"{stack.pages_url}/v1/entries/{number}").raise_for_status().content
+        get(f"{stack.pages_url}/v1/entries/{number}").raise_for_status().content
         for number in range(1, position + 1)
     ]
 

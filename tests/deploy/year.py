@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-import httpx
-
 from services.tools.scenarios.format import read_scenario
 from tests.deploy.manual import BACKUP, LOST, TLS, TRIMMING, run_manual
 from tests.deploy.proof import (
@@ -18,7 +16,7 @@ from tests.deploy.proof import (
     play,
     require,
 )
-from tests.deploy.stack import DEPLOY, OURS, STORES, Stack, StackError, run
+from tests.deploy.stack import DEPLOY, OURS, STORES, Stack, StackError, get, run
 from tests.deploy.steps import Steps
 from tests.faults.tape import with_access
 from thidua.clock import format_instant
@@ -121,6 +119,6 @@ def _check_trimmed(stack: Stack, before: list[Entry]) -> str:
     require(left[-1].position == len(before) + 1, "the restored log does not end with log-restored")
     kept = [entry for entry in left if entry.position <= len(before)]
     require(kept == before[left[0].position - 1 :], "what is left is not what was")
-    first = httpx.get(f"{stack.pages_url}/v1/entries/1").raise_for_status().content
+    first = get(f"{stack.pages_url}/v1/entries/1").raise_for_status().content
     require(first == before[0].raw, "the first entry is not served from the archive")
     return f"{left[0].position - 1} of {len(before) + 1} entries trimmed"
