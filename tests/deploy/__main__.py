@@ -35,7 +35,6 @@ NO_ENGINE: Final = (
 )
 PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "year": prove_year,
-    "lost-machine": prove_lost_machine,
     "named-faults": prove_named_faults,
     "upgrade": partial(prove_upgrade, release="f8ba2268"),
     "upgrade-from-0.1": partial(prove_upgrade, release="0eb6764"),
@@ -43,8 +42,11 @@ PARTS: Final[dict[str, Callable[[Stack, Steps], None]]] = {
     "first-event": prove_first_event,
     "fresh-clone": prove_fresh_clone,
     "from-serve": prove_from_serve,
+    "lost-machine": prove_lost_machine,
 }
 """The parts, longest first, so that parallel jobs end at about the same time."""
+ALONE: Final = frozenset({"lost-machine"})
+"""The parts that start several stacks, and so run after the others."""
 
 
 def main() -> int:
@@ -102,15 +104,17 @@ def _run_parts(names: Sequence[str], jobs: int) -> int:
 
     pool = ThreadPoolExecutor(jobs)
     try:
-        results = list(pool.map(run_child, names))
+        parallel = [name for name in names if name not in ALONE]
+        results = dict(zip(parallel, pool.map(run_child, parallel), strict=True))
+        results |= {name: run_child(name) for name in names if name in ALONE}
     finally:
         pool.shutdown(wait=False, cancel_futures=True)
         for child in children:
             child.terminate()
     print()
-    for name, (code, seconds) in zip(names, results, strict=True):
+    for name, (code, seconds) in results.items():
         print(f"{name:<16} {seconds:7.1f} s  {'FAILED' if code else 'passed'}")
-    return int(any(code for code, _ in results))
+    return int(any(code for code, _ in results.values()))
 
 
 if __name__ == "__main__":
