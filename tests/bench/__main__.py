@@ -60,7 +60,7 @@ FULL_PROVINCE: Final = (10, 100)
 SHORT_PROVINCE: Final = (1, 2)
 FULL_FEED: Final = (20.0, 4_000)
 SHORT_FEED: Final = (4.0, 2_000)
-FULL_COMMIT_POINT: Final = Sizes(runs=3, warm_up=700, batched=7_000, single=60)
+FULL_COMMIT_POINT: Final = Sizes(runs=5, warm_up=700, batched=7_000, single=60)
 SHORT_COMMIT_POINT: Final = Sizes(runs=1, warm_up=70, batched=700, single=10)
 SHORT_YEARS: Final = 4_000
 FULL_ARCHIVE: Final = (100_000, 10_000_000)
