@@ -25,6 +25,7 @@ from thidua.contracts.units import (
     KeyRegistered,
     KeyRegisteredV2,
     KeyRevoked,
+    ScoringClosed,
 )
 from thidua.deciding import Judge, Judgement, Own, Recorded, Refused, View
 from thidua.deciding.batch import InboxItem, Signer
@@ -522,6 +523,26 @@ async def test_when_a_subject_moved_meanwhile_the_event_is_judged_again_on_what_
 
     assert desk.said == [("key-revoked", None), ("pledge-signed", "LCA")]
     assert [code for code, _ in desk.answered] == [Code.KEY_EXPIRED]
+
+
+@pytest.mark.parametrize(("event", "decisions"), [(ScoringClosed(), 1), (CycleClosed(), 2)])
+async def test_a_conflict_repeats_the_decision_only_if_the_state_has_changed(event, decisions):
+    decided = []
+
+    def counting(*arguments):
+        decided.append(arguments)
+        return judge(*arguments)
+
+    desk = await a_desk()
+    judging = a_judging(desk.log, replace(SIGNATURES, judge=counting))
+    await judging.start()
+    desk.signs("LCA")
+    desk.log.before.append(lambda: desk.root_says(event, YEAR))
+    await judging.consume(desk.inbox)
+
+    assert desk.said == [(event.word(), None), ("pledge-signed", "LCA")]
+    assert len(decided) == decisions
+    assert judging.knowledge.heads[YEAR] == judging.position == len(desk.log.entries)
 
 
 async def test_a_refusal_too_stands_only_on_all_that_was_read_for_it() -> None:

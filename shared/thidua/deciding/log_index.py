@@ -147,7 +147,8 @@ class Knowledge(Generic[S]):
 
     ``heads`` holds the position of each subject's last recorded entry. ``chains`` holds, per key, the events
     that entered the log through this service, whether recorded or refused. ``ids`` holds the ids of recorded
-    events.
+    events. ``revision`` grows whenever ``take`` applies an entry that can change a decision by other means
+    than its id.
 
     A caller that can query the log need not keep everything in memory: ``forget`` discards the data that only
     a resubmitted event needs, and ``recalled`` holds the chain links that have been fetched since.
@@ -157,6 +158,7 @@ class Knowledge(Generic[S]):
         self.service = judge.service
         self.fold: Folded[S] = Folded(judge)
         self.position = 0
+        self.revision = 0
         self.clock_ms = 0
         self.arrivals = Arrivals()
         self.heads: dict[str, int] = {}
@@ -195,6 +197,7 @@ class Knowledge(Generic[S]):
         mine = service == self.service
         self.arrivals.take(service, entry.rx_ms)
         subjects: tuple[str, ...] = ()
+        self.revision += mine
         if entry.said is not None:
             if mine:
                 self.link(entry.said["kid"], entry.said["hash"], entry.position)
@@ -221,6 +224,7 @@ class Knowledge(Generic[S]):
             if mine:
                 self.link(event.kid, event.hash, entry.position)
             subjects = self.fold.apply(event)
+            self.revision += 1
             self.note(event, subjects, entry.position, id_key(event.source, event.id))
             return subjects
         self.fold.pass_by(skipped.subject)

@@ -6,7 +6,8 @@ conditions and is retried if either fails.
 
 First, the service's read position in its inbox must be unchanged. This stops two replicas of a service from
 appending the same batch. Second, the event subjects that the decisions depend on must have no new entries.
-This stops two services from interfering with each other.
+This stops two services from interfering with each other. The batch is decided again only if the new entries
+have changed this service's state.
 """
 
 from __future__ import annotations
@@ -236,9 +237,13 @@ class Judging(Generic[S]):
         """Decide on the items in *chunk* and try to append the results. Return the decided items and the log's answer."""
         spans = self._create_batch_spans(chunk, traces)
         chunk, draft = await self._decide(chunk)
-        request = self._build_append_request(draft, chunk[-1].item.id, spans)
-        with self.metrics.append.time():
-            answer = await self._append_batch(request, ready, waiting)
+        entry_traces = {} if spans is None else spans.drafted(draft)
+        while True:
+            request = self._build_append_request(draft, chunk[-1].item.id, entry_traces)
+            with self.metrics.append.time():
+                answer = await self._append_batch(request, ready, waiting)
+            if not isinstance(answer, Behind) or not await self._skip_unrelated_entries():
+                break
         if spans is not None:
             spans.answered(answer)
         if isinstance(answer, Appended):
@@ -252,6 +257,18 @@ class Judging(Generic[S]):
             )
             await self._apply_appended_batch(draft, answer.first)
         return chunk, answer
+
+    async def _skip_unrelated_entries(self) -> bool:
+        """
+        Read the new entries, and return whether there are some and this service's decisions depend on none of them.
+
+        The services share a cycle's subject, so under load most conflicts are with events that the service ignores.
+        """
+        position, revision = self.position, self.knowledge.revision
+        await self.catch_up()
+        # With a commit point, every entry affects the arrival times of the next ones.
+        is_unchanged = self._order is None and self.knowledge.revision == revision
+        return is_unchanged and self.position > position
 
     async def _decide(self, chunk: list[ReadItem]) -> tuple[list[ReadItem], Draft[S]]:
         """Decide on the items in *chunk*, or only on the first if their arrival times conflict. Return them and the result."""
@@ -365,7 +382,7 @@ class Judging(Generic[S]):
             self._alarms[subject] = to_ms(due)
 
     def _build_append_request(
-        self, draft: Draft[S], new_offset: str, spans: Judged | None
+        self, draft: Draft[S], new_offset: str, traces: dict[int, str]
     ) -> AppendRequest:
         service = self.judge.service
         chains = {
@@ -391,7 +408,7 @@ class Judging(Generic[S]):
                 )
                 for answer in draft.answers
             ],
-            traces={} if spans is None else spans.drafted(draft),
+            traces=traces,
             clock=self._clock_corrections(draft),
             unused_ids=draft.unused_ids,
         )

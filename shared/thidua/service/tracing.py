@@ -204,7 +204,7 @@ class Judged:
         return by_number
 
     def answered(self, answer: AppendAnswer) -> None:
-        """End the tracing spans for an append to the log, recording its result. A retried append gets new spans."""
+        """End the tracing spans for an append to the log, recording its result. A batch that is decided again gets new spans."""
         now = self._tracing.now()
         for number, span in self._appending.items():
             if isinstance(answer, Appended):
