@@ -191,8 +191,12 @@ def run_restore(
         is_closed = commit_point is not None and commit_point.is_closed()
         if is_closed and not accept_loss:
             raise NotRestoredError(
-                "sổ đã thôi dùng điểm chốt này nên có thể còn các mục sau đó: hãy dùng kho hiện tại hoặc bản sao lưu mới hơn; nếu không còn thì dùng --accept-loss",
-                "this commit point was closed, so later entries may exist: use the current one or a newer backup, or --accept-loss if there is none",
+                "sổ đã thôi dùng điểm chốt này nên có thể còn các mục sau đó: hãy ghi địa chỉ kho hiện tại vào "
+                "secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), hoặc để trống tệp đó rồi khôi phục một bản sao lưu "
+                "tạo sau khi thôi dùng điểm chốt; không còn cả hai thì mới dùng --accept-loss",
+                "this commit point was closed, so later entries may exist: write the current one's URL into "
+                "secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), or empty that file and restore a backup "
+                "made after the commit point was disabled; use --accept-loss only if you have neither",
             )
         missing_evidence: tuple[str, ...] = ()
         if backup is None:

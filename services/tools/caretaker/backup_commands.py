@@ -37,7 +37,7 @@ from services.tools.caretaker.backup_state import (
 )
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import RECORD
-from services.tools.operations.key_digests import key_digests
+from services.tools.operations.key_digests import commit_point_file, key_digests
 from services.tools.operations.log_commands import HOME, Home, exit_on_error
 from services.tools.operations.secret_mounts import COMMIT_POINT_FILE
 from thidua.cli.answers import AsJson, Exit, note, show
@@ -61,6 +61,8 @@ app = typer.Typer(
 
 class CopyRejectedError(RejectError):
     """A folder is not a current copy of this log's backup or keys."""
+
+    remedy = "Chưa ghi nhận gì. / Nothing was recorded."
 
     def __init__(self, folder: Path, reason: str) -> None:
         super().__init__(f"{folder}: {reason}")
@@ -246,7 +248,8 @@ def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> Backup
         backup = read_manifest(folder)
     files = (backup or read_keys_manifest(folder)).files
     check_files(folder, files)
-    if not any(Path(file.path).name == RECORD and file.sha256 == identifier for file in files):
+    same_content = (Path(file.path) for file in files if file.sha256 == identifier)
+    if (record := next((path for path in same_content if path.name == RECORD), None)) is None:
         raise CopyRejectedError(
             folder, f"không có {RECORD} của sổ này / does not contain this log's {RECORD}"
         )
@@ -255,12 +258,26 @@ def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> Backup
     digests = frozenset(
         file.sha256 for file in files if file.path.endswith((".pem", COMMIT_POINT_FILE))
     )
-    if not digests.issuperset(key_digests(home).split()):
+    current, url_file = set(key_digests(home).split()), commit_point_file(record.parent)
+    urls = (
+        file.sha256
+        for file in files
+        # With Compose, the file exists but is empty while there is no commit point.
+        if Path(file.path) == url_file and (folder / url_file).read_bytes().strip()
+    )
+    copy = KeysCopy(digests=digests, place=place, commit_point=next(urls, None))
+    if not current <= digests:
         raise CopyRejectedError(
             folder,
             "thiếu khóa đang dùng; hãy sao lại / lacks a current key; copy them again: thidua backups copy-keys",
         )
-    return KeysCopy(digests=digests, place=place)
+    if copy.names_former_commit_point(current):
+        raise CopyRejectedError(
+            folder,
+            "còn địa chỉ của điểm chốt đã thôi dùng; hãy sao lại khóa / "
+            "has the URL of a former commit point; copy the keys again: thidua backups copy-keys",
+        )
+    return copy
 
 
 def _is_superseded(bucket: BackupBucket, old: list[BackupName], newer: list[BackupName]) -> bool:

@@ -146,7 +146,9 @@ def _copy_warnings(
             "keys-not-copied",
             f"chưa có bản sao khóa ở ngoài máy này / the keys are not stored off this machine ({remedy})",
         )
-    elif not key_digests <= copies.keys.digests:
+    elif not key_digests <= copies.keys.digests or copies.keys.names_former_commit_point(
+        key_digests
+    ):
         yield (
             "keys-not-copied",
             f"khóa đã thay đổi sau lần sao gần nhất / the keys have changed since they were copied ({remedy})",

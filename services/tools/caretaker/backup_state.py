@@ -68,10 +68,23 @@ class BackupCopy(_Record):
 
 
 class KeysCopy(_Record):
-    """The operator's statement that the key files with these hashes are stored at ``place``."""
+    """
+    The operator's statement that the key files with these hashes are stored at ``place``.
+
+    ``commit_point`` is the hash of the commit point's URL, if the copy has one.
+    """
 
     digests: frozenset[str]
     place: str
+    commit_point: str | None = None
+
+    def names_former_commit_point(self, current: set[str]) -> bool:
+        """
+        Return whether the copy has a URL that is not among the *current* hashes, which are empty if unknown.
+
+        A key that was taken off the machine is harmless in a copy, but a former URL makes a restore fail.
+        """
+        return bool(current) and self.commit_point is not None and self.commit_point not in current
 
 
 class Copies(_Record):

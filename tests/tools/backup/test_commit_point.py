@@ -304,7 +304,9 @@ def test_a_disabled_commit_point_is_used_again_only_if_a_loss_is_accepted(
     succeeded(run("disable", tmp_path / "old", redis_url, "--home", lost.house.home))
     options = ["--home", str(lost.house.home), "--redis-url", redis_url, "--reason", REASON]
     assert "was closed" in RUN.invoke(log_commands, ["restore", str(lost.backup), *options]).output
-    assert "--accept-loss" in run("restore", tmp_path, redis_url, "--keys", lost.keys).output
+    refusal = run("restore", tmp_path, redis_url, "--keys", lost.keys).output
+    for remedy in ("secrets/commit_point_url", "empty that file", "--accept-loss"):
+        assert remedy in refusal
     assert log_in_redis(redis_url) == []
     accepting = ("--keys", lost.keys, "--accept-loss", "--reason", REASON)
     assert succeeded(run("restore", tmp_path, redis_url, *accepting))["announced"]

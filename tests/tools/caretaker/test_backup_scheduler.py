@@ -6,6 +6,7 @@ import json
 import os
 import shutil
 from datetime import datetime, timedelta
+from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
@@ -305,6 +306,31 @@ def test_the_keys_must_be_copied_again_when_the_commit_point_changes(machine):
         machine.command("copy-keys", machine.root / name)
         machine.command("confirm-copy", machine.root / name, "--place", "Két sắt")
         assert "keys-not-copied" not in machine.report.warnings
+
+
+@pytest.mark.parametrize("leave", [Path.unlink, lambda file: file.write_text("\n")])
+def test_the_keys_must_be_copied_again_after_leaving_the_commit_point(machine, leave):
+    old, new = machine.root / "old", machine.root / "new"
+    (machine.home / "commit_point_url").write_text(BUCKET)
+    machine.command("copy-keys", old)
+    assert machine.command("confirm-copy", old, "--place", "Két sắt").exit_code == 0
+    leave(machine.home / "commit_point_url")
+    machine.start()
+    assert "former commit point" in machine.command("confirm-copy", old, "--place", "x").output
+    assert "have changed" in machine.report.warnings["keys-not-copied"]
+    machine.command("copy-keys", new)
+    machine.command("confirm-copy", new, "--place", "Két sắt")
+    assert "keys-not-copied" not in machine.report.warnings
+
+
+def test_taking_the_root_key_off_the_machine_needs_no_new_copy(machine):
+    (machine.home / "keys" / "root.pem").write_text("root key")
+    (machine.home / "commit_point_url").write_text(BUCKET)
+    machine.command("copy-keys", machine.root / "keys")
+    machine.command("confirm-copy", machine.root / "keys", "--place", "Két sắt")
+    (machine.home / "keys" / "root.pem").unlink()
+    machine.start()
+    assert "keys-not-copied" not in machine.report.warnings
 
 
 def test_a_confirmed_backup_counts_for_a_week_if_it_is_intact_and_of_this_log(machine):
