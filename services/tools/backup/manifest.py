@@ -33,6 +33,21 @@ class InvalidBackupError(ArchiveFaultError):
     remedy = "Dùng một bản sao lưu khác. / Use another backup."
 
 
+class UnlistedFileError(InvalidBackupError):
+    """A backup or a copy of the keys contains a file that its manifest does not list."""
+
+    remedy = (
+        "Hãy chuyển tệp đó ra ngoài thư mục rồi chạy lại. / "
+        "Move that file out of the folder and try again."
+    )
+
+    def __init__(self, path: str) -> None:
+        super().__init__(path, f"a file listed in {MANIFEST}", "an extra file")
+
+    def __str__(self) -> str:
+        return f"{self.where}: tệp thừa, không có trong {MANIFEST} / an extra file that {MANIFEST} does not list"
+
+
 class _StrictModel(BaseModel):
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True)
 
@@ -151,7 +166,7 @@ def check_files(folder: Path, files: list[ManifestFile]) -> None:
     for path in sorted(listed - present):
         raise InvalidBackupError(path, "tệp này / this file", "không có / is missing")
     for path in sorted(present - listed):
-        raise InvalidBackupError(path, "không có tệp này / no such file", "một tệp thừa / a file")
+        raise UnlistedFileError(path)
     for file in files:
         size, digest = size_and_sha256(folder / file.path)
         if (size, digest) != (file.bytes, file.sha256):

@@ -298,6 +298,17 @@ def test_confirmed_keys_count_until_a_key_changes(machine):
     assert "lacks a current key" in machine.command("confirm-copy", keys, "--place", "x").output
 
 
+def test_a_copy_with_an_extra_file_is_refused_until_the_file_is_moved_out(machine):
+    keys = machine.root / "keys"
+    machine.command("copy-keys", keys)
+    (keys / "settings.env").touch()
+    refused = machine.command("confirm-copy", keys, "--place", "Két sắt")
+    assert (refused.exit_code, refused.output.startswith("settings.env: tệp thừa")) == (4, True)
+    assert "Move that file out" in refused.output
+    (keys / "settings.env").rename(machine.root / "settings.env")
+    assert machine.command("confirm-copy", keys, "--place", "Két sắt").exit_code == 0
+
+
 def test_the_keys_must_be_copied_again_when_the_commit_point_changes(machine):
     for name in ("old", "new"):
         (machine.home / "commit_point_url").write_text(f"{BUCKET}/{name}")
