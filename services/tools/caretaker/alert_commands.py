@@ -19,7 +19,7 @@ from services.tools.caretaker.alert_channels import (
 )
 from services.tools.caretaker.alert_message import AlertMessage
 from services.tools.caretaker.alert_rules import Alert
-from services.tools.caretaker.alert_settings import AlertSettings
+from services.tools.caretaker.alert_settings import AlertSettings, InvalidAlertsError
 from thidua.cli.answers import Exit, note
 from thidua.clock import WallClock, format_instant
 from thidua.errors import SettingsError
@@ -35,19 +35,10 @@ app = typer.Typer(
 @app.command("test")
 def send_test_alert() -> None:
     """Gửi cảnh báo thử đến mọi nơi nhận. / Send a test alert to every recipient; exit 1 if a delivery fails."""
-    settings = AlertSettings.from_environment()
-    host, now = settings.alert_file().host, WallClock().now()
-    deliveries: dict[str, Callable[[], Awaitable[None]]] = {
-        recipient.name: partial(
-            recipient.send,
-            AlertMessage(secrets.token_hex(16), Alert("test"), settings.origin, host, now),
-        )
-        for recipient in configured_recipients(settings)
-    }
-    if (heartbeat := configured_heartbeat(settings)) is not None:
-        deliveries["heartbeat"] = heartbeat
-    if not deliveries:
-        raise SettingsError("THIDUA_ALERTS", "alerts.toml chưa có nơi nhận / names no recipient")
+    try:
+        deliveries = _test_deliveries()
+    except SettingsError as error:
+        raise InvalidAlertsError(error) from None
     results = [asyncio.run(_try_delivery(name, send)) for name, send in deliveries.items()]
     raise typer.Exit(Exit.GOOD if all(results) else Exit.FAILED)
 
@@ -87,6 +78,24 @@ def acknowledge_finding(
         raise typer.Exit(Exit.FAILED)
     acknowledge(archive, finding, reason.strip(), format_instant(WallClock().now()))
     typer.echo("đã xác nhận / acknowledged")
+
+
+def _test_deliveries() -> dict[str, Callable[[], Awaitable[None]]]:
+    """Return the function that tests each recipient, by name; raise ``SettingsError`` if there is none."""
+    settings = AlertSettings.from_environment()
+    host, now = settings.alert_file().host, WallClock().now()
+    deliveries: dict[str, Callable[[], Awaitable[None]]] = {
+        recipient.name: partial(
+            recipient.send,
+            AlertMessage(secrets.token_hex(16), Alert("test"), settings.origin, host, now),
+        )
+        for recipient in configured_recipients(settings)
+    }
+    if (heartbeat := configured_heartbeat(settings)) is not None:
+        deliveries["heartbeat"] = heartbeat
+    if not deliveries:
+        raise SettingsError("THIDUA_ALERTS", "chưa có nơi nhận / names no recipient")
+    return deliveries
 
 
 async def _try_delivery(name: str, send: Callable[[], Awaitable[None]]) -> bool:

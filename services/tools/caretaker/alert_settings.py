@@ -11,6 +11,26 @@ from pydantic import BaseModel, ConfigDict, Field, SecretStr, field_validator
 from services.notifications.settings import NotificationSettings, ReceiverName, parse_toml_setting
 from services.notifications.smtp import is_address
 from services.notifications.webhook import HttpUrl, Target
+from thidua.errors import SettingsError
+
+
+class InvalidAlertsError(SettingsError):
+    """A mistake in a setting that alerts need, described by the place in which the operator corrects it."""
+
+    def __init__(self, cause: SettingsError) -> None:
+        super().__init__(cause.name, cause.fault)
+
+    def __str__(self) -> str:
+        is_in_file = self.name.removesuffix("_FILE") == "THIDUA_ALERTS"
+        place = "secrets/alerts.toml (THIDUA_ALERTS)" if is_in_file else self.name
+        return f"cảnh báo đang tắt vì thiết lập sai / alerts are off because of a mistake in {place}: {self.fault}"
+
+    def diagnostics(self) -> str:
+        """Return the advice to restart, because the caretaker reads its settings only once."""
+        return (
+            "hãy sửa rồi khởi động lại caretaker hoặc thidua serve / correct it, then restart the caretaker or thidua serve "
+            "(docs/vi/van-hanh.md, docs/alerts.md)"
+        )
 
 
 class AlertFile(BaseModel):

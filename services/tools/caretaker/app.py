@@ -16,7 +16,7 @@ import structlog
 from fastapi import FastAPI, Response
 from prometheus_client import CollectorRegistry, generate_latest
 
-from services.tools.caretaker.alert_settings import AlertSettings
+from services.tools.caretaker.alert_settings import AlertSettings, InvalidAlertsError
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
@@ -59,7 +59,8 @@ def create_app() -> FastAPI:
             AlertSettings.from_environment(), backups.report, faults, WallClock().now
         )
     except SettingsError as error:
-        settings_fault = _describe_invalid_alerts(error)
+        invalid = InvalidAlertsError(error)
+        settings_fault = f"{invalid}; {invalid.diagnostics()}"
         log.error("alert_settings_invalid", reason=settings_fault)  # noqa: TRY400 - a traceback would not help the operator
     else:
         jobs.append(Job("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
@@ -94,14 +95,3 @@ def create_app() -> FastAPI:
         return Response(CARETAKER_STATUS.dump_json(current), media_type="application/json")
 
     return app
-
-
-def _describe_invalid_alerts(error: SettingsError) -> str:
-    """Return where the mistake is, what it is and how to correct it."""
-    is_in_file = error.name.removesuffix("_FILE") == "THIDUA_ALERTS"
-    place = "secrets/alerts.toml (THIDUA_ALERTS)" if is_in_file else error.name
-    return (
-        f"cảnh báo đang tắt vì thiết lập sai / alerts are off because of a mistake in {place}: {error.fault}; "
-        "hãy sửa rồi khởi động lại caretaker hoặc thidua serve / correct it, then restart the caretaker or thidua serve "
-        "(docs/vi/van-hanh.md, docs/alerts.md)"
-    )

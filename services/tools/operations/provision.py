@@ -86,6 +86,7 @@ WEBHOOKS: Final = (
 ALERTS: Final = (
     "# Who is alerted when the system needs attention; see docs/alerts.md. For example:\n"
     '# mail = ["operator@example.gov.vn"]\n'
+    "# Write mail, heartbeat and other general keys above the first [webhooks.NAME] table.\n"
 )
 
 NOTIFICATION_ROOTS: Final = (

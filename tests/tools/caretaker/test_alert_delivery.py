@@ -194,3 +194,13 @@ def test_a_mistake_in_the_settings_is_named_without_quoting_a_value(configure, a
     with pytest.raises(SettingsError, match=named) as raised:
         new_watch()
     assert "token" not in str(raised.value)
+
+
+@pytest.mark.parametrize(
+    ("alerts", "fault"), [('heartbeet = "x"', "heartbeet: "), ("", "chưa có nơi nhận")]
+)
+def test_the_test_command_names_the_file_that_has_the_mistake(configure, alerts, fault):
+    configure(alerts)
+    error = CliRunner().invoke(app, ["test"]).exception
+    assert f"secrets/alerts.toml (THIDUA_ALERTS): {fault}" in str(error)
+    assert "correct it, then restart" in error.diagnostics()
