@@ -252,6 +252,8 @@ def _format_disabling(result: dict[str, Any]) -> Iterator[str]:
     for sha256 in result["missing_evidence"]:
         yield f"  ! thiếu hoặc hỏng / missing or damaged: {sha256}"
     yield (
-        "Bỏ hoặc đổi THIDUA_COMMIT_POINT_URL rồi khởi động; đừng khôi phục từ kho cũ nữa. / "
-        "Remove or change THIDUA_COMMIT_POINT_URL and start the services. Do not restore from the old bucket again."
+        "Để trống hoặc sửa tệp secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), khởi động, rồi sao lưu và sao lại khóa; "
+        "đừng khôi phục từ kho cũ nữa. / "
+        "Empty or change the file secrets/commit_point_url (THIDUA_COMMIT_POINT_URL), start the services, then make a backup "
+        "and copy the keys again. Do not restore from the old bucket again."
     )

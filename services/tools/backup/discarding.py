@@ -54,7 +54,12 @@ class LogNotDiscardableError(RejectError):
 class StillRunningError(RejectError):
     """Service processes are still connected and would write to the data being deleted."""
 
-    remedy = "docker compose -f deploy/compose.yaml stop door units ballots pledges projector archive web"
+    remedy = (
+        "Với thidua serve: dừng bằng Ctrl-C hoặc trình quản lý dịch vụ, rồi chạy lại lệnh này. / "
+        "With thidua serve: stop it with Ctrl-C or its service manager, then repeat this command.\n"
+        "Với Compose / with Compose: docker compose -f deploy/compose.yaml stop "
+        "door units ballots pledges projector archive web notifications caretaker"
+    )
 
     def __init__(self, names: str) -> None:
         super().__init__(f"hãy dừng các tiến trình / stop these first: {names}")
@@ -247,3 +252,4 @@ def _format_report(
     else:
         yield f"Đã bỏ; khóa cũ ở {discarded_folder}. / Removed; its keys are kept there."
         yield "Tiếp theo: sửa deploy/.env rồi make up. / Next: correct deploy/.env, then make up."
+        yield "Với thidua serve: sửa settings.env rồi chạy lại. / With thidua serve: correct settings.env and start it again."
