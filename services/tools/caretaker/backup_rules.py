@@ -130,12 +130,18 @@ def _copy_warnings(
     confirm = "thidua backups confirm-copy"
     # A bucket copy that falls behind is reported as overdue.
     if "bucket" not in schedule.tasks or schedule.tasks["bucket"].saved is None:
-        if copies.backup is None:
+        days = None if copies.backup is None else (now - copies.backup.made).days
+        if "bucket" in schedule.tasks and (days is None or days >= CONFIRMED_COPY_DAYS):
+            yield (
+                "backup-not-copied",
+                "đang chờ tải bản sao lưu đầu tiên lên kho S3 / the first upload to the backup bucket is pending (làm ngay / to do it now: thidua backups run)",
+            )
+        elif days is None:
             yield (
                 "backup-not-copied",
                 f"chưa có bản sao lưu nào ở ngoài máy này / no backup is stored off this machine (THIDUA_BACKUP_BUCKET_URL; {confirm})",
             )
-        elif (days := (now - copies.backup.made).days) >= CONFIRMED_COPY_DAYS:
+        elif days >= CONFIRMED_COPY_DAYS:
             yield (
                 "backup-not-copied",
                 f"bản sao lưu ở ngoài máy này đã {days} ngày / the backup off this machine is {days} days old ({confirm})",

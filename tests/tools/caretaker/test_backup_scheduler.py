@@ -253,6 +253,16 @@ async def test_a_bucket_copy_counts_as_off_the_machine_and_is_retried_on_its_own
     assert await machine.tasks_after() == ["bucket"]
 
 
+async def test_an_existing_backup_is_pending_for_a_new_bucket_and_is_uploaded_at_once(machine):
+    await machine.tasks_after()
+    assert "THIDUA_BACKUP_BUCKET_URL" in machine.report.warnings["backup-not-copied"]
+    machine.start(backup_bucket_url=BUCKET)
+    for part in ("is pending", "thidua backups run"):
+        assert part in machine.report.warnings["backup-not-copied"]
+    assert await machine.tasks_after() == ["bucket"]
+    assert "backup-not-copied" not in machine.report.warnings
+
+
 async def test_backups_of_the_vault_expire_even_if_no_new_one_succeeds(machine):
     folder = machine.root / "vault-backups"
     machine.start(vault_url="sqlite:///vault", vault_backup_dir=folder)
