@@ -28,6 +28,10 @@ _FORMATS: Final = {
     ORIGIN: "--origin: cần tên riêng gồm chữ thường, chữ số và . / -, như thidua.bnv.gov.vn/p0 / "
     "a name of your own in lower-case letters, digits and . / - is needed",
 }
+_EXAMPLE_NAME: Final = (
+    "--origin: tên miền có “example” chỉ dành cho ví dụ; hãy dùng tên miền của cơ quan, hoặc sandbox/… để thử / "
+    "domains with “example” are reserved for examples; use your own domain, or sandbox/… for a trial"
+)
 _LONGEST_CODE: Final = 16
 
 
@@ -36,8 +40,8 @@ class InvalidIdentityError(RejectError):
 
     remedy = "Hãy sửa rồi chạy lại; chưa khởi tạo sổ. / Correct it and try again; no log was initialised."
 
-    def __init__(self, setting: str, value: str) -> None:
-        super().__init__(f"{value!r}: {_FORMATS[setting]}")
+    def __init__(self, setting: str, value: str, fault: str) -> None:
+        super().__init__(f"{value!r}: {fault}")
         self.setting = setting
 
 
@@ -55,8 +59,8 @@ def code_from_name(name: str) -> str:
 def check_identity(given: Mapping[str, str]) -> None:
     """Validate the log name, authority name and authority code in *given*; raise :class:`InvalidIdentityError` if one is invalid."""
     for setting in _FORMATS:
-        if setting in given and not _is_valid(setting, given[setting]):
-            raise InvalidIdentityError(setting, given[setting])
+        if setting in given and (fault := _find_fault(setting, given[setting])):
+            raise InvalidIdentityError(setting, given[setting], fault)
 
 
 def complete_identity(given: Mapping[str, str]) -> dict[str, str]:
@@ -70,11 +74,12 @@ def complete_identity(given: Mapping[str, str]) -> dict[str, str]:
     }
 
 
-def _is_valid(setting: str, value: str) -> bool:
+def _find_fault(setting: str, value: str) -> str | None:
     try:
         if setting == ORIGIN:
-            return Settings(origin=value).is_sandbox or not has_example_domain(value)
+            is_sandbox = Settings(origin=value).is_sandbox
+            return _EXAMPLE_NAME if has_example_domain(value) and not is_sandbox else None
         TypeAdapter(Code if setting == AUTHORITY else Name).validate_python(value.strip() and value)
     except ValidationError:
-        return False
-    return True
+        return _FORMATS[setting]
+    return None

@@ -14,7 +14,14 @@ from services.tools.serve.site_address import (
     site_address,
 )
 from services.tools.setup.form import setup_app
-from services.tools.setup.identity import AUTHORITY, NAME, code_from_name
+from services.tools.setup.identity import (
+    AUTHORITY,
+    NAME,
+    ORIGIN,
+    InvalidIdentityError,
+    check_identity,
+    code_from_name,
+)
 from services.tools.setup.link import InvitationLink
 
 
@@ -29,6 +36,18 @@ from services.tools.setup.link import InvitationLink
 )
 def test_the_default_code_is_the_names_initials(name, code):
     assert code_from_name(name) == code
+
+
+@pytest.mark.parametrize(
+    ("origin", "reason"), [("thidua.so.example/p0", "reserved for examples"), ("Sổ", "lower-case")]
+)
+def test_a_refused_log_name_is_given_its_own_reason(origin, reason):
+    with pytest.raises(InvalidIdentityError, match=reason):
+        check_identity({ORIGIN: origin})
+
+
+def test_a_sandbox_may_use_an_example_domain():
+    check_identity({ORIGIN: "sandbox/thidua.so.example/p0"})
 
 
 async def test_only_the_links_holder_names_the_authority_and_only_once():
