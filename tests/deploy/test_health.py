@@ -290,3 +290,22 @@ def test_processes_that_hang_take_their_seconds_together() -> None:
         process_urls({}, inside=True), None, httpx.MockTransport(hangs)
     ).take_snapshot()
     assert (look.ready, look.door) == ({}, None)
+
+
+def test_redis_without_a_memory_limit_shows_what_it_uses() -> None:
+    unlimited = figures(redis_memory_bytes=3 * 2**20, redis_memory_most_bytes=0)
+    assert "Redis memory   3 MiB" in screen(replace(WELL, figures=unlimited))
+    assert "Redis memory   40 %" in screen(WELL)
+    assert "Redis memory   ?" in screen(replace(WELL, figures=figures(redis_memory_bytes=0)))
+
+
+@pytest.mark.parametrize(("code", "shown"), [(200, "80"), (401, "chỉ thành viên"), (503, "?")])
+def test_counts_that_only_members_may_read_are_not_shown_as_unknown(code: int, shown: str) -> None:
+    def answer(request: httpx.Request) -> httpx.Response:
+        if request.url.path == "/v1/entries":
+            return httpx.Response(code, json={"data": WELL.entries})
+        is_readiness = request.url.path == "/health/ready"
+        return httpx.Response(200 if is_readiness else 404, text="web position=90")
+
+    poller = HealthPoller({"web": "http://web"}, transport=httpx.MockTransport(answer))
+    assert f"recorded             {shown}" in screen(poller.take_snapshot())

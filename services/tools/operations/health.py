@@ -99,6 +99,7 @@ class HealthSnapshot:
     backup: Backup | None = None
     ways: tuple[EntryPointStatus, ...] = ()
     caretaker: CaretakerStatus | None = None
+    counts_need_sign_in: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,7 +167,7 @@ class HealthReport:
     A health report; ``None`` marks a value that could not be observed.
 
     ``problems`` require an operator now. ``warnings`` describe risks in the configuration, and do not make
-    the system unhealthy.
+    the system unhealthy. ``redis_memory`` is a fraction of the limit, so it is also ``None`` without a limit.
     """
 
     processes: tuple[Process, ...]
@@ -179,9 +180,11 @@ class HealthReport:
     sealed: int | None
     recorded: int | None
     refused: int | None
+    counts_need_sign_in: bool
     parked: int | None
     disks: tuple[Disk, ...]
     redis_memory: float | None
+    redis_memory_bytes: int | None
     backup_hours: float | None
     backup: Backup | None
     never_backed_up: bool
@@ -252,9 +255,11 @@ def assess_health(
         sealed=archive.get("position"),
         recorded=None if counts is None else counts["recorded"],
         refused=None if counts is None else counts["refused"] + counts["said"],
+        counts_need_sign_in=now.counts_need_sign_in,
         parked=now.parked,
         disks=disks,
         redis_memory=memory,
+        redis_memory_bytes=int(max(_values(now, "thidua_redis_memory_bytes"), default=0)) or None,
         backup_hours=now.backup_hours if scheduled is None else scheduled.hours,
         backup=now.backup if scheduled is None else Backup.from_marker(scheduled.latest),
         never_backed_up=scheduled is not None and scheduled.latest is None,

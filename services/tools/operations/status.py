@@ -119,12 +119,16 @@ class HealthPoller:
             )
             door = urls["door"][0] if "door" in urls else None
             caretaker_url = urls[CARETAKER][0] if CARETAKER in urls else None
-            status, archive, entries, parked, caretaker = (
+            entries = (
+                pool.submit(_get_if_reachable, http, f"{pages}/v1/entries")
+                if pages and count_entries
+                else None
+            )
+            status, archive, parked, caretaker = (
                 pool.submit(_get_json, http, url, path)
                 for url, path in (
                     (door, "/v1/status"),
                     (pages, "/v1/archive"),
-                    (pages if count_entries else None, "/v1/entries"),
                     (pages, "/v1/parked"),
                     (caretaker_url, CARETAKER_STATUS_PATH),
                 )
@@ -137,12 +141,15 @@ class HealthPoller:
             if (page := answer.result()) is not None and page.is_success
         }
         parked_page, caretaker_page = parked.result(), caretaker.result()
+        counts = None if entries is None else entries.result()
         return HealthSnapshot(
             ready={process: readiness for process, (_, readiness) in urls.items()},
             figures=figures,
             door=status.result(),
             archive=archive.result(),
-            entries=(entries.result() or {}).get("data"),
+            entries=counts.json().get("data") if counts is not None and counts.is_success else None,
+            counts_need_sign_in=counts is not None
+            and counts.status_code == httpx.codes.UNAUTHORIZED,
             parked=_count_skipped_entries(figures)
             if parked_page is None
             else len(parked_page["data"]),
@@ -213,14 +220,13 @@ def format_report(report: HealthReport) -> Iterator[str]:
     yield f"điểm chốt / commit point      {_describe_commit_point(report.commit_point)}"
     yield f"chậm / lag                    {_format_counts(report.lag)}"
     yield f"chờ xét / waiting             {_format_counts(report.waiting)}"
-    yield f"đã ghi / recorded             {_format_optional(report.recorded)}"
-    yield f"bị từ chối / refused          {_format_optional(report.refused)}"
+    yield f"đã ghi / recorded             {_describe_count(report, report.recorded)}"
+    yield f"bị từ chối / refused          {_describe_count(report, report.refused)}"
     yield f"để riêng / parked             {_format_optional(report.parked)}"
     for disk in report.disks:
         yield f"đĩa / disk {disk.folder:<18} {disk.free / 2**30:.1f} / {disk.size / 2**30:.1f} GiB"
-    memory = "?" if report.redis_memory is None else f"{100 * report.redis_memory:.0f} %"
     hours = "?" if report.backup_hours is None else f"{report.backup_hours:.0f} h"
-    yield f"bộ nhớ Redis / Redis memory   {memory}"
+    yield f"bộ nhớ Redis / Redis memory   {_describe_memory(report)}"
     yield f"sao lưu / backup              {hours}{_describe_backup(report.backup)}"
 
 
@@ -383,6 +389,20 @@ def _backup_age_hours(marker: Path | None, last: BackupMarker | None, now: float
         return None
     created = marker.stat().st_mtime if last is None else to_ms(parse_instant(last.made)) / 1000
     return max(0.0, now - created) / HOUR
+
+
+def _describe_count(report: HealthReport, count: int | None) -> str:
+    if report.counts_need_sign_in:
+        return "chỉ thành viên xem được / shown to members only: /kiem-tra"
+    return _format_optional(count)
+
+
+def _describe_memory(report: HealthReport) -> str:
+    if report.redis_memory is not None:
+        return f"{100 * report.redis_memory:.0f} %"
+    if report.redis_memory_bytes is None:
+        return "?"
+    return f"{report.redis_memory_bytes / 2**20:.0f} MiB, không giới hạn / no limit"
 
 
 def _describe_backup(backup: Backup | None) -> str:
