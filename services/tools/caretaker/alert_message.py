@@ -68,7 +68,7 @@ class AlertMessage:
             yield "\nViệc cần làm / what to do:"
             remedies = dict.fromkeys(incident.remedy for incident in self.alert.open.values())
             yield from (f"- {remedy}" for remedy in remedies)
-            yield "\nXem chi tiết trên máy đó / for details, run on that host: `make status` (Docker), `thidua admin status` (thidua serve)"
+            yield "\nXem chi tiết trên máy đó / for details, run on that host: `make status` (Docker), `thidua admin --data DIR status` (thidua serve)"
             yield "Hướng dẫn / manual: docs/vi/van-hanh.md, docs/operations.md"
         if self.alert.ended:
             yield "\nKhông còn ghi nhận / no longer reported:"

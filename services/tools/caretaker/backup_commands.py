@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import os
+import shlex
 from contextlib import closing, suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, Final
@@ -187,8 +188,12 @@ def copy_keys(
                 check_folders_separate(other, folder)
         manifest = back_up_keys(secrets or home, folder, GenesisRecord.read(home).origin)
     typer.echo(f"{folder}: {len(manifest.files)} tệp / files")
+    # What precedes the subcommand differs between Compose, `thidua admin` and a plain installation.
+    confirm = shlex.join(["backups", "confirm-copy", str(folder), "--home", str(home)])
     typer.echo(
-        "Hãy cất ở ngoài máy này, rồi chạy / store it off this machine, then run: thidua backups confirm-copy"
+        "Hãy cất ở ngoài máy này, rồi chạy theo cùng cách như lệnh vừa rồi / "
+        "store it off this machine, then run in the same way as this command:\n"
+        f'  {confirm} --place "NƠI CẤT / WHERE IT IS"'
     )
 
 
@@ -269,13 +274,13 @@ def _check_copy(folder: Path, home: Path, identifier: str, place: str) -> Backup
     if not current <= digests:
         raise CopyRejectedError(
             folder,
-            "thiếu khóa đang dùng; hãy sao lại / lacks a current key; copy them again: thidua backups copy-keys",
+            "thiếu khóa đang dùng; hãy sao lại / lacks a current key; copy them again: thidua backups copy-keys FOLDER",
         )
     if copy.names_former_commit_point(current):
         raise CopyRejectedError(
             folder,
             "còn địa chỉ của điểm chốt đã thôi dùng; hãy sao lại khóa / "
-            "has the URL of a former commit point; copy the keys again: thidua backups copy-keys",
+            "has the URL of a former commit point; copy the keys again: thidua backups copy-keys FOLDER",
         )
     return copy
 

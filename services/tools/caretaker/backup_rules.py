@@ -127,7 +127,7 @@ def _is_overdue(state: TaskState, interval: timedelta, now: datetime) -> bool:
 def _copy_warnings(
     schedule: Schedule, copies: Copies, key_digests: set[str], now: datetime
 ) -> Iterator[tuple[str, str]]:
-    confirm = "thidua backups confirm-copy"
+    confirm = "thidua backups confirm-copy FOLDER --place …"
     # A bucket copy that falls behind is reported as overdue.
     if "bucket" not in schedule.tasks or schedule.tasks["bucket"].saved is None:
         days = None if copies.backup is None else (now - copies.backup.made).days
@@ -146,7 +146,7 @@ def _copy_warnings(
                 "backup-not-copied",
                 f"bản sao lưu ở ngoài máy này đã {days} ngày / the backup off this machine is {days} days old ({confirm})",
             )
-    remedy = f"thidua backups copy-keys; {confirm}"
+    remedy = f"thidua backups copy-keys FOLDER; {confirm}"
     if copies.keys is None:
         yield (
             "keys-not-copied",

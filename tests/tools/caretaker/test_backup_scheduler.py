@@ -4,6 +4,7 @@ import errno
 import fcntl
 import json
 import os
+import shlex
 import shutil
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -306,6 +307,12 @@ def test_confirmed_keys_count_until_a_key_changes(machine):
     machine.start()
     assert "have changed" in machine.report.warnings["keys-not-copied"]
     assert "lacks a current key" in machine.command("confirm-copy", keys, "--place", "x").output
+
+
+def test_the_command_that_copy_keys_suggests_confirms_the_copy(machine):
+    suggestion = machine.command("copy-keys", machine.root / "my keys").output.splitlines()[-1]
+    assert machine.command(*shlex.split(suggestion)[1:]).exit_code == 0
+    assert "keys-not-copied" not in machine.report.warnings
 
 
 def test_a_copy_with_an_extra_file_is_refused_until_the_file_is_moved_out(machine):
