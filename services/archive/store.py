@@ -178,6 +178,7 @@ class Archive(SealedLog):
         self._status = ArchiveHead(0, EMPTY_ROOT)
         self._gate = GateState()
         self._writer: TileWriter | None = None
+        self._needs_reload = False
         self._lock_descriptor: int | None = None
         self._thread_lock = threading.Lock()
 
@@ -210,7 +211,7 @@ class Archive(SealedLog):
     def stop(self) -> None:
         """Save the state and release the archive's writer lock."""
         with self._thread_lock:
-            if self._writer is not None:
+            if self._writer is not None and not self._needs_reload:
                 with suppress(OSError):
                     self._state.save(self._authentic, self._status.root, at_once=True)
             self._state.close()
@@ -228,6 +229,8 @@ class Archive(SealedLog):
         set an alarm that an operator must clear.
         """
         with self._thread_lock:
+            if self._writer is not None and self._needs_reload:
+                self._load_from_disk()
             writer = self._writer
             if writer is None:
                 raise ArchiveLockedError(self.folder)
@@ -321,6 +324,8 @@ class Archive(SealedLog):
             write_whole(self.public / LOG_KEY, write_log_key(self.signer.public))
 
     def _load_from_disk(self) -> None:
+        # On a full disk this fails too, and the verifier must not go on from entries that were never archived.
+        self._needs_reload = True
         checkpoint = self.checkpoint()
         size = 0
         if checkpoint is not None:
@@ -340,6 +345,7 @@ class Archive(SealedLog):
         self._authentic = authentic
         self._writer = writer
         self._status = ArchiveHead(size, writer.root())
+        self._needs_reload = False
         self._state.save(authentic, self._status.root)
 
     def _set_write_gate_state(self, gate: GateState) -> None:

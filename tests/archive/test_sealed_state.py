@@ -12,6 +12,7 @@ from services.archive.store import Archive
 from tests.audit.signed_log import ORIGIN, SignedLog, signed_log
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.log.entry import read_entry
+from thidua.tlog.tiles import kept_path
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -159,4 +160,24 @@ def test_an_entry_that_nobody_said_leaves_no_trace_in_what_is_known(
     archive.stop()
     archive, made = started(tmp_path, log)
     assert made[-1].document() == known(log, SEALED)
+    archive.stop()
+
+
+def test_sealing_resumes_after_a_disk_fault_that_also_prevented_the_reload(tmp_path, log):
+    archive, made = started(tmp_path, log)
+    entries = list(enumerate(log.entries, 1))
+    archive.seal(entries[:SEALED])
+    (tmp_path / FILE).unlink()
+    # A folder in a file's place makes writing it fail, as a full disk does.
+    obstacles = tmp_path / FILE, archive.public / kept_path(ALL)
+    for path in obstacles:
+        path.mkdir(parents=True)
+    with pytest.raises(IsADirectoryError):
+        archive.seal(entries)
+    for path in obstacles:
+        path.rmdir()
+
+    archive.seal(entries)
+    assert (archive.position, archive.read_alarm()) == (ALL, None)
+    assert made[-1].document() == known(log, ALL)
     archive.stop()
