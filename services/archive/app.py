@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
+from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from fastapi import FastAPI
@@ -31,7 +32,7 @@ from thidua.log._replication import ReplicatedRedis
 from thidua.service._sentinel import is_sentinel_url
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Coroutine, Sequence
+    from collections.abc import Awaitable, Callable, Sequence
 
     from sqlalchemy import Engine
 
@@ -183,23 +184,23 @@ class ArchiveComponent:
             await self._position_poller.refresh()
         await self.sealing.try_become_writer()
 
-    def background_tasks(self) -> Sequence[Coroutine[None, None, None]]:
+    def background_tasks(self) -> Sequence[Callable[[], Awaitable[None]]]:
         """
         Return the archive's background tasks.
 
         They allow or block writes to the log, publish hashes of the read models, verify the archive, compact
         its files, feed the subscribers' streams, and collect signatures from independent servers (witnesses).
         """
-        polling = () if self._position_poller is None else (self._position_poller.poll_forever(),)
+        polling = () if self._position_poller is None else (self._position_poller.poll_forever,)
         return (
-            self.sealing.run(),
-            self._streams.run(),
-            publish_when_idle(self._engine, self.archive),
-            verify_when_idle(self.archive, self._own_policy, WallClock().now),
-            check_tables_periodically(self._engine, self.archive, WallClock().now),
-            track_restores(self.archive, self._log),
-            ArchiveCompactor(self.archive, time.monotonic).run(),
-            *(cosigner.run() for cosigner in self._cosigners),
+            self.sealing.run,
+            self._streams.run,
+            partial(publish_when_idle, self._engine, self.archive),
+            partial(verify_when_idle, self.archive, self._own_policy, WallClock().now),
+            partial(check_tables_periodically, self._engine, self.archive, WallClock().now),
+            partial(track_restores, self.archive, self._log),
+            ArchiveCompactor(self.archive, time.monotonic).run,
+            *(cosigner.run for cosigner in self._cosigners),
             *polling,
         )
 

@@ -18,7 +18,7 @@ from services.reporting.settings import ArchiveReaderSettings
 from services.reporting.trimmed_entries import project_trimmed_entries
 
 if TYPE_CHECKING:
-    from collections.abc import Coroutine, Sequence
+    from collections.abc import Awaitable, Callable, Sequence
 
     from sqlalchemy import Engine
 
@@ -102,7 +102,7 @@ class ProjectorComponent:
         # The process is ready once the read models include every entry that was in the log at startup.
         self.backlog.until = await self._side.log.tail()
 
-    def background_tasks(self) -> Sequence[Coroutine[None, None, None]]:
+    def background_tasks(self) -> Sequence[Callable[[], Awaitable[None]]]:
         """Return no background tasks: the projector has none."""
         return ()
 

@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Coroutine
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Protocol, Self
+from typing import TYPE_CHECKING, Final, Protocol, Self
 
 import structlog
 from fastapi import FastAPI
@@ -32,7 +31,7 @@ from thidua.service.tasks import ended
 from thidua.service.tracing import FASTAPI, Followed, Tracing, stop
 
 if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Callable, Sequence
+    from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
     from contextlib import AbstractAsyncContextManager
 
     from sqlalchemy import Engine
@@ -40,6 +39,8 @@ if TYPE_CHECKING:
     from thidua.service.metrics import Metrics
 
 log = structlog.get_logger(__name__)
+
+RESTART_SECONDS: Final = 10.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,8 +89,8 @@ class LogConsumer(Protocol):
     async def prepare_to_consume(self) -> None:
         """Prepare the component before the first entry is delivered."""
 
-    def background_tasks(self) -> Sequence[Coroutine[None, None, None]]:
-        """Return the component's background tasks, which run until they are cancelled."""
+    def background_tasks(self) -> Sequence[Callable[[], Awaitable[None]]]:
+        """Return the component's background tasks. Each is started again if it raises an exception."""
 
     async def release_resources(self) -> None:
         """Release the component's resources."""
@@ -130,7 +131,11 @@ class LogConsumerProcess:
         await self.side.broker.start()
         tasks = [
             asyncio.create_task(position_reporter.keep()),
-            *(asyncio.create_task(job) for part in self.parts for job in part.background_tasks()),
+            *(
+                asyncio.create_task(restart_on_error(job))
+                for part in self.parts
+                for job in part.background_tasks()
+            ),
         ]
         collect_seldom()
         if hasattr(app.state, "ledger"):
@@ -200,3 +205,15 @@ def new_app(lifespan: Callable[[FastAPI], AbstractAsyncContextManager[None]]) ->
         redoc_url=None,
         telemetry=FASTAPI,
     )
+
+
+async def restart_on_error(
+    job: Callable[[], Awaitable[None]], pause: float = RESTART_SECONDS
+) -> None:
+    """Run *job* until it returns or is cancelled, so that a passing fault such as a full disk does not end it."""
+    while True:
+        try:
+            return await job()
+        except Exception:
+            log.exception("background_task_failed")
+        await asyncio.sleep(pause)
