@@ -80,6 +80,8 @@ class EndpointWorker:
         cursor, failures = state.cursor, state.failures
         try:
             page = await asyncio.to_thread(self._next_page, cursor)
+            if page and page.events:
+                await asyncio.to_thread(self.store.require_writable, self.now())
             for event in page.events if page else ():
                 message_id = f"evt_{event.eventhash}"
                 await send_webhook(

@@ -117,6 +117,7 @@ class Outbox:
         due = _pending_mails().where(mails.c.retry_at <= to_ms(now))
         if failure["retry_at"] > to_ms(now) or not self.store.rows(due.limit(1)):
             return False
+        self.store.require_writable(now)
         self._drop_old_mails(now)
         outcome = None
         try:

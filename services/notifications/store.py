@@ -28,6 +28,7 @@ from services.reporting.database import open_engine, read_transaction, write_tra
 
 if TYPE_CHECKING:
     from contextlib import AbstractContextManager
+    from datetime import datetime
     from pathlib import Path
 
     from sqlalchemy import Connection, Row, Select
@@ -121,6 +122,11 @@ class Store:
     def writing(self) -> AbstractContextManager[Connection]:
         """Open a transaction that excludes other writers and is on disk when it ends."""
         return write_transaction(self._engine)
+
+    def require_writable(self, now: datetime) -> None:
+        """Raise the database's error if it cannot be written. A message whose delivery cannot be noted would be sent again and again."""
+        with self.writing() as connection:
+            set_variable(connection, "last_attempt", now.isoformat())
 
     def reading(self) -> AbstractContextManager[Connection]:
         """Open a read-only transaction."""

@@ -1,9 +1,10 @@
 """The service's parts over a log to which a test adds events, with a clock that the test moves."""
 
 import shutil
-from contextlib import closing, nullcontext
+from contextlib import closing, contextmanager, nullcontext
 from copy import deepcopy
 from datetime import timedelta
+from itertools import product
 
 import pytest
 
@@ -33,6 +34,20 @@ class Service:
 
     def close(self):
         self.store.close()
+
+    @contextmanager
+    def full_disk(self):
+        """Fail every statement that changes a row."""
+        triggers = list(product(("variables", "mails", "endpoints"), ("INSERT", "UPDATE")))
+        with self.store.writing() as connection:
+            for table, change in triggers:
+                connection.exec_driver_sql(
+                    f"CREATE TRIGGER {table}_{change} BEFORE {change} ON {table} BEGIN SELECT RAISE(ABORT, 'full'); END"
+                )
+        yield
+        with self.store.writing() as connection:
+            for table, change in triggers:
+                connection.exec_driver_sql(f"DROP TRIGGER {table}_{change}")
 
     def subscribe(self, *codes):
         with self.mailer.reading() as read:

@@ -4,6 +4,7 @@ import ssl
 from datetime import timedelta
 
 import pytest
+from sqlalchemy.exc import DatabaseError
 
 from services.notifications.outbox import retry_now
 from services.notifications.report import delivery_report
@@ -65,6 +66,16 @@ def test_nothing_is_sent_without_verified_tls_and_a_login(server, tmp_path):
             with pytest.raises(SmtpUnavailableError), sender.connect() as send:
                 send(MAIL)
     assert plain.mails == server.mails == []
+
+
+def test_no_mail_is_sent_while_its_delivery_cannot_be_noted(log, service, server):
+    log.adjust("Nộp muộn")
+    service.write()
+    sender = sender_for(server.url)
+    with service.full_disk(), pytest.raises(DatabaseError):
+        service.outbox.deliver(sender.connect, service.now)
+    service.outbox.deliver(sender.connect, service.now)
+    assert [mail["To"] for mail in server.mails] == ["lca@example.vn"]
 
 
 def test_a_refused_address_delays_no_other_and_a_failing_server_loses_nothing(

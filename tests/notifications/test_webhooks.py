@@ -5,6 +5,7 @@ import ssl
 from datetime import UTC, datetime, timedelta
 
 import pytest
+from sqlalchemy.exc import DatabaseError
 from standardwebhooks import Webhook, WebhookVerificationError
 from typer.testing import CliRunner
 
@@ -100,6 +101,16 @@ async def test_a_failed_event_is_retried_later_with_its_id_and_holds_back_the_ne
     assert {request.path for request in receiver.requests} == {"/hook"}
     assert len({request.headers["webhook-id"] for request in receiver.requests}) == 2
     assert run(service, "status").exit_code == 0
+
+
+async def test_nothing_is_sent_while_its_delivery_cannot_be_noted(
+    log, service, receiver, start_worker
+):
+    worker, position = start_worker(), log.adjust("Lần một")
+    with service.full_disk(), pytest.raises(DatabaseError):
+        await worker.deliver()
+    await worker.deliver()
+    assert positions(receiver) == [position]
 
 
 async def test_the_operator_resumes_an_endpoint_that_was_gone_and_replays_events(
