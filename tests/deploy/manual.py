@@ -42,6 +42,7 @@ NOT_RUN: Final = {
     "make test-deploy": "this very test",
     "docker compose up": "it does not end; tests/deploy/fresh_clone.py runs it",
     "docker volume rm thidua_postgres-17-data": "it needs a stopped stack; it is run with the lost database",
+    "thidua serve": "the alternative to Compose, which does not end; tests/deploy/from_serve.py runs it",
     "thidua verify": "a command's name; tests/deploy/named_faults.py runs it on the archive",
     "thidua outbox flush": "a publisher's command, which needs its key and outbox",
     "docker compose down -v": "what nobody may do",
