@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from hypothesis import settings
 
-from services.tools.scenarios import processes
+from services.tools.runtime import processes
 from services.tools.servers.installer import InstallError, ensure_server
 from tests.forking.processes import fork_service
 from tests.trust_store import load_authorities_on_demand

@@ -24,7 +24,7 @@ import psutil
 
 from services.archive.fingerprint_publishing import are_fingerprints_published
 from services.archive.store import SealedLog
-from services.tools.scenarios.processes import DECIDING, System
+from services.tools.runtime.processes import DECIDING, System
 from tests.bench.baseline import Baseline
 from tests.bench.door import by_publisher, requests
 from tests.bench.load import OCTOBER, ORIGIN

@@ -23,8 +23,8 @@ import httpx
 import psutil
 
 from services.portal.desk.request_context import ROOT
+from services.tools.runtime.processes import APART
 from services.tools.scenarios.player import KEY_REGISTERED
-from services.tools.scenarios.processes import APART
 from tests.bench.load import OCTOBER, ORIGIN
 from tests.bench.measures import bench, cpu_seconds
 from tests.tools.scenarios.many_units import year_of

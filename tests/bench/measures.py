@@ -19,7 +19,7 @@ import redis
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.reporting.rebuild import BATCH_SIZE
-from services.tools.scenarios.processes import ALL, System
+from services.tools.runtime.processes import ALL, System
 from tests.bench.load import JUDGES, ORIGIN, Cluster, Signed, admit, cluster, years_for
 from thidua.deciding.batch import Signer
 from thidua.log import Names

@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING, Final
 
 import psutil
 
+from services.tools.runtime.processes import ALL
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.processes import ALL
 from services.tools.scenarios.sandbox import sandbox
 from tests.bench.measures import cpu_seconds
 from tests.conftest import SEED

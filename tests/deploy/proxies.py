@@ -14,7 +14,7 @@ from mimetypes import guess_type
 from threading import Event, Thread
 from typing import TYPE_CHECKING, Final
 
-from services.tools.scenarios.forwarder import serve_proxy
+from services.tools.runtime.proxy import serve_proxy
 from tests.deploy.stack import DEPLOY
 from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.testing.waiting import wait_until

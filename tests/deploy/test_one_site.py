@@ -11,7 +11,7 @@ import httpx
 import pytest
 
 from services.routing import PROXY, ROUTES, nginx_map, process_for_path
-from services.tools.scenarios.forwarder import PortTakenError, serve_proxy
+from services.tools.runtime.proxy import PortTakenError, serve_proxy
 from tests.deploy.proxies import PORTS, StubServers, forwarder, house, nginx
 from thidua.service.embedded_redis import LOOPBACK
 

@@ -28,7 +28,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.scenarios import processes
+from services.tools.runtime import processes
 from services.tools.scenarios.format import read_scenario
 from tests.deploy.steps import Steps
 from tests.faults.cases import CASES

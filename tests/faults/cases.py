@@ -19,7 +19,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import redis
 
-from services.tools.scenarios.processes import ALL
+from services.tools.runtime.processes import ALL
 from tests.faults.running import (
     Result,
     Run,
@@ -35,7 +35,7 @@ from thidua.service.http_server import STOP_SECONDS
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from services.tools.scenarios.processes import System
+    from services.tools.runtime.processes import System
     from services.tools.scenarios.sandbox import Sandbox
     from tests.faults.tape import Tape
 

@@ -30,7 +30,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Sequence
     from pathlib import Path
 
-    from services.tools.scenarios.processes import System
+    from services.tools.runtime.processes import System
     from services.tools.scenarios.sandbox import Sandbox
     from tests.faults.tape import Tape
 

@@ -11,8 +11,8 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, Final
 
 from services.tools.operations.init import write_genesis_entries
+from services.tools.runtime.processes import ALL, System
 from services.tools.scenarios.player import UNIT_REGISTERED, ScenarioPlayer
-from services.tools.scenarios.processes import ALL, System
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
 from tests.faults.comparing import Year, read_models
 from thidua.client.door_client import DoorClient, Publisher, Reply

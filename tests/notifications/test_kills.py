@@ -15,8 +15,8 @@ from services.archive.store import SealedLog
 from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
 from services.tools.operations.provision import render_redis_acl
+from services.tools.runtime.processes import NOTIFICATIONS
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.processes import NOTIFICATIONS
 from services.tools.scenarios.sandbox import sandbox
 from tests.conftest import SEED
 from tests.deploy.rights import known_rights

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.init import plan_new_log, write_genesis_entries
-from services.tools.scenarios.processes import System
+from services.tools.runtime.processes import System
 from tests.faults.running import becomes_ready
 from thidua.clock import to_ms
 from thidua.service.embedded_redis import RedisServer

@@ -26,7 +26,7 @@ from thidua.deciding.log_index import recorded_event
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.scenarios.processes import System
+    from services.tools.runtime.processes import System
     from thidua.log import Entry
 
 pytestmark = pytest.mark.system

@@ -22,7 +22,7 @@ from thidua.service.embedded_redis import free_port
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.tools.scenarios.processes import System
+    from services.tools.runtime.processes import System
 
 PAGE: Final = Path(__file__).parents[2] / "docs" / "publishing.md"
 ORIGIN: Final = "so.example.vn/p0"

@@ -19,7 +19,7 @@ from thidua.uploading import EvidenceClient, NotTakenError
 from typer.testing import CliRunner
 
 from services.tools.operations.log_commands import app
-from services.tools.scenarios.processes import System
+from services.tools.runtime.processes import System
 from tests.released.drafts import request_draft
 from tests.released.opened import JUDGE_VERSIONS, RELEASED, unpacked
 from tests.tools.backup.houses import restored

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 
 from services.tools.operations.init import plan_new_log, write_genesis_entries
-from services.tools.scenarios.processes import System
+from services.tools.runtime.processes import System
 from thidua.client.door_client import DoorClient, Publisher
 from thidua.clock import WallClock
 from thidua.service.embedded_redis import RedisServer

@@ -14,8 +14,8 @@ from typing import TYPE_CHECKING
 import pytest
 import redis
 
+from services.tools.runtime.processes import ALL
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.processes import ALL
 from tests.conftest import THREE
 from tests.faults.running import OK, readiness
 from tests.faults.tape import initialise_log, system

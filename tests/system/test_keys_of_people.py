@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import pytest
 
-from services.tools.scenarios.processes import System
+from services.tools.runtime.processes import System
 from thidua.service.embedded_redis import RedisServer
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 
 from services.tools.operations.init import plan_new_log, write_genesis_entries
-from services.tools.scenarios.processes import System
+from services.tools.runtime.processes import System
 from thidua.client.door_client import DoorClient, Publisher, Reply
 from thidua.clock import format_instant, to_ms
 from thidua.service.embedded_redis import RedisServer

@@ -11,8 +11,8 @@ import pytest
 
 from services.door.traces import VOTE_TYPES
 from services.tools.operations.init import write_genesis_entries
+from services.tools.runtime.processes import APART, System
 from services.tools.scenarios.format import read_scenario
-from services.tools.scenarios.processes import APART, System
 from services.tools.scenarios.sandbox import Sandbox, plan_sandbox_log
 from tests.conftest import THREE
 from tests.system.collector import Collector, Span, a_collector

@@ -23,7 +23,7 @@ from services.notifications.news import QUIET_SECONDS, ready_subjects, write_new
 from services.notifications.store import Store
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
-from services.tools.scenarios.processes import NOTIFICATIONS
+from services.tools.runtime.processes import NOTIFICATIONS
 from thidua.client.feed import GapFiller
 from thidua.clock import LOCAL, local_day
 from thidua.contracts.units import AuthorityEstablished, UnitRegisteredV2

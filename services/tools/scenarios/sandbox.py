@@ -14,9 +14,9 @@ from services.ballots.domain import JUDGE as BALLOTS
 from services.pledges.domain import JUDGE as PLEDGES
 from services.reporting.temporary_rebuilds import fingerprints_of_log
 from services.tools.operations.init import plan_new_log, write_genesis_entries
-from services.tools.scenarios.forwarder import serve_proxy
+from services.tools.runtime.processes import System
+from services.tools.runtime.proxy import serve_proxy
 from services.tools.scenarios.player import ScenarioPlayer, first_arrival_ms
-from services.tools.scenarios.processes import System
 from services.tools.scenarios.secret_ballots import (
     SimulatedVotingClients,
     voting_questions_by_topic,

@@ -18,8 +18,8 @@ from dotenv import set_key
 from services.access.settings import ACCESS, Mode
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.policy_file import prepare_paper_record
-from services.tools.scenarios.forwarder import serve_proxy
-from services.tools.scenarios.processes import NOTIFICATIONS
+from services.tools.runtime.processes import NOTIFICATIONS
+from services.tools.runtime.proxy import serve_proxy
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.serve.deployment import deployment
 from services.tools.serve.genesis import ensure_log
@@ -42,7 +42,7 @@ from thidua.tlog.writing import write_whole
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
 
-    from services.tools.scenarios.processes import System
+    from services.tools.runtime.processes import System
     from services.tools.setup.link import InvitationLink
 
 CARETAKER: Final = "caretaker"

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import IO, TYPE_CHECKING, Any
 
 from services.tools.operations.provision import new_password, password_digest, write_private_file
-from services.tools.scenarios.processes import System
+from services.tools.runtime.processes import System
 from services.tools.serve.children import kill_orphans, spawn
 from services.tools.servers.installer import ensure_server
 from thidua.service.embedded_redis import LOOPBACK, RedisServer

@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable
     from pathlib import Path
 
-    from services.tools.scenarios.processes import System
+    from services.tools.runtime.processes import System
 
 REDIS: Final = "redis"
 FIRST_DELAY: Final = 0.5

@@ -15,7 +15,7 @@ from typer.testing import CliRunner
 from services.tools.backup.commands import backup
 from services.tools.backup.restore import restore
 from services.tools.operations.init import CHECKPOINT_KEY, RECORD
-from services.tools.scenarios.processes import System
+from services.tools.runtime.processes import System
 from services.tools.scenarios.sandbox import Sandbox
 from thidua.signing import Algorithm, SigningKey
 from thidua.testing.servers import own_redis

@@ -10,13 +10,13 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.tools.scenarios import processes
+from services.tools.runtime import processes
+from services.tools.runtime.processes import System
 from services.tools.scenarios.format import (
     InvalidUntilOptionError,
     read_scenario,
     split_scenario_at_day_or_line,
 )
-from services.tools.scenarios.processes import System
 from services.tools.scenarios.progress import Progress
 from tests.conftest import SEED
 from thidua.service.embedded_redis import NotStartedError, RedisServer
