@@ -197,7 +197,7 @@ class LiveLedger:
         threading.Thread(target=self._load_in_background, name="desk-ledger", daemon=True).start()
 
     def latest_snapshot(self) -> Ledger:
-        """Return the latest snapshot; raise :class:`StillReadingError` if the initial load is still running."""
+        """Return the latest snapshot; raise :class:`LogLoadingError` if the initial load is still running."""
         snapshot = self._snapshot
         if snapshot is not None and self._archive.position == snapshot.position:
             return snapshot
