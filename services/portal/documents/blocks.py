@@ -144,8 +144,8 @@ class BulletList:
 
     @property
     def lines(self) -> tuple[str, ...]:
-        """The items as dash-prefixed, punctuated paragraphs."""
-        return _punctuate_list_items(f"- {text}" for text in self.texts)
+        """The items as dash-prefixed, punctuated paragraphs. A blank item would be a lone dash, so it is left out."""
+        return _punctuate_list_items(f"- {text}" for text in self.texts if text.strip())
 
 
 @dataclass(frozen=True, slots=True)

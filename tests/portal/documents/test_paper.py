@@ -140,11 +140,17 @@ def told(file: WordFile) -> list[str]:
 @given(st.text(alphabet=st.characters(), min_size=1, max_size=40))
 @example("\x00\x0b\x1f\x7f\x85\ufffe\uffff\ud800")
 @example("]]><w:p>&amp;</w:t>\r\n\t<!-- <?xml ?>")
+@example("\r")
 @example("{{ x }} %s \N{RIGHT-TO-LEFT OVERRIDE}\N{PARAGRAPH SEPARATOR}")
 def test_no_text_that_anybody_wrote_breaks_the_file(text: str) -> None:
     file = read_word(made(text))
-    assert f"- {xml_safe(text.rstrip().removesuffix('.'))}." in file.text
+    if text.strip():
+        assert f"- {xml_safe(text.rstrip().removesuffix('.'))}." in file.text
     assert file.tables[1][1][1] == xml_safe(text)
+
+
+def test_a_blank_item_is_left_out_of_a_list_and_the_last_real_one_ends_it() -> None:
+    assert of_blocks(a.BulletList(("một", "\r", "hai", " ", ""))).lines == ["- một;", "- hai."]
 
 
 @given(st.text(alphabet=st.characters()))
