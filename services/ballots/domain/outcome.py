@@ -277,8 +277,8 @@ def build_events_for_winners(
         elected = b.ChairElected if ballot.about == "chair" else b.DeputyElected
         year = ballot.for_year if ballot.for_year is not None else cycle.frame.year
         return [
-            elected(unit=unit, for_year=year, ballot=ballot.name, votes=votes[unit])
-            for _, unit in numbered
+            elected(unit=winner, for_year=year, ballot=ballot.name, votes=votes[winner])
+            for _, winner in numbered
         ]
     ranks = current_ranks(cycle)
     earlier_proposals = sum(proposal.title == ballot.about for proposal in cycle.proposals)

@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from enum import StrEnum
 from functools import cache, lru_cache
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, Any, ClassVar, Literal
 
 from pydantic import (
     AfterValidator,
@@ -180,6 +180,21 @@ class Value(BaseModel):
 
     # A command uses only a few of about a hundred contracts, so each schema is built on first use.
     model_config = ConfigDict(frozen=True, extra="forbid", strict=True, defer_build=True)
+
+    @classmethod
+    def model_rebuild(
+        cls, *, raise_errors: bool = True, _parent_namespace_depth: int = 2, **options: Any
+    ) -> bool | None:
+        """Build the schema, reading the caller's local variables only if an annotation needs one of them."""
+        # Pydantic calls this on a model's first use, which can be anywhere. Python 3.13.0 to 3.13.2 crash
+        # if the variables are read inside a comprehension whose variable a closure also uses.
+        built = super().model_rebuild(raise_errors=False, _parent_namespace_depth=0, **options)
+        if built is not False:
+            return built
+        depth = _parent_namespace_depth and _parent_namespace_depth + 1  # this method's own frame
+        return super().model_rebuild(
+            raise_errors=raise_errors, _parent_namespace_depth=depth, **options
+        )
 
 
 class Deadline(Value):
