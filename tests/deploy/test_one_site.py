@@ -13,7 +13,7 @@ import pytest
 from services.routing import PROXY, ROUTES, nginx_map, process_for_path
 from services.tools.runtime.proxy import PortTakenError, serve_proxy
 from tests.deploy.proxies import PORTS, StubServers, forwarder, house, nginx
-from thidua.service.embedded_redis import LOOPBACK
+from thidua.service.embedded_redis import LOOPBACK, free_port
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -180,3 +180,11 @@ def test_a_page_comes_though_the_connection_for_it_was_just_closed() -> None:
         with serve_proxy(0, lambda _process: url) as address:
             assert httpx.get(address, timeout=60).text == "page"
         served.result()
+
+
+def test_the_sites_own_proxy_ignores_the_offices_proxy(monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("http_proxy", "all_proxy"):
+        monkeypatch.setenv(name, f"http://{LOOPBACK}:{free_port()}")
+    monkeypatch.setenv("no_proxy", "")
+    with house() as behind, forwarder(behind) as address:
+        assert httpx.get(f"{address}/v1/keys", trust_env=False).status_code == 207

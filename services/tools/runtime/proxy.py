@@ -172,7 +172,7 @@ def serve_proxy(
             raise PortTakenError(port) from None
         raise AddressUnavailableError(host) from None
     limits = httpx.Limits(max_connections=None)
-    client = httpx.AsyncClient(limits=limits, timeout=None)  # noqa: S113 - each process enforces its own timeouts
+    client = httpx.AsyncClient(limits=limits, timeout=None, trust_env=False)  # noqa: S113 - each process enforces its own timeouts
     config = uvicorn.Config(
         create_proxy_app(address, client, is_tls=tls is not None, subject_header=subject_header),
         ssl_certfile=tls[0] if tls else None,

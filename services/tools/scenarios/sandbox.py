@@ -127,7 +127,7 @@ class Sandbox:
                 self.system.url("reporting") + path,
                 ClientProof(access=self.root_publisher.session).auth,
             )
-            answer = httpx.get(url, params=params, timeout=60, auth=auth)
+            answer = httpx.get(url, params=params, timeout=60, auth=auth, trust_env=False)
             return dict(answer.raise_for_status().json())
         except httpx.HTTPError as error:
             raise ReportingRequestError(path, error) from error
