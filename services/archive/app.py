@@ -4,35 +4,34 @@ from __future__ import annotations
 
 import asyncio
 import time
-from functools import partial
 from typing import TYPE_CHECKING, Final
 
 from fastapi import FastAPI
-from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.auto_trim import AutoTrimmer
 from services.archive.compaction import ArchiveCompactor
 from services.archive.event_source import EventSource
 from services.archive.event_streams import StreamPublisher
-from services.archive.fingerprint_publishing import publish_when_idle
+from services.archive.fingerprint_publishing import fingerprint_task
 from services.archive.history_check import check_read_model_history
 from services.archive.integrity import read_integrity_problems
 from services.archive.metrics import ArchiveMetrics
-from services.archive.restores import track_restores
+from services.archive.restores import restore_tracking_task
 from services.archive.sealing import LogArchiver
-from services.archive.self_check import verify_when_idle
+from services.archive.self_check import self_check_task
 from services.archive.settings import ReportingSettings
 from services.archive.store import Archive
-from services.archive.table_check import check_tables_periodically
+from services.archive.table_check import table_check_task
 from services.reporting.database import all_generations, has_bookkeeping_tables, read_transaction
 from services.reporting.log_process import LogConnections, LogConsumerProcess, engine_from_settings
 from thidua.audit.authentic import Authenticity
 from thidua.clock import WallClock
 from thidua.log._replication import ReplicatedRedis
+from thidua.service._background import BackgroundTask
 from thidua.service._sentinel import is_sentinel_url
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Sequence
+    from collections.abc import Callable, Sequence
 
     from sqlalchemy import Engine
 
@@ -70,19 +69,11 @@ class ReadModelPositionPoller:
     def __init__(self, engine: Engine) -> None:
         self.position = 0
         self._engine = engine
-
-    async def poll_forever(self) -> None:
-        """Refresh the position periodically until cancelled."""
-        while True:
-            await self.refresh()
-            await asyncio.sleep(POLL_SECONDS)
+        self.task = BackgroundTask("projector-position", self.refresh, POLL_SECONDS)
 
     async def refresh(self) -> None:
-        """Read the position from the database, keeping the previous value on error."""
-        try:
-            self.position = await asyncio.to_thread(self._query_position)
-        except SQLAlchemyError:
-            return
+        """Read the position from the database."""
+        self.position = await asyncio.to_thread(self._query_position)
 
     def _query_position(self) -> int:
         if not has_bookkeeping_tables(self._engine):
@@ -181,26 +172,26 @@ class ArchiveComponent:
         # Query the witnesses first: an archive that was restored from an old copy must not be continued.
         await asyncio.gather(*(cosigner.query_witnesses() for cosigner in self._cosigners))
         if self._position_poller is not None:
-            await self._position_poller.refresh()
+            await self._position_poller.task.run_once()
         await self.sealing.try_become_writer()
 
-    def background_tasks(self) -> Sequence[Callable[[], Awaitable[None]]]:
+    def background_tasks(self) -> Sequence[BackgroundTask]:
         """
         Return the archive's background tasks.
 
         They allow or block writes to the log, publish hashes of the read models, verify the archive, compact
         its files, feed the subscribers' streams, and collect signatures from independent servers (witnesses).
         """
-        polling = () if self._position_poller is None else (self._position_poller.poll_forever,)
+        polling = () if self._position_poller is None else (self._position_poller.task,)
         return (
-            self.sealing.run,
-            self._streams.run,
-            partial(publish_when_idle, self._engine, self.archive),
-            partial(verify_when_idle, self.archive, self._own_policy, WallClock().now),
-            partial(check_tables_periodically, self._engine, self.archive, WallClock().now),
-            partial(track_restores, self.archive, self._log),
-            ArchiveCompactor(self.archive, time.monotonic).run,
-            *(cosigner.run for cosigner in self._cosigners),
+            self.sealing.task,
+            self._streams.task,
+            fingerprint_task(self._engine, self.archive),
+            self_check_task(self.archive, self._own_policy, WallClock().now),
+            table_check_task(self._engine, self.archive, WallClock().now),
+            restore_tracking_task(self.archive, self._log),
+            ArchiveCompactor(self.archive, time.monotonic).task,
+            *(cosigner.task for cosigner in self._cosigners),
             *polling,
         )
 

@@ -17,8 +17,8 @@ from typing import TYPE_CHECKING, Final
 import structlog
 
 from thidua.clock import from_ms, local_day
-from thidua.errors import ThiduaError
 from thidua.log.entry import arrival_of
+from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.kept_notes import PACKED, KeptNotes
 from thidua.tlog.partial_tiles import delete_partials
 from thidua.tlog.prints import FOLDER as PRINTS
@@ -51,6 +51,13 @@ class ArchiveCompactor:
         self._seconds = seconds
         self._position_history: deque[tuple[float, int]] = deque()
         self._packed_until = dict.fromkeys((KEPT, PRINTS), 0)
+        self.task = BackgroundTask(
+            "compaction",
+            self._compact_if_writer,
+            EVERY_SECONDS,
+            delay=EVERY_SECONDS,
+            patience=LONG_PATIENCE_SECONDS,
+        )
 
     def compact_old_files(self) -> int:
         """Compact the files of entries that were archived at least an hour ago, and return the number of files removed."""
@@ -66,20 +73,11 @@ class ArchiveCompactor:
             self._merge_signed_files(folder, until) for folder in self._packed_until
         )
 
-    async def run(self, *, every: float = EVERY_SECONDS) -> None:
-        """Compact periodically until cancelled, whenever this process is the archive's writer."""
-        while True:
-            await asyncio.sleep(every)
-            if not self._archive.is_writer:
-                self._position_history.clear()
-                continue
-            try:
-                removed = await asyncio.to_thread(self.compact_old_files)
-            except (ThiduaError, OSError) as error:
-                log.warning("archive_not_shrunk", reason=str(error))
-            else:
-                if removed:
-                    log.info("archive_shrunk", files=removed)
+    async def _compact_if_writer(self) -> None:
+        if not self._archive.is_writer:
+            self._position_history.clear()
+        elif removed := await asyncio.to_thread(self.compact_old_files):
+            log.info("archive_shrunk", files=removed)
 
     def _merge_signed_files(self, folder: str, until: int) -> int:
         """

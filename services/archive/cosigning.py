@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import structlog
 
+from thidua.service._background import BackgroundTask
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.witness import SIZE_TYPE, write_request
 
@@ -136,6 +137,9 @@ class CosignatureCollector(WitnessPoller):
 
     def __init__(self, archive: Archive, policy: Policy, client: httpx.AsyncClient) -> None:
         super().__init__(archive, policy, client)
+        self._final_size: int | None = None
+        self._idle_seconds = 0.0
+        self.task = BackgroundTask("witnesses", self._collect_if_due, POLL_SECONDS)
         self._writer_archive = archive
 
     async def collect(self, checkpoint: Checkpoint) -> Checkpoint:
@@ -165,22 +169,16 @@ class CosignatureCollector(WitnessPoller):
         )
         return cosigned
 
-    async def run(self, *, every: float = POLL_SECONDS) -> None:
+    async def _collect_if_due(self) -> None:
         """
-        Ask the witness servers to sign each new checkpoint of the log, retrying until enough of them have signed.
+        Ask the witness servers to sign the latest checkpoint, unless enough of them have signed it.
 
         While the log is idle, the signatures are renewed daily.
         """
-        last_size, final, idle_seconds = -1, False, 0.0
-        while True:
-            checkpoint = (
-                self._writer_archive.checkpoint() if self._writer_archive.is_writer else None
-            )
-            if checkpoint is not None and (
-                checkpoint.size != last_size or not final or idle_seconds >= DAY_SECONDS
-            ):
-                cosigned = await self.collect(checkpoint)
-                last_size, idle_seconds = checkpoint.size, 0.0
-                final = self.policy.check(cosigned).reached
-            await asyncio.sleep(every)
-            idle_seconds += every
+        self._idle_seconds += POLL_SECONDS
+        checkpoint = self._writer_archive.checkpoint() if self._writer_archive.is_writer else None
+        if checkpoint is not None and (
+            checkpoint.size != self._final_size or self._idle_seconds >= DAY_SECONDS
+        ):
+            is_final = self.policy.check(await self.collect(checkpoint)).reached
+            self._final_size, self._idle_seconds = checkpoint.size if is_final else None, 0.0

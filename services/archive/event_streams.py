@@ -11,18 +11,18 @@ from __future__ import annotations
 
 import asyncio
 import json
+import time
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
-from redis.exceptions import RedisError, ResponseError
-from sqlalchemy.exc import SQLAlchemyError
+from redis.exceptions import ResponseError
 
 from services.archive.event_source import position_of
 from services.archive.subscribers import BUILT_IN_SUBSCRIBERS, subscribers_with_redis_user
-from thidua.errors import ThiduaError
 from thidua.log._replication import ReplicatedRedis
 from thidua.log.names import order
+from thidua.service._background import BackgroundTask
 
 if TYPE_CHECKING:
     from services.archive.event_source import Batch, EventSource, Head
@@ -52,28 +52,23 @@ class StreamPublisher:
         self._masked: dict[str, frozenset[tuple[str, int]]] = {}
         self._ends: dict[str, tuple[int, str]] = {}
         self._primary: object = None
+        self._published = 0
+        self._inspected_at: float | None = None
+        self._refusal: ResponseError | None = None
+        self.task = BackgroundTask("event-streams", self._copy_new_events, _POLL_SECONDS)
 
-    async def run(self) -> None:
-        """Copy events to the subscribers' streams until cancelled. Failures are retried and never delay the archiving of the log."""
-        clock, published, checked = asyncio.get_running_loop().time, 0, -_BUSY_SECONDS
-        while True:
-            try:
-                is_behind = self._source.archive.position != published
-                if clock() >= checked + (_BUSY_SECONDS if is_behind else _IDLE_SECONDS):
-                    published, checked = await self.publish(), clock()
-                elif is_behind:
-                    published = await self.continue_streams()
-            except Exception as error:
-                # Nothing watches this task, so an unexpected error must not end it silently.
-                checked = -_BUSY_SECONDS
-                is_expected = isinstance(
-                    error, RedisError | OSError | SQLAlchemyError | ThiduaError
-                )
-                log.warning(
-                    "event_streams_failed", error=type(error).__name__, exc_info=not is_expected
-                )
-                await asyncio.sleep(_IDLE_SECONDS)
-            await asyncio.sleep(_POLL_SECONDS)
+    async def _copy_new_events(self) -> None:
+        # After a failure the streams are inspected again, because it is unknown where they end.
+        inspected_at, self._inspected_at = self._inspected_at, None
+        is_behind = self._source.archive.position != self._published
+        interval = _BUSY_SECONDS if is_behind else _IDLE_SECONDS
+        if inspected_at is None or time.monotonic() >= inspected_at + interval:
+            self._published, inspected_at = await self.publish(), time.monotonic()
+        elif is_behind:
+            self._published = await self.continue_streams()
+        if self._refusal is not None:
+            raise self._refusal
+        self._inspected_at = inspected_at
 
     async def continue_streams(self) -> int:
         """
@@ -92,6 +87,7 @@ class StreamPublisher:
     async def publish(self) -> int:
         """Inspect every stream, bring it up to date, and return the position reached."""
         self._ends.clear()
+        self._refusal = None
         if (primary := self._current_primary()) != self._primary:
             # A new primary may lack the latest deletions too.
             self._masked.clear()
@@ -109,7 +105,7 @@ class StreamPublisher:
             except ResponseError as error:
                 # The stream was deleted meanwhile, or another replica was faster. The others must go on.
                 self._ends.pop(stream, None)
-                log.warning("event_stream_skipped", stream=stream, reason=str(error))
+                self._refusal = error
         return head.position
 
     def _current_primary(self) -> object:

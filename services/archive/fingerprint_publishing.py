@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import asyncio
-import time
 from typing import TYPE_CHECKING, Final
 
 import structlog
-from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.fingerprint import (
     IDLE_TIME_RATIO,
@@ -16,10 +14,13 @@ from services.reporting.fingerprint import (
     projection_versions,
 )
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.prints import FOLDER, PublishedPrints
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
     from sqlalchemy import Engine
 
     from services.archive.store import Archive, SealedLog
@@ -30,27 +31,46 @@ IDLE_SECONDS: Final = 2.0
 """The time for which the log must be idle before the fingerprints are published."""
 
 
-async def publish_when_idle(engine: Engine, archive: Archive) -> None:
+def task_while_idle(
+    name: str, archive: Archive, step: Callable[[int], Awaitable[None]], seconds: float
+) -> BackgroundTask:
     """
-    Publish the read models' content hashes (fingerprints) whenever the log is idle, until cancelled.
+    Return a task for work that reads the whole log, while this process writes the archive.
+
+    It calls *step* with the archive's position whenever that has not changed for *seconds*.
+    """
+    last = -1
+
+    async def run_if_idle() -> None:
+        nonlocal last
+        previous, last = last, archive.position
+        if archive.is_writer and 0 < last == previous:
+            await step(last)
+
+    return BackgroundTask(
+        name,
+        run_if_idle,
+        seconds,
+        delay=seconds,
+        rest_ratio=IDLE_TIME_RATIO,
+        patience=LONG_PATIENCE_SECONDS,
+    )
+
+
+def fingerprint_task(engine: Engine, archive: Archive) -> BackgroundTask:
+    """
+    Return the task that publishes the read models' content hashes (fingerprints) whenever the log is idle.
 
     They are published once per log position, after both the archive and the read models have reached it.
     """
-    last = -1
-    while True:
-        await asyncio.sleep(IDLE_SECONDS)
-        position = archive.position
-        if (
-            archive.is_writer
-            and 0 < position == last
-            and not are_fingerprints_published(archive, position)
-        ):
-            began = time.monotonic()
+
+    async def publish(position: int) -> None:
+        if not are_fingerprints_published(archive, position):
             prints = await asyncio.to_thread(current_fingerprints_if_at_position, engine, position)
             if prints is not None:
                 await asyncio.to_thread(publish_fingerprints, archive, position, prints)
-            await asyncio.sleep(IDLE_TIME_RATIO * (time.monotonic() - began))
-        last = position
+
+    return task_while_idle("fingerprints", archive, publish, IDLE_SECONDS)
 
 
 def are_fingerprints_published(archive: SealedLog, position: int) -> bool:
@@ -62,7 +82,7 @@ def current_fingerprints_if_at_position(engine: Engine, position: int) -> dict[s
     """
     Return the content hashes (fingerprints) of the live read models, if they are at the given log position.
 
-    Return ``None`` if the read models are unreadable or at another position. Also return ``None`` if another
+    Return ``None`` if the read models do not exist yet or are at another position. Also return ``None`` if another
     software release built them, because their hashes would be attributed to this release.
     """
     try:
@@ -73,8 +93,7 @@ def current_fingerprints_if_at_position(engine: Engine, position: int) -> dict[s
                 if is_current_release and read.position == position
                 else None
             )
-    except (SQLAlchemyError, NoReadModelsError) as error:
-        log.warning("figures_not_published", error=type(error).__name__)
+    except NoReadModelsError:
         return None
 
 

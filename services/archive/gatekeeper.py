@@ -11,10 +11,8 @@ import asyncio
 from typing import TYPE_CHECKING, Final
 
 import structlog
-from redis.exceptions import RedisError
 
 from services.archive.store import archived_page_reader
-from thidua.errors import RetryError
 from thidua.log import EntryError
 from thidua.log.redis_log import RedisLog
 
@@ -79,7 +77,7 @@ class WriteGateController:
     """
     The controller that allows writes to the log only while the log in Redis matches its archive.
 
-    ``check`` is called frequently, and costs two Redis requests while nothing has changed.
+    ``check`` is called frequently, and costs a few Redis requests while nothing has changed.
     ``compare_next_log_range`` compares some of the archived entries on each call, to detect changes while the
     server runs.
 
@@ -190,21 +188,12 @@ class WriteGateController:
         # The full comparison then reports the position.
         return not mismatch or await self.compare_log_and_open_gate((await self.log.gate()).run_id)
 
-    async def run(self, *, every: float = 0.5) -> None:
-        """
-        Periodically allow or block writes to the log, look for altered entries and remove old entries from Redis.
-
-        The loop runs until it is cancelled, even while Redis is unreachable.
-        """
-        while True:
-            try:
-                # Run these in sequence: entries trimmed during a comparison would appear to be lost.
-                if (
-                    await self.open_gate_if_safe()
-                    and await self.compare_next_log_range()
-                    and self._trimming is not None
-                ):
-                    await self._trimming.trim_or_back_off(asyncio.get_running_loop().time())
-            except (RedisError, OSError, RetryError) as error:
-                log.warning("gate_check_failed", error=type(error).__name__, reason=str(error))
-            await asyncio.sleep(every)
+    async def check(self) -> None:
+        """Allow or block writes to the log, look for altered entries and remove old entries from Redis."""
+        # Run these in sequence: entries trimmed during a comparison would appear to be lost.
+        if (
+            await self.open_gate_if_safe()
+            and await self.compare_next_log_range()
+            and self._trimming is not None
+        ):
+            await self._trimming.trim_or_back_off(asyncio.get_running_loop().time())

@@ -14,14 +14,13 @@ from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Final
 
 import structlog
-from redis.exceptions import RedisError
 
 from thidua.contracts import wire_names
 from thidua.contracts.envelope import type_of
 from thidua.contracts.units import LogRestored
 from thidua.deciding.log_index import recorded_event
-from thidua.errors import ThiduaError
 from thidua.log import read_entry
+from thidua.service._background import BackgroundTask
 from thidua.signing import payload_of
 from thidua.tlog.writing import write_whole
 
@@ -105,14 +104,12 @@ def _announced_positions(entries: Iterator[tuple[int, bytes]]) -> Iterator[int]:
                 yield data.position
 
 
-async def track_restores(archive: Archive, event_log: RedisLog) -> None:
-    """Keep the file of restores that await ``log-restored`` up to date while this process writes the archive, until cancelled."""
+def restore_tracking_task(archive: Archive, event_log: RedisLog) -> BackgroundTask:
+    """Return the task that updates the file of restores that await ``log-restored``, while this process writes the archive."""
     tracker = RestoreTracker(archive)
-    while True:
+
+    async def track() -> None:
         if archive.is_writer:
-            try:
-                await asyncio.to_thread(tracker.update, await event_log.meta())
-            except (RedisError, OSError, ThiduaError) as error:
-                # Readiness and the self-check report an unreachable Redis and a damaged archive.
-                log.debug("restores_not_tracked", error=type(error).__name__)
-        await asyncio.sleep(POLL_SECONDS)
+            await asyncio.to_thread(tracker.update, await event_log.meta())
+
+    return BackgroundTask("restores", track, POLL_SECONDS)

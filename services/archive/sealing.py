@@ -7,16 +7,15 @@ Only one process does this, and it also decides whether writes to the log are al
 from __future__ import annotations
 
 import asyncio
-from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 import structlog
-from redis.exceptions import RedisError
 
 from services.archive.gatekeeper import CLOSED, PAGE, WriteGateController
 from services.archive.metrics import ArchiveMetrics
 from services.archive.store import ArchiveLockedError
 from thidua.errors import StopError, ThiduaError
+from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.service.stream_reader import Follower
 from thidua.service.tracing import Followed, traced
 
@@ -33,6 +32,7 @@ if TYPE_CHECKING:
 log = structlog.get_logger(__name__)
 
 STANDBY_SECONDS: Final = 0.5
+GATE_SECONDS: Final = 0.5
 SEAL_SECONDS: Final = 0.2
 """The minimum interval between signed checkpoints while entries arrive slowly."""
 
@@ -72,6 +72,9 @@ class LogArchiver:
         )
         self._log = event_log
         self._gatekeeper = WriteGateController(archive, event_log, others, history, trimming)
+        self.task = BackgroundTask(
+            "write-gate", self._check_gate, GATE_SECONDS, patience=LONG_PATIENCE_SECONDS
+        )
 
     @property
     def readiness_problems(self) -> list[str]:
@@ -105,19 +108,12 @@ class LogArchiver:
         log.info("sealing_started", position=self.archive.position)
         await self._gatekeeper.open_gate_if_safe()
 
-    async def run(self) -> None:
-        """
-        Keep deciding whether writes to the log are allowed, until cancelled.
-
-        A standby replica first waits until it can take over as the archive's writer.
-        """
-        while not self.archive.is_writer:
-            if self.fault is not None:
-                return
-            await asyncio.sleep(STANDBY_SECONDS)
-            with suppress(RedisError, OSError):
-                await self.try_become_writer()
-        await self._gatekeeper.run()
+    async def _check_gate(self) -> None:
+        """Decide whether writes to the log are allowed. A standby replica instead tries to become the writer."""
+        if self.archive.is_writer:
+            await self._gatekeeper.check()
+        elif self.fault is None:
+            await self.try_become_writer()
 
     async def _archive_batch(self, entries: list[RawEntry]) -> None:
         """

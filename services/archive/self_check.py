@@ -7,7 +7,6 @@ import json
 import os
 import shutil
 import sys
-import time
 from contextlib import suppress
 from datetime import timedelta
 from pathlib import Path
@@ -17,9 +16,9 @@ import structlog
 
 from services.archive.acknowledgements import unacknowledged_failures
 from services.archive.check_results import check_result_from_report, read_checks, store_check
-from services.archive.fingerprint_publishing import are_fingerprints_published
-from services.reporting.fingerprint import IDLE_TIME_RATIO
+from services.archive.fingerprint_publishing import are_fingerprints_published, task_while_idle
 from thidua.clock import format_instant, parse_instant
+from thidua.errors import RetryError
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import write_policy
 from thidua.tlog.writing import write_whole
@@ -30,6 +29,7 @@ if TYPE_CHECKING:
 
     from services.archive.check_results import VerificationRecord
     from services.archive.store import Archive, SealedLog
+    from thidua.service._background import BackgroundTask
     from thidua.tlog.policy import Policy
 
 log = structlog.get_logger(__name__)
@@ -46,36 +46,30 @@ TEMPORARY: Final = "self-check.tmp"
 _COMMAND: Final = "import os; os.nice(10); from thidua.cli.app import main; main()"
 
 
-class SelfCheckError(Exception):
+class SelfCheckError(RetryError):
     """An error raised when ``thidua verify`` produces no report."""
 
 
-async def verify_when_idle(archive: Archive, policy: Policy, now: Callable[[], datetime]) -> None:
+def self_check_task(
+    archive: Archive, policy: Policy, now: Callable[[], datetime]
+) -> BackgroundTask:
     """
-    Verify the archive whenever the log is idle, and again periodically, until cancelled.
+    Return the task that verifies the archive whenever the log is idle, and again periodically.
 
     Verification waits until the read models' content hashes have been published. Only the process that writes
     the archive verifies it; replicas display that process's results.
     """
-    last = -1
-    while True:
-        await asyncio.sleep(IDLE_SECONDS)
-        position = archive.position
-        is_idle = position == last and are_fingerprints_published(archive, position)
-        if archive.is_writer and is_idle and _is_verification_due(archive, position, now()):
-            began = time.monotonic()
-            try:
-                check = await verify_archive(archive, policy, now)
-            except (SelfCheckError, OSError) as error:
-                log.error("self_check_failed", reason=str(error))  # noqa: TRY400 - the cause is in the subprocess
-            else:
-                failed = unacknowledged_failures(archive.folder, check)
-                report = log.error if failed else log.info
-                report(
-                    "self_checked", position=check.position, verdict=check.verdict, failed=failed
-                )
-            await asyncio.sleep(IDLE_TIME_RATIO * (time.monotonic() - began))
-        last = position
+
+    async def verify(position: int) -> None:
+        if are_fingerprints_published(archive, position) and is_verification_due(
+            archive, position, now()
+        ):
+            check = await verify_archive(archive, policy, now)
+            failed = unacknowledged_failures(archive.folder, check)
+            report = log.error if failed else log.info
+            report("self_checked", position=check.position, verdict=check.verdict, failed=failed)
+
+    return task_while_idle("self-check", archive, verify, IDLE_SECONDS)
 
 
 async def verify_archive(
@@ -120,7 +114,7 @@ async def verify_archive(
     return check
 
 
-def _is_verification_due(archive: SealedLog, position: int, now: datetime) -> bool:
+def is_verification_due(archive: SealedLog, position: int, now: datetime) -> bool:
     checks = read_checks(archive.folder)
     if not checks or checks[0].position != position:
         return True

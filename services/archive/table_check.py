@@ -9,12 +9,10 @@ from __future__ import annotations
 
 import asyncio
 import json
-import time
 from dataclasses import asdict, dataclass
 from typing import TYPE_CHECKING, Final
 
 import structlog
-from sqlalchemy.exc import SQLAlchemyError
 
 from services.archive.check_results import read_checks
 from services.archive.fingerprint_publishing import are_fingerprints_published
@@ -23,10 +21,10 @@ from services.reporting.fingerprint import (
     is_built_by_this_release,
     projection_versions,
 )
-from services.reporting.snapshot import NoReadModelsError, read_snapshot
+from services.reporting.snapshot import read_snapshot
 from thidua.audit.checks import Verdict
 from thidua.clock import format_instant
-from thidua.errors import ThiduaError
+from thidua.service._background import LONG_PATIENCE_SECONDS, BackgroundTask
 from thidua.tlog.kept_notes import KeptNotes
 from thidua.tlog.prints import FOLDER, compare, read_prints
 from thidua.tlog.writing import write_whole
@@ -108,17 +106,20 @@ def check_tables(engine: Engine, archive: Archive, now: datetime) -> TableCheck 
     return check
 
 
-async def check_tables_periodically(
+def table_check_task(
     engine: Engine, archive: Archive, now: Callable[[], datetime]
-) -> None:
-    """Check the read-model tables against their signed hashes periodically while this process writes the archive, until cancelled."""
-    pause = INTERVAL_SECONDS
-    while True:
-        await asyncio.sleep(pause)
-        began = time.monotonic()
+) -> BackgroundTask:
+    """Return the task that checks the read-model tables against their signed hashes, while this process writes the archive."""
+
+    async def check() -> None:
         if archive.is_writer:
-            try:
-                await asyncio.to_thread(check_tables, engine, archive, now())
-            except (SQLAlchemyError, NoReadModelsError, ThiduaError, OSError, ValueError) as error:
-                log.error("tables_not_compared", error=type(error).__name__)  # noqa: TRY400 - the message may quote a row
-        pause = max(INTERVAL_SECONDS, PAUSE_RATIO * (time.monotonic() - began))
+            await asyncio.to_thread(check_tables, engine, archive, now())
+
+    return BackgroundTask(
+        "table-check",
+        check,
+        INTERVAL_SECONDS,
+        delay=INTERVAL_SECONDS,
+        rest_ratio=PAUSE_RATIO,
+        patience=LONG_PATIENCE_SECONDS,
+    )

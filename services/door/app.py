@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 from contextlib import asynccontextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 import structlog
 from fastapi import FastAPI
@@ -24,10 +23,9 @@ from services.door.redis_streams import PublisherStreams
 from services.door.routes import build_openapi, install_error_handlers, publisher_routes
 from services.door.settings import DoorSettings
 from thidua.client._access import ACCESS_HEADER, CLIENT_TOKEN_HEADER
-from thidua.errors import ThiduaError
-from thidua.log import Names
-from thidua.log.clock_watch import keep_watch
+from thidua.log import Names, clock_watch
 from thidua.log.entry_index import EntryIndex
+from thidua.service._background import BackgroundTask
 from thidua.service.garbage_collection import collect_seldom
 from thidua.service.health_routes import tell_health
 from thidua.service.stream_reader import (
@@ -38,7 +36,6 @@ from thidua.service.stream_reader import (
     wait_for_redis,
     why_not_ready,
 )
-from thidua.service.tasks import ended
 from thidua.service.tracing import FASTAPI, Tracing, stop
 from thidua.service.whole_log import whole_log
 
@@ -47,6 +44,7 @@ if TYPE_CHECKING:
 
 log = structlog.get_logger(__name__)
 
+REFRESH_SECONDS: Final = 0.5
 DESCRIPTION = (
     "Nhận sự kiện đã ký của các đơn vị, trả lời bằng tiếng Việt và tiếng Anh. Sự kiện chỉ được báo là đã nhận khi đã được lưu. / "
     "Accepts signed events and acknowledges each only after it is stored. Errors are RFC 9457 problem details with a code from `/v1/refusals`."
@@ -88,14 +86,11 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         most=PAGE,
     )
     draining = PublisherStreams(broker, client, names, door)
-
-    async def refresh_periodically() -> None:
-        while True:
-            await asyncio.sleep(0.5)
-            with suppress(RedisError, OSError):
-                await draining.refresh(start=True)
-            with suppress(RedisError, OSError, ThiduaError):
-                await door.reading.recover_from_failover()
+    door.metrics.tasks.add(
+        BackgroundTask("publisher-streams", partial(draining.refresh, start=True), REFRESH_SECONDS),
+        BackgroundTask("receipt-index", door.reading.recover_from_failover, REFRESH_SECONDS),
+        BackgroundTask("clock", event_log.look_at_clock, clock_watch.CHECK_SECONDS),
+    )
 
     @asynccontextmanager
     async def lifespan(_app: FastAPI) -> AsyncIterator[None]:
@@ -105,15 +100,12 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
         await draining.refresh(start=False)
         entries.rewind()
         await broker.start()
-        tasks = [
-            asyncio.create_task(job) for job in (refresh_periodically(), keep_watch(event_log))
-        ]
         collect_seldom()
         log.info("service_started", position=door.receipts.position)
         try:
-            yield
+            async with door.metrics.tasks.running():
+                yield
         finally:
-            await ended(*tasks)
             await broker.stop()
             await client.aclose()
             stop(tracing)

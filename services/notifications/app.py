@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import threading
-from contextlib import AsyncExitStack, asynccontextmanager, suppress
+from contextlib import AsyncExitStack, asynccontextmanager
 from datetime import timedelta
 from functools import partial
-from typing import TYPE_CHECKING, Final, NoReturn
+from typing import TYPE_CHECKING, Final
 
 import structlog
 from fastapi import FastAPI
@@ -35,12 +35,12 @@ from thidua.clock import WallClock
 from thidua.errors import RetryError
 from thidua.log import Names
 from thidua.refusals import Code, problem
+from thidua.service._background import BackgroundTask
 from thidua.service.health_routes import tell_health
 from thidua.service.stream_reader import AWAY, new_broker
-from thidua.service.tasks import ended
 
 if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable
+    from collections.abc import AsyncIterator, Awaitable, Callable, Iterable
     from datetime import datetime
 
     from fastapi import Request, Response
@@ -65,65 +65,6 @@ _HEADERS: Final = {
 }
 
 
-class _BackgroundJobs:
-    """Background jobs that run independently of each other and survive any error."""
-
-    def __init__(self) -> None:
-        self.failing: set[str] = set()
-        self.tasks: list[asyncio.Task[NoReturn]] = []
-        self._on_news: list[asyncio.Event] = []
-
-    def repeat(
-        self,
-        name: str,
-        step: Callable[[], Awaitable[bool | None]],
-        seconds: float = POLL_SECONDS,
-        *,
-        on_news: bool = False,
-    ) -> None:
-        """
-        Start a background job that calls *step* periodically.
-
-        The next call is made at once if *step* returns true or, with *on_news*, if a new event arrives.
-        """
-        wake_up = asyncio.Event()
-        if on_news:
-            self._on_news.append(wake_up)
-        self.tasks.append(asyncio.create_task(self._run(name, step, seconds, wake_up), name=name))
-
-    def announce_news(self) -> None:
-        for wake_up in self._on_news:
-            wake_up.set()
-
-    async def _run(
-        self,
-        name: str,
-        step: Callable[[], Awaitable[bool | None]],
-        seconds: float,
-        wake_up: asyncio.Event,
-    ) -> NoReturn:
-        while True:
-            wake_up.clear()
-            try:
-                has_more = await step()
-                self.failing.discard(name)
-            except Exception as error:
-                has_more = False
-                if name not in self.failing:
-                    is_expected = isinstance(error, RetryError)
-                    log.warning(
-                        "job_failed",
-                        job=name,
-                        reason=type(error).__name__,
-                        exc_info=not is_expected,
-                    )
-                self.failing.add(name)
-            if not has_more:
-                with suppress(TimeoutError):
-                    async with asyncio.timeout(seconds):
-                        await wake_up.wait()
-
-
 def create_app(settings: NotificationSettings | None = None) -> FastAPI:
     """Create the service. It keeps serving and sending while Redis is down. *settings* default to the environment."""
     settings = (settings or NotificationSettings.from_environment()).checked()
@@ -134,19 +75,26 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
     intake = Intake(store, source, now, writes_mail)
     quiet = timedelta(seconds=settings.mail_quiet_seconds)
     mailer, outbox = Mailer(store, source, quiet, settings.is_sandbox), Outbox(store, settings.site)
-    stream, jobs = Names(settings.partition).events(GROUP), _BackgroundJobs()
+    stream, figures = Names(settings.partition).events(GROUP), NotificationMetrics()
+    tasks, news = figures.tasks, {name: asyncio.Event() for name in endpoints}
 
     def create_broker() -> RedisBroker:
         broker = new_broker(settings.redis_url.get_secret_value(), GROUP)
-        broker.include_router(create_router(stream, intake, jobs.announce_news))
+        broker.include_router(create_router(stream, intake, partial(_announce, news.values())))
         return broker
 
-    subscription, figures = Subscription(stream, create_broker), NotificationMetrics()
+    def repeat_in_thread(
+        name: str, step: Callable[[], bool | None], seconds: float = POLL_SECONDS
+    ) -> None:
+        tasks.add(BackgroundTask(name, partial(asyncio.to_thread, step), seconds))
 
-    def in_thread(step: Callable[[], bool | None]) -> Callable[[], Awaitable[bool | None]]:
-        return partial(asyncio.to_thread, step)
-
-    has_caught_up = threading.Event()
+    subscription, has_caught_up = Subscription(stream, create_broker), threading.Event()
+    tasks.add(subscription.task)
+    repeat_in_thread("catch-up", partial(_catch_up, intake, has_caught_up), CATCH_UP_SECONDS)
+    if writes_mail:
+        repeat_in_thread("writing", lambda: mailer.write_due_mails(now()))
+    if sender is not None:
+        repeat_in_thread("sending", partial(_send_due_mails, outbox, sender, has_caught_up, now))
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
@@ -155,20 +103,17 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
             stack.callback(store.close)
             # The archive may still be sealing old entries. A sandbox has no real time to compare with.
             intake.begin(source.archive.position, None if settings.is_sandbox else now())
-            jobs.repeat(
-                "catch-up", in_thread(partial(_catch_up, intake, has_caught_up)), CATCH_UP_SECONDS
-            )
-            if writes_mail:
-                jobs.repeat("writing", in_thread(lambda: mailer.write_due_mails(now())))
-            if sender is not None:
-                send = partial(_send_due_mails, outbox, sender, has_caught_up, now)
-                jobs.repeat("sending", in_thread(send))
             for name, endpoint in endpoints.items():
                 client = await stack.enter_async_context(new_client(tls))
                 worker = EndpointWorker(name, endpoint, store, source, client, now)
                 worker.begin()
-                jobs.repeat(f"webhook:{name}", worker.deliver, on_news=True)
-            stack.push_async_callback(ended, asyncio.create_task(subscription.run()), *jobs.tasks)
+                tasks.add(
+                    BackgroundTask(
+                        f"webhook:{name}", worker.deliver, POLL_SECONDS, wake_up=news[name]
+                    )
+                )
+            stack.push_async_callback(subscription.stop)
+            await stack.enter_async_context(tasks.running())
             log.info(
                 "service_started", cursor=intake.cursor, mail=writes_mail, endpoints=len(endpoints)
             )
@@ -178,7 +123,7 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
     async def ready() -> tuple[str, list[str]]:
         cursor = await asyncio.to_thread(lambda: intake.cursor)
         errors = [] if subscription.is_running else [AWAY]
-        errors += [f"{name} fails" for name in sorted(jobs.failing)]
+        errors += [f"{task.name} fails" for task in tasks if task.failures]
         return f"{GROUP} position={position_of(cursor)}", errors
 
     async def metrics() -> bytes:
@@ -195,6 +140,11 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
     app.include_router(page_routes(outbox, has_preview=settings.mail_preview))
     _add_response_handlers(app)
     return app
+
+
+def _announce(news: Iterable[asyncio.Event]) -> None:
+    for wake_up in news:
+        wake_up.set()
 
 
 def _catch_up(intake: Intake, has_caught_up: threading.Event) -> None:

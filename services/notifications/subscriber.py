@@ -9,17 +9,17 @@ the stored cursor and takes whatever is missing from the feed.
 import asyncio
 from collections.abc import Awaitable, Callable
 from functools import partial
-from typing import Any, Final, NoReturn
+from typing import Any, Final
 
 import structlog
 from faststream import AckPolicy, BaseMiddleware, StreamMessage
 from faststream.redis import RedisBroker, RedisRouter, StreamSub
-from redis.exceptions import RedisError
 
 from services.archive.event_source import position_of
 from services.notifications.intake import Intake
 from thidua.client.feed import FeedEvent, of_type
 from thidua.contracts.units import TextWithheld
+from thidua.service._background import BackgroundTask
 from thidua.service.logs import correlated
 from thidua.service.stream_reader import POLL_MS
 
@@ -86,29 +86,26 @@ class Subscription:
 
     def __init__(self, stream: str, create_broker: Callable[[], RedisBroker]) -> None:
         self._stream, self._create_broker = stream, create_broker
+        self._broker: RedisBroker | None = None
         self.is_running = False
+        self.task = BackgroundTask("subscription", self._restart_if_stopped, _RECONNECT_SECONDS)
 
-    async def run(self) -> NoReturn:
-        """
-        Consume the event stream until cancelled.
+    async def stop(self) -> None:
+        """Stop consuming the event stream."""
+        broker, self._broker, self.is_running = self._broker, None, False
+        if broker is not None:
+            await broker.stop()
 
-        FastStream stops a subscriber whose consumer group has disappeared, so a new subscriber is started in
-        that case.
-        """
-        while True:
-            broker = self._create_broker()
-            try:
-                await broker.start()
-                await self._acknowledge_abandoned(broker)
-                self.is_running = True
-                while all(subscriber.running for subscriber in broker.subscribers):  # noqa: ASYNC110 - FastStream has no event for it
-                    await asyncio.sleep(_RECONNECT_SECONDS)
-            except (RedisError, OSError) as error:
-                log.warning("subscription_failed", reason=type(error).__name__)
-            finally:
-                self.is_running = False
-                await broker.stop()
-            await asyncio.sleep(_RECONNECT_SECONDS)
+    async def _restart_if_stopped(self) -> None:
+        """Start a new subscriber unless one runs. FastStream stops a subscriber whose consumer group has disappeared."""
+        subscribers = self._broker.subscribers if self._broker else ()
+        if self.is_running and all(subscriber.running for subscriber in subscribers):
+            return
+        await self.stop()
+        self._broker = broker = self._create_broker()
+        await broker.start()
+        await self._acknowledge_abandoned(broker)
+        self.is_running = True
 
     async def _acknowledge_abandoned(self, broker: RedisBroker) -> None:
         """Acknowledge the stream entries that a killed process left pending. Their events are read from the feed instead."""

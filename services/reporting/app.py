@@ -18,9 +18,11 @@ from services.reporting.settings import ArchiveReaderSettings
 from services.reporting.trimmed_entries import project_trimmed_entries
 
 if TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable, Sequence
+    from collections.abc import Sequence
 
     from sqlalchemy import Engine
+
+    from thidua.service._background import BackgroundTask
 
 
 DATABASE_WAIT_SECONDS: Final = 60.0
@@ -102,7 +104,7 @@ class ProjectorComponent:
         # The process is ready once the read models include every entry that was in the log at startup.
         self.backlog.until = await self._side.log.tail()
 
-    def background_tasks(self) -> Sequence[Callable[[], Awaitable[None]]]:
+    def background_tasks(self) -> Sequence[BackgroundTask]:
         """Return no background tasks: the projector has none."""
         return ()
 

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import asyncio
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final, Protocol, Self
+from typing import TYPE_CHECKING, Protocol, Self
 
 import structlog
 from fastapi import FastAPI
@@ -27,20 +26,18 @@ from thidua.service.stream_reader import (
     new_client,
     wait_for_redis,
 )
-from thidua.service.tasks import ended
 from thidua.service.tracing import FASTAPI, Followed, Tracing, stop
 
 if TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
+    from collections.abc import AsyncIterator, Callable, Sequence
     from contextlib import AbstractAsyncContextManager
 
     from sqlalchemy import Engine
 
+    from thidua.service._background import BackgroundTask
     from thidua.service.metrics import Metrics
 
 log = structlog.get_logger(__name__)
-
-RESTART_SECONDS: Final = 10.0
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,8 +86,8 @@ class LogConsumer(Protocol):
     async def prepare_to_consume(self) -> None:
         """Prepare the component before the first entry is delivered."""
 
-    def background_tasks(self) -> Sequence[Callable[[], Awaitable[None]]]:
-        """Return the component's background tasks. Each is started again if it raises an exception."""
+    def background_tasks(self) -> Sequence[BackgroundTask]:
+        """Return the component's background tasks."""
 
     async def release_resources(self) -> None:
         """Release the component's resources."""
@@ -129,22 +126,18 @@ class LogConsumerProcess:
         for part in self.parts:
             part.follower.rewind()
         await self.side.broker.start()
-        tasks = [
-            asyncio.create_task(position_reporter.keep()),
-            *(
-                asyncio.create_task(restart_on_error(job))
-                for part in self.parts
-                for job in part.background_tasks()
-            ),
-        ]
+        tasks = self.metrics.tasks
+        tasks.add(position_reporter.task)
+        for part in self.parts:
+            tasks.add(*part.background_tasks())
         collect_seldom()
         if hasattr(app.state, "ledger"):
             app.state.ledger.start_loading()
         log.info("service_started", **self.component_positions())
         try:
-            yield
+            async with tasks.running():
+                yield
         finally:
-            await ended(*tasks)
             await self.side.broker.stop()
             await client.aclose()
             stop(self.side.tracing)
@@ -205,15 +198,3 @@ def new_app(lifespan: Callable[[FastAPI], AbstractAsyncContextManager[None]]) ->
         redoc_url=None,
         telemetry=FASTAPI,
     )
-
-
-async def restart_on_error(
-    job: Callable[[], Awaitable[None]], pause: float = RESTART_SECONDS
-) -> None:
-    """Run *job* until it returns or is cancelled, so that a passing fault such as a full disk does not end it."""
-    while True:
-        try:
-            return await job()
-        except Exception:
-            log.exception("background_task_failed")
-        await asyncio.sleep(pause)

@@ -93,7 +93,7 @@ async def test_a_replica_stands_by_and_seals_on_where_the_writer_ended(
     writer, standby = (sealing_in(tmp_path, broker, log, {}) for _ in range(2))
     await writer.try_become_writer()
     await standby.try_become_writer()
-    taking_over = asyncio.create_task(standby.run())
+    taking_over = asyncio.create_task(standby.task.repeat())
     await broker.start()
     try:
         for position, raw in year.raw[:100]:

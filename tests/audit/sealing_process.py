@@ -35,7 +35,8 @@ async def seal(url: str, folder: Path, key: Path, origin: str) -> None:
     await broker.start()
     # This clock advances by an hour on every call.
     shrinking = ArchiveCompactor(archive, (hour * AGE_SECONDS for hour in count()).__next__)
-    await asyncio.gather(sealing.run(), shrinking.run(every=0.02))
+    shrinking.task.seconds = shrinking.task.delay = 0.02
+    await asyncio.gather(sealing.task.repeat(), shrinking.task.repeat())
 
 
 if __name__ == "__main__":

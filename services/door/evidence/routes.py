@@ -3,8 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Callable, Coroutine
-from contextlib import asynccontextmanager, suppress
+from contextlib import suppress
 from typing import TYPE_CHECKING, Annotated, Any, Final
 
 import structlog
@@ -12,7 +11,6 @@ from fastapi import APIRouter, Header, Path, Request, Response
 from fastapi.exceptions import RequestValidationError
 from fastapi.responses import JSONResponse, StreamingResponse
 from fastapi.routing import APIRoute
-from redis.exceptions import RedisError
 from starlette.concurrency import run_in_threadpool
 from starlette.requests import ClientDisconnect
 
@@ -35,9 +33,11 @@ from services.door.evidence.uploads import UploadHandler
 from services.door.responses import busy_error, error_response
 from thidua.clock import WallClock
 from thidua.refusals import Code
-from thidua.service.tasks import ended
+from thidua.service._background import BackgroundTask
 
 if TYPE_CHECKING:
+    from collections.abc import Callable, Coroutine
+
     from services.door.door import Door
     from services.door.drafts import DraftStore
     from services.door.evidence.settings import EvidenceSettings
@@ -102,7 +102,8 @@ def evidence_routes(door: Door, drafts: DraftStore, settings: EvidenceSettings) 
     uploads = UploadHandler(settings, worker, announcer)
     authorizer = EvidenceAuthorizer(door, clock, announcer, drafts)
     lookup = FileLookup(worker, announcer)
-    routes = APIRouter(lifespan=_background_tasks(worker, announcer, lookup, clock))
+    door.metrics.tasks.add(*_background_tasks(worker, announcer, lookup, clock))
+    routes = APIRouter()
     routes.include_router(_upload_routes(uploads, lookup, authorizer, clock, settings))
     routes.include_router(_file_routes(worker, lookup, signatures, authorizer, settings))
     routes.include_router(_deletion_route(worker, lookup, announcer, authorizer))
@@ -111,48 +112,30 @@ def evidence_routes(door: Door, drafts: DraftStore, settings: EvidenceSettings) 
 
 def _background_tasks(
     worker: StorageWorker, announcer: EvidenceEventPublisher, lookup: FileLookup, clock: WallClock
-) -> Callable[[Any], Any]:
-    """Return a lifespan handler that scans, stores and announces completed uploads in the background."""
+) -> tuple[BackgroundTask, ...]:
+    """Return the tasks that scan, store and announce completed uploads."""
 
     async def store_completed_uploads() -> None:
         await asyncio.to_thread(worker.process_uploads, clock.now_ms())
 
     async def publish_stored_file_events() -> None:
-        await announcer.read_new_entries()
-        await lookup.reload_changed_files()
-        for use in [*worker.uses.values()]:
-            if announcer.must_file_be_deleted(use):
-                await announcer.delete(use, worker.delete)
-        uses = worker.durable_uses()
-        await announcer.publish_events_for_new_files(uses)
-        await announcer.publish_next_signature_check(uses)
-
-    async def repeat_forever(step: Callable[[], Coroutine[Any, Any, None]]) -> None:
-        while True:
-            try:
-                await step()
-            except RedisError as error:
-                log.warning("redis_away", error=type(error).__name__)
-            except StoreUnavailableError as error:
-                # The worker reports an outage once, and notes when it ends.
-                worker.note_fault(error)
-            except Exception:
-                # A failure on one file delays the others only until the next iteration.
-                log.exception("evidence_failed")
-            await asyncio.sleep(TICK_SECONDS)
-
-    @asynccontextmanager
-    async def lifespan(_app: object) -> AsyncIterator[None]:
-        tasks = [
-            asyncio.create_task(repeat_forever(step))
-            for step in (store_completed_uploads, publish_stored_file_events)
-        ]
         try:
-            yield
-        finally:
-            await ended(*tasks)
+            await announcer.read_new_entries()
+            await lookup.reload_changed_files()
+            for use in [*worker.uses.values()]:
+                if announcer.must_file_be_deleted(use):
+                    await announcer.delete(use, worker.delete)
+            uses = worker.durable_uses()
+            await announcer.publish_events_for_new_files(uses)
+            await announcer.publish_next_signature_check(uses)
+        except StoreUnavailableError as error:
+            # The worker reports an outage once, and notes when it ends.
+            worker.note_fault(error)
 
-    return lifespan
+    return (
+        BackgroundTask("evidence-storage", store_completed_uploads, TICK_SECONDS),
+        BackgroundTask("evidence-events", publish_stored_file_events, TICK_SECONDS),
+    )
 
 
 def _upload_routes(

@@ -7,27 +7,25 @@ Invalid alert settings turn the alerts off and make the process unready, but do 
 
 from __future__ import annotations
 
-import asyncio
 import os
 from contextlib import asynccontextmanager
 from typing import TYPE_CHECKING, Final
 
 import structlog
 from fastapi import FastAPI, Response
-from prometheus_client import CollectorRegistry, generate_latest
 
 from services.tools.caretaker.alert_settings import AlertSettings, InvalidAlertsError
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
-from services.tools.caretaker.jobs import Job
 from services.tools.operations.health import CaretakerStatus
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua.clock import WallClock
 from thidua.errors import SettingsError
+from thidua.service._background import BackgroundTask
 from thidua.service.health_routes import tell_health
-from thidua.service.tasks import ended
+from thidua.service.metrics import Figures
 
 if TYPE_CHECKING:
     from collections.abc import AsyncIterator
@@ -37,50 +35,57 @@ log = structlog.get_logger(__name__)
 BACKUP_POLL_SECONDS: Final = 30.0
 BACKUP_DELAY_SECONDS: Final = 120.0
 """The time that the services get to start before a backup that is due."""
+BACKUP_PATIENCE_SECONDS: Final = 24 * 3600.0
 
 
 def create_app() -> FastAPI:
     """Create the process from the settings in the environment."""
-    registry = CollectorRegistry()
+    figures = Figures()
     environment = os.environ  # noqa: TID251 - this is the composition root
     backups = BackupScheduler(
         BackupScheduleSettings.from_environment(), environment, WallClock().now
     )
-    registry.register(BackupMetrics(backups))
-    jobs = [Job("backups", backups.run_due_tasks, BACKUP_POLL_SECONDS, BACKUP_DELAY_SECONDS)]
+    figures.registry.register(BackupMetrics(backups))
+    figures.tasks.add(
+        BackgroundTask(
+            "backups",
+            backups.run_due_tasks,
+            BACKUP_POLL_SECONDS,
+            delay=BACKUP_DELAY_SECONDS,
+            patience=BACKUP_PATIENCE_SECONDS,
+        )
+    )
     watch: HealthWatch | None = None
     settings_fault: str | None = None
 
     def faults() -> list[str]:
-        return [fault for fault in (settings_fault, *(job.fault for job in jobs)) if fault]
+        return [settings_fault] if settings_fault else []
 
     try:
         watch = HealthWatch(
-            AlertSettings.from_environment(), backups.report, faults, WallClock().now
+            AlertSettings.from_environment(), backups.report, figures.page, WallClock().now
         )
     except SettingsError as error:
         invalid = InvalidAlertsError(error)
         settings_fault = f"{invalid}; {invalid.diagnostics()}"
         log.error("alert_settings_invalid", reason=settings_fault)  # noqa: TRY400 - a traceback would not help the operator
     else:
-        jobs.append(Job("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
+        figures.tasks.add(BackgroundTask("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
-        tasks = [asyncio.create_task(job.repeat(), name=job.name) for job in jobs]
-        log.info("service_started", jobs=[job.name for job in jobs])
-        try:
+        log.info("service_started", tasks=[task.name for task in figures.tasks])
+        async with figures.tasks.running():
             yield
-        finally:
-            await ended(*tasks)
-            log.info("service_stopped")
+        log.info("service_stopped")
 
     async def ready() -> tuple[str, list[str]]:
         # A failed backup does not count: `docker compose up --wait` must succeed while a backup is overdue.
         return "caretaker position=0", faults()
 
     async def metrics() -> bytes:
-        return generate_latest(registry)
+        figures.ready.set(not faults())
+        return figures.page()
 
     app = FastAPI(lifespan=lifespan, openapi_url=None)
     tell_health(app, ready, metrics)

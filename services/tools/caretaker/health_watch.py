@@ -23,7 +23,7 @@ from services.tools.operations.health import (
     CaretakerStatus,
     assess_health,
 )
-from services.tools.operations.status import HealthPoller, select_processes
+from services.tools.operations.status import HealthPoller, parse_metrics, select_processes
 from thidua.errors import SettingsError
 
 if TYPE_CHECKING:
@@ -43,20 +43,20 @@ class HealthWatch:
     """
     The periodic health check. Invalid settings raise ``SettingsError`` on construction.
 
-    The caretaker does not poll itself: *backups* and *own_faults* supply what it would answer.
+    The caretaker does not poll itself: *backups* and *own_metrics* supply what it would answer.
     """
 
     def __init__(
         self,
         settings: AlertSettings,
         backups: Callable[[datetime], BackupReport],
-        own_faults: Callable[[], list[str]],
+        own_metrics: Callable[[], bytes],
         now: Callable[[], datetime],
     ) -> None:
         # httpx would log each of the twenty requests of every check.
         logging.getLogger("httpx").setLevel(logging.WARNING)
         configuration = settings.alert_file()
-        self._backups, self._own_faults, self._now = backups, own_faults, now
+        self._backups, self._own_metrics, self._now = backups, own_metrics, now
         self._reaches_somebody = configuration.reaches_somebody
         self._alerter = Alerter(
             settings.origin, configuration, configured_recipients(settings), settings.alerts_dir
@@ -94,9 +94,13 @@ class HealthWatch:
             await self._send_heartbeat()
 
     def _take_snapshot(self) -> HealthSnapshot:
-        snapshot, faults = self._poller.take_snapshot(count_entries=False), self._own_faults()
-        ready = {**snapshot.ready, CARETAKER: (not faults, " ".join(faults))}
-        return replace(snapshot, ready=ready, caretaker=self.status())
+        snapshot = self._poller.take_snapshot(count_entries=False)
+        return replace(
+            snapshot,
+            ready={**snapshot.ready, CARETAKER: (True, "")},
+            figures={**snapshot.figures, CARETAKER: parse_metrics(self._own_metrics().decode())},
+            caretaker=self.status(),
+        )
 
     async def _send_heartbeat(self) -> None:
         if self._heartbeat is None:

@@ -64,6 +64,10 @@ _INTEGRITY_MESSAGES: Final[tuple[tuple[Kind, str, str, str], ...]] = (
         ),
     ),
 )
+_TASK_MESSAGES: Final = {
+    "thidua_task_failing": "tác vụ {0} lỗi liên tiếp / the {0} task keeps failing",
+    "thidua_task_overdue": "tác vụ {0} lỡ lượt chạy / the {0} task has missed its run",
+}
 
 Figures = Mapping[tuple[str, str], float]
 """Values from ``/metrics``, keyed by metric name and label value (empty for a metric without a label)."""
@@ -224,6 +228,7 @@ def assess_health(
     counts = now.entries
     gate = door.get("gate")
     commit_point = _commit_point_status(now)
+    outages = tuple(_unreachable_store_problems(now, commit_point))
     problems = (
         # List root causes first: a full disk stops Redis, and then no process is ready.
         *(
@@ -231,12 +236,14 @@ def assess_health(
             for item in disks
             if item.size and item.free / item.size < MIN_DISK_FREE
         ),
-        *_unreachable_store_problems(now, commit_point),
+        *outages,
         *(_process_problem(item, now) for item in processes if item.state in ("down", "not ready")),
         *_public_url_problems(now),
         *_write_gate_problems(gate, archive),
         *_integrity_problems(now),
         *_stuck_process_problems(before, now),
+        # Most tasks fail while a store is down, which would only bury the cause.
+        *_task_problems(now, only=CARETAKER if outages else None),
         *_skipped_entry_problems(now.parked),
         *_store_problems(now, memory),
         *_delivery_problems(now.figures.get(NOTIFICATIONS, {})),
@@ -349,6 +356,15 @@ def _stuck_process_problems(before: HealthSnapshot, now: HealthSnapshot) -> Iter
                 f"{name}: {waiting} sự kiện chờ mà không được xét / {waiting} entries are waiting and not being judged",
                 f"{name}-inbox",
             )
+
+
+def _task_problems(snapshot: HealthSnapshot, only: str | None) -> Iterator[Problem]:
+    """Yield a problem for each background task that keeps failing or has missed its run, in every process or *only* in one."""
+    for process, figures in snapshot.figures.items():
+        for (metric, task), value in figures.items():
+            if value and metric in _TASK_MESSAGES and only in (None, process):
+                summary = f"{process}: {_TASK_MESSAGES[metric].format(task)}"
+                yield Problem("task", summary, f"{process}:{task}")
 
 
 def _public_url_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:

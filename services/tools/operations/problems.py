@@ -28,6 +28,7 @@ Kind = Literal[
     "stream",
     "stuck",
     "tables",
+    "task",
 ]
 
 _READ_LOG: Final = "Đọc nhật ký của tiến trình đó. / Read that process's log."
@@ -90,6 +91,10 @@ REMEDIES: Final[dict[Kind, str]] = {
     "tables": (
         "Giữ một bản sao, tìm nguyên nhân rồi dựng lại số liệu. / "
         "Keep a copy, find the cause, then rebuild the read models."
+    ),
+    "task": (
+        "Tìm task_failed trong nhật ký của tiến trình đó; tác vụ bị treo thì khởi động lại. / "
+        "Look for task_failed in that process's log; restart the process if the task hangs."
     ),
 }
 

@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 MOST_APART_MS: Final = 60_000
 """The largest wall clock step that is tolerated, in milliseconds. Normal time server corrections are smaller."""
-_CHECK_INTERVAL_SECONDS: Final = 5
+CHECK_SECONDS: Final = 5
 # CLOCK_BOOTTIME, where available, keeps counting while the machine is suspended.
 _MONOTONIC_CLOCK: Final = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 
@@ -71,8 +71,8 @@ class ClockWatch:
 
 
 async def keep_watch(event_log: RedisLog) -> None:
-    """Check the Redis clock periodically until cancelled, even while no events arrive."""
+    """Check the Redis clock periodically until cancelled, even while no events arrive. The services use a background task instead."""
     while True:
         with suppress(RedisError, OSError):
             await event_log.look_at_clock()
-        await asyncio.sleep(_CHECK_INTERVAL_SECONDS)
+        await asyncio.sleep(CHECK_SECONDS)

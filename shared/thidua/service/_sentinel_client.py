@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 import re
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 import structlog
@@ -31,6 +32,7 @@ from redis.exceptions import MasterDownError, RedisError, ResponseError
 from redis.exceptions import TimeoutError as RedisTimeoutError
 
 from thidua.log._replication import ReplicatedRedis
+from thidua.service._background import BackgroundTask
 from thidua.service.tasks import ended
 
 if TYPE_CHECKING:
@@ -148,7 +150,11 @@ class PrimaryPool(SentinelConnectionPool):
         """Return the primary's address; raise ``MasterNotFoundError`` if no Sentinel has named one yet."""
         if not self._pollers:
             sentinels = zip(self.url.sentinels, self.sentinel_manager.sentinels, strict=True)
-            self._pollers = [asyncio.create_task(self._poll(*sentinel)) for sentinel in sentinels]
+            polls = (partial(self._poll, *sentinel) for sentinel in sentinels)
+            self._pollers = [
+                asyncio.create_task(BackgroundTask("sentinel", poll, POLL_SECONDS).repeat())
+                for poll in polls
+            ]
         await self._first_round.wait()
         address: Address | None = self.master_address
         if address is None:
@@ -201,15 +207,13 @@ class PrimaryPool(SentinelConnectionPool):
         await super().disconnect(inuse_connections)
 
     async def _poll(self, address: Address, sentinel: Redis) -> None:
-        while True:
-            try:
-                self._reports[address] = await _ask_sentinel(sentinel, self.service_name)
-                self._errors.pop(address, None)
-            except (RedisError, OSError) as error:
-                self._reports.pop(address, None)
-                self._errors[address] = error
-            self._follow_newest_primary()
-            await asyncio.sleep(POLL_SECONDS)
+        try:
+            self._reports[address] = await _ask_sentinel(sentinel, self.service_name)
+            self._errors.pop(address, None)
+        except (RedisError, OSError) as error:
+            self._reports.pop(address, None)
+            self._errors[address] = error
+        self._follow_newest_primary()
 
     def _follow_newest_primary(self) -> None:
         # The first answer alone may come from a Sentinel that has missed a failover.

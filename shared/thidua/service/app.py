@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Callable, Iterable
-from contextlib import asynccontextmanager, suppress
+from contextlib import asynccontextmanager
+from functools import partial
 from typing import TYPE_CHECKING, Any, TypeVar
 
 import structlog
@@ -15,10 +16,9 @@ from redis.exceptions import RedisError
 
 from thidua.clock import WallClock
 from thidua.deciding.batch import Signer
-from thidua.errors import RetryError, ThiduaError
-from thidua.log import Names
-from thidua.log.clock_watch import keep_watch
+from thidua.log import Names, clock_watch
 from thidua.log.entry_index import EntryIndex
+from thidua.service._background import BackgroundTask
 from thidua.service._committing_log import CommittingLog, open_log
 from thidua.service.garbage_collection import collect_seldom
 from thidua.service.loop import PAGE, Judging, inbox_item
@@ -36,7 +36,6 @@ from thidua.service.stream_reader import (
     wait_for_redis,
     why_not_ready,
 )
-from thidua.service.tasks import ended
 from thidua.service.tracing import Tracing, stop
 from thidua.signing import SigningKey
 
@@ -86,6 +85,8 @@ class Deciding:
         self._clock = WallClock()
         self._notified_position = 0
         self._reply_lost = False
+        self._numbering = 0
+        self._timers = BackgroundTask("deadlines", self.tick, TICK_SECONDS, delay=TICK_SECONDS)
 
     async def start(self) -> None:
         """Load the service's state from the log and queue a timer wake-up for each deadline that has passed."""
@@ -135,23 +136,18 @@ class Deciding:
 
     async def keep_time(self) -> None:
         """Call ``tick`` periodically until cancelled."""
-        while True:
-            await asyncio.sleep(TICK_SECONDS)
-            with suppress(RedisError, OSError, RetryError):
-                await self.tick()
+        await self._timers.repeat()
 
     async def _keep_up_with_commit_point(self, event_log: CommittingLog) -> None:
-        """Repair Redis from the commit point after each failover, until cancelled."""
-        judging, numbering = self.judging, 0
-        while True:
-            # The log records a failure of the commit point, and readiness reports an unreachable Redis.
-            with suppress(RedisError, OSError, ThiduaError):
-                await event_log.keep_up(judging.judge.service, judging.offset, judging.position)
-            if numbering != event_log.numbering:
-                numbering = event_log.numbering
+        """Repair Redis from the commit point if there has been a failover."""
+        judging = self.judging
+        try:
+            await event_log.keep_up(judging.judge.service, judging.offset, judging.position)
+        finally:
+            if self._numbering != event_log.numbering:
+                self._numbering = event_log.numbering
                 async with self._lock:
                     judging.repeat_wake_ups()
-            await asyncio.sleep(TICK_SECONDS)
 
 
 def deciding_app(
@@ -192,6 +188,14 @@ def deciding_app(
     )
     deciding = Deciding(judging)
     progress = Telling(event_log, {service: lambda: judging.settled})
+    metrics.tasks.add(
+        deciding._timers,
+        progress.task,
+        BackgroundTask("clock", event_log.look_at_clock, clock_watch.CHECK_SECONDS),
+    )
+    if committing is not None:
+        keep_up = partial(deciding._keep_up_with_commit_point, committing)
+        metrics.tasks.add(BackgroundTask("commit-point", keep_up, TICK_SECONDS))
     inbox = Follower(
         broker,
         names.inbox(service),
@@ -212,17 +216,13 @@ def deciding_app(
         entries.rewind()
         collect_seldom()
         await progress.tell()
-        background = [deciding.keep_time(), progress.keep(), keep_watch(event_log)]
-        if committing is not None:
-            background.append(deciding._keep_up_with_commit_point(committing))
-        tasks = [asyncio.create_task(job) for job in background]
         log.info(
             "service_started", service=service, position=judging.position, offset=judging.offset
         )
         try:
-            yield
+            async with metrics.tasks.running():
+                yield
         finally:
-            await ended(*tasks)
             await client.aclose()
             stop(tracing)
             log.info("service_stopped", service=service, position=judging.position)

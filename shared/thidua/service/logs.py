@@ -11,8 +11,8 @@ from __future__ import annotations
 import logging
 import re
 import sys
-from contextlib import nullcontext
-from typing import TYPE_CHECKING, Any, Final, TextIO
+from contextlib import nullcontext, suppress
+from typing import TYPE_CHECKING, Any, Final, TextIO, cast
 
 import structlog
 from structlog.tracebacks import ExceptionDictTransformer
@@ -53,11 +53,26 @@ _REDACTED_KEYS: Final = frozenset(
 _TRACEPARENT: Final = re.compile(r"[0-9a-f]{2}-([0-9a-f]{32})-[0-9a-f]{16}-[0-9a-f]{2}")
 
 
+class _LossyStream:
+    """A stream that drops what it cannot write, so that a full disk or a closed pipe never raises in code that logs."""
+
+    def __init__(self, stream: TextIO) -> None:
+        self._stream = stream
+
+    def write(self, text: str) -> None:
+        with suppress(OSError, ValueError):
+            self._stream.write(text)
+
+    def flush(self) -> None:
+        with suppress(OSError, ValueError):
+            self._stream.flush()
+
+
 def set_up(service: str, *, level: str = "info", stream: TextIO | None = None) -> None:
     """
     Configure all loggers to write JSON lines tagged with *service* to *stream* (default: stderr).
 
-    This includes libraries that use the standard ``logging`` module.
+    This includes libraries that use the standard ``logging`` module. A line that cannot be written is dropped.
     """
     structlog.contextvars.clear_contextvars()
     structlog.contextvars.bind_contextvars(service=service)
@@ -72,7 +87,7 @@ def set_up(service: str, *, level: str = "info", stream: TextIO | None = None) -
         structlog.processors.ExceptionRenderer(ExceptionDictTransformer(show_locals=False)),
         structlog.processors.JSONRenderer(ensure_ascii=False, sort_keys=True),
     ]
-    target = stream or sys.stderr
+    target = cast("TextIO", _LossyStream(stream or sys.stderr))
     structlog.configure(
         processors=[*shared, *formatting],
         wrapper_class=structlog.make_filtering_bound_logger(_LEVELS[level]),

@@ -18,6 +18,7 @@ from prometheus_client.exposition import CONTENT_TYPE_PLAIN_0_0_4, generate_late
 from redis.exceptions import RedisError
 
 from thidua.clock import WallClock
+from thidua.service._background import BackgroundTasks
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -38,6 +39,9 @@ class Figures:
         self.registry = CollectorRegistry()
         ProcessCollector(registry=self.registry)
         self.ready = self.gauge("ready", "1 while the process can do its work")
+        self.tasks = BackgroundTasks()
+        """The process's background tasks. They belong here so that none can run unreported."""
+        self.registry.register(self.tasks)
 
     def gauge(self, name: str, says: str, *labels: str) -> Gauge:
         """Create a gauge named ``thidua_<name>`` in this registry."""

@@ -7,12 +7,10 @@ appending an entry, so reporting after every entry would delay the entries that 
 
 from __future__ import annotations
 
-import asyncio
-from contextlib import suppress
 from itertools import count
 from typing import TYPE_CHECKING, Final
 
-from redis.exceptions import RedisError
+from thidua.service._background import BackgroundTask
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -31,7 +29,7 @@ class Telling:
     """
     A reporter that stores in Redis how far each of this process's consumers has read the log.
 
-    ``keep`` runs in the background. A position is reported only after its entry has been processed. If Redis
+    ``task`` runs in the background. A position is reported only after its entry has been processed. If Redis
     fails before the report, the entry is not processed again.
     """
 
@@ -41,6 +39,8 @@ class Telling:
         self._reported: dict[str, int] = {}
         self._last_seen: dict[str, int] = {}
         self._polls_since_report: dict[str, int] = {}
+        self._polls = count(1)
+        self.task = BackgroundTask("progress", self._poll, LOOK_SECONDS, delay=LOOK_SECONDS)
 
     async def tell(self) -> None:
         """Report each consumer's position if it differs from the one stored in Redis."""
@@ -50,10 +50,13 @@ class Telling:
 
     async def keep(self) -> None:
         """Report the consumers' log positions periodically until cancelled."""
-        for poll in count(1):
-            await asyncio.sleep(LOOK_SECONDS)
-            with suppress(RedisError, OSError):
-                await (self._publish_changed_log_positions() if poll % ASK_EVERY else self.tell())
+        await self.task.repeat()
+
+    async def _poll(self) -> None:
+        if next(self._polls) % ASK_EVERY:
+            await self._publish_changed_log_positions()
+        else:
+            await self.tell()
 
     async def _publish_changed_log_positions(self) -> None:
         for name, position in self._positions.items():

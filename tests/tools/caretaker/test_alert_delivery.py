@@ -92,9 +92,9 @@ def all_channels(configure, site, mails, hooks):
     )
 
 
-def new_watch(backups=BACKED_UP, own_faults=()):
+def new_watch(backups=BACKED_UP, own_metrics=b""):
     settings = AlertSettings.from_environment()
-    return HealthWatch(settings, lambda _: backups, lambda: list(own_faults), WallClock().now)
+    return HealthWatch(settings, lambda _: backups, lambda: own_metrics, WallClock().now)
 
 
 @pytest.mark.usefixtures("all_channels")
@@ -148,9 +148,9 @@ async def test_the_heartbeat_stops_while_a_problem_has_reached_nobody(site, mail
 
 @pytest.mark.usefixtures("all_channels")
 async def test_the_caretaker_alerts_about_its_own_crashing_job(hooks):
-    await new_watch(own_faults=["the backups job has crashed"]).check()
+    await new_watch(own_metrics=b'thidua_task_failing{task="backups"} 1\n').check()
     [problem] = json.loads(hooks.requests[0].body)["data"]["open"]
-    assert problem["key"] == "process:caretaker"
+    assert problem["key"] == "task:caretaker:backups"
 
 
 async def test_without_recipients_problems_and_unsafe_replicas_are_logged_once(configure, site):

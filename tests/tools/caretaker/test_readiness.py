@@ -13,6 +13,7 @@ from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.operations.health import CARETAKER, assess_health
 from services.tools.operations.status import HealthPoller
 from tests.tools.caretaker.test_backup_scheduler import TASK
+from thidua.service import _background
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.testing.waiting import wait_until
 
@@ -89,9 +90,10 @@ def test_a_job_that_keeps_crashing_fails_the_status_until_it_succeeds(monkeypatc
         for error in errors:
             raise error
 
+    monkeypatch.setattr(_background, "FAILING_SECONDS", 0)
     monkeypatch.setattr(BackupScheduler, "run_due_tasks", run_due_tasks)
     with running_caretaker() as report:
         [need] = wait_until(lambda: report().needs, "a problem")
-        assert "the backups job has crashed" in need
+        assert "the backups task keeps failing" in need
         errors.clear()
         wait_until(lambda: not report().needs, "the recovery")
