@@ -70,11 +70,10 @@ def derives_nothing(judgement):
 
 @pytest.mark.parametrize("change", [other_facts, accepts_everything, derives_nothing])
 @pytest.mark.parametrize("changed", JUDGES, ids=lambda judge: judge.service)
-def test_a_different_answer_from_version_2_is_detected(changed, change, tmp_path: Path) -> None:
+def test_a_different_answer_from_a_frozen_version_is_detected(changed, change, scenarios) -> None:
     def answer(event, view, arrival):
-        judgement = changed.judge(event, view, arrival)
-        return change(judgement) if view.version == 2 else judgement
+        return change(changed.judge(event, view, arrival))
 
     judges = [replace(judge, judge=answer) if judge is changed else judge for judge in JUDGES]
     with pytest.raises(NotFollowingError):
-        rejudge(unpacked("scenarios", tmp_path, "0.2.0") / "border-2020", judges)
+        rejudge(scenarios / "border-2020", judges)

@@ -14,7 +14,7 @@ from thidua.cli.keygen import keygen
 from thidua.cli.outline import outline
 
 PARTS = ("commands", "events", "exits", "library", "routes", "settings")
-REMOVED_FOR_SECURITY = ["routes › ballots › /asyncapi/try: gone"]
+REMOVED_FOR_SECURITY = dict.fromkeys(("0.1.0", "0.2.0"), ["routes › ballots › /asyncapi/try: gone"])  # noqa: RUF024 - never changed
 """FastStream's "try it" route published messages to Redis without authentication."""
 
 
@@ -24,7 +24,7 @@ def test_the_api_of_a_release_is_still_supported(release: str) -> None:
         for part in PARTS
     }
 
-    assert list(breaks(released, surface(released))) == REMOVED_FOR_SECURITY
+    assert list(breaks(released, surface(released))) == REMOVED_FOR_SECURITY.get(release, [])
 
 
 def test_the_cli_modules_of_0_2_0_are_still_supported() -> None:

@@ -36,7 +36,9 @@ from tests.audit.played import sealed
 from tests.conftest import SEED
 from tests.door.evidence.files import pdf
 from tests.released.drafts import request_draft
+from tests.released.links import linked_addresses
 from tests.released.mistakes import played_with_mistakes
+from tests.released.write_installation import record_installation
 from tests.shared.browser.script import Script
 from tests.shared.custody.desks import PASSPHRASE, voter
 from tests.shared.custody.story import GROUP, closed
@@ -76,12 +78,12 @@ def pack(folder: Path, target: Path) -> None:
 
 
 def system(folder: Path, target: Path) -> None:
-    """Play the seed year and write its archive, its data folder, a backup and an outbox."""
+    """Play the seed year and write its archive, its data folder, a backup, an outbox and its pages' links."""
     year = read_scenario(SEED)
     there = folder / "system"
     there.mkdir(parents=True)
     moment = year.lines[-1].arrival_time + timedelta(days=1)
-    with sandbox(year, there) as box:
+    with sandbox(year, there, port=0) as box:
         box.play()
         published(box)
         policy = write_trust_policy(box, there)
@@ -97,6 +99,8 @@ def system(folder: Path, target: Path) -> None:
         done = home.backup(folder / "backup" / "backup", "--keys", str(folder / "backup" / "keys"))
         if done.exit_code:
             raise SystemExit(done.output)
+        links = json.dumps(linked_addresses(box.site), ensure_ascii=False, indent=1, sort_keys=True)
+        (target / "links.json").write_text(f"{links}\n", encoding="utf-8")
         served = {
             "draft": draft,
             "outcome": get_json(box, f"/v1/outcome?cycle={CYCLE}"),
@@ -310,6 +314,13 @@ def keys(folder: Path, target: Path) -> None:
     pack(folder, target / "keys.tar.xz")
 
 
+def installation(folder: Path, target: Path) -> None:
+    """Write a members-only installation with its backups and its commit point."""
+    (packed := folder / "installation").mkdir()
+    record_installation(folder, packed)
+    pack(packed, target / "installation.tar.xz")
+
+
 def run(app: Any, *arguments: str) -> str:
     """Run a command that must succeed, and return its standard output."""
     result = CliRunner().invoke(app, arguments)
@@ -319,7 +330,8 @@ def run(app: Any, *arguments: str) -> str:
 
 
 WRITERS = {
-    writer.__name__: writer for writer in (system, custody, scenarios, secret_year, vault, keys)
+    writer.__name__: writer
+    for writer in (system, custody, scenarios, secret_year, vault, keys, installation)
 }
 
 

@@ -1,0 +1,71 @@
+"""What ``thidua serve`` stored in a release still opens: the data folder, the mail store and the commit point."""
+
+import json
+from contextlib import closing, nullcontext
+
+import httpx
+import pytest
+from sqlalchemy import select
+
+from services.notifications.letters import Site
+from services.notifications.outbox import Outbox
+from services.notifications.store import Store, addresses, endpoints, mails
+from services.tools.backup.commit_point_commands import app as commit_point_commands
+from tests.released.opened import releases_with, unpacked
+from tests.tools.backup.houses import RUN, restored
+from tests.tools.serve.running import Served
+from thidua.clock import from_ms
+from thidua.testing.servers import own_redis
+
+
+@pytest.fixture(params=releases_with("installation"))
+def folder(request, tmp_path):
+    return unpacked("installation", tmp_path / "released", request.param)
+
+
+def test_its_pending_mail_is_sent_and_its_webhook_keeps_its_place(folder):
+    sent = []
+    with closing(Store(folder / "data" / "notifications")) as store:
+        [(queued,)] = store.rows(select(mails.c.created_at))
+        outbox = Outbox(store, Site("https://so.example.vn"))
+        outbox.deliver(lambda: nullcontext(sent.append), from_ms(queued + 3_600_000))
+        assert store.rows(select(endpoints.c.name)) == [("van-ban",)]
+
+    assert [mail.to for mail in sent] == ["lca@example.vn"]
+
+
+@pytest.mark.system
+def test_its_members_only_data_folder_is_served_to_members_only(folder):
+    with Served(folder) as served:
+        served.start()
+
+        assert httpx.get(f"{served.url}/v1/units", timeout=60).status_code == 401
+        assert served.register_unit("HGI") == 12
+
+
+@pytest.mark.system
+def test_its_backup_brings_back_the_mail_addresses(folder, tmp_path, monkeypatch):
+    monkeypatch.setenv("THIDUA_NOTIFICATIONS_DIR", str(tmp_path / "mail"))
+
+    with own_redis() as redis:
+        done = restored(folder / "backup", tmp_path, redis.url, "--keys", str(folder / "keys"))
+
+    assert done.exit_code == 0, done.output
+    with closing(Store(tmp_path / "mail")) as store:
+        assert store.rows(select(addresses.c.address)) == [("lca@example.vn",)]
+
+
+@pytest.mark.system
+def test_its_commit_point_is_restored(folder, bucket, bucket_url, tmp_path, monkeypatch):
+    objects = folder / "commit-point"
+    for path in filter(lambda path: path.is_file(), objects.rglob("*")):
+        bucket.create(path.relative_to(objects).as_posix(), path.read_bytes())
+    monkeypatch.setenv("THIDUA_COMMIT_POINT_URL", bucket_url)
+    words = ["restore", "--keys", folder / "keys", "--home", tmp_path, "--json"]
+    words += ["--archive", tmp_path / "archive", "--database-url", f"sqlite:///{tmp_path}/read"]
+
+    with own_redis() as redis:
+        done = RUN.invoke(commit_point_commands, [*map(str, words), "--redis-url", redis.url])
+
+    assert done.exit_code == 0, done.output
+    assert json.loads(done.stdout)["position"] == 12
