@@ -7,6 +7,7 @@ processes: ``projector``, ``archive`` and ``web``.
 
 from __future__ import annotations
 
+import faulthandler
 import os
 import signal
 import subprocess
@@ -19,33 +20,12 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
 
+from services.tools.runtime.factories import FACTORIES, PROCESSES
 from thidua.errors import RejectError, SettingsError
 from thidua.service.garbage_collection import collect_seldom
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
-
-PROCESSES: Final = {
-    "door": "services.door.app:create_app",
-    "units": "services.units.app:create_app",
-    "ballots": "services.ballots.app:create_app",
-    "pledges": "services.pledges.app:create_app",
-    "reporting": "services.combined:create_app",
-}
-"""The application factory of each process, by name."""
-
-APART: Final = {
-    "projector": "services.reporting.app:create_projector",
-    "archive": "services.archive.app:create_archive",
-    "web": "services.portal.app:create_web",
-}
-"""The application factories for running ``reporting`` as three separate processes."""
-
-OPTIONAL: Final = {
-    "notifications": "services.notifications.app:create_app",
-    "caretaker": "services.tools.caretaker.app:create_app",
-}
-"""The application factories of the processes that ``all`` leaves out, because nothing else needs them."""
 
 PORTS: Final = {
     "door": 8081,
@@ -83,10 +63,11 @@ def run(
     """Run one process until it receives a stop signal."""
     if name == "all":
         raise typer.Exit(_run_all_processes())
-    factories = {**PROCESSES, **APART, **OPTIONAL}
-    if name not in factories:
-        known = ", ".join((*factories, "all"))
+    if name not in FACTORIES:
+        known = ", ".join((*FACTORIES, "all"))
         raise typer.BadParameter(f"{name!r}: chọn một trong / choose one of: {known}")
+    # A crash of the interpreter would otherwise leave nothing in the log.
+    faulthandler.enable()
     collect_seldom()
     import uvicorn  # noqa: PLC0415 - imported after tuning the garbage collector, for a faster start
     from uvicorn.config import STARTUP_FAILURE  # noqa: PLC0415 - as above
@@ -97,7 +78,7 @@ def run(
 
     set_up(name, level=os.environ.get("THIDUA_LOG_LEVEL", "info"))
     try:
-        module, _, factory = factories[name].partition(":")
+        module, _, factory = FACTORIES[name].partition(":")
         asgi = getattr(import_module(module), factory)()
     except SettingsError as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)

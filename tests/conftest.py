@@ -10,9 +10,7 @@ from typing import TYPE_CHECKING, Any
 import pytest
 from hypothesis import settings
 
-from services.tools.runtime import processes
 from services.tools.servers.installer import InstallError, ensure_server
-from tests.forking.processes import fork_service
 from tests.trust_store import load_authorities_on_demand
 from thidua.deciding import Facts, Judgement, Refused
 from thidua.refusals import CATALOGUE, Code
@@ -110,14 +108,6 @@ def made_once(
         return folder
 
     return build
-
-
-@pytest.fixture(scope="session", autouse=True)
-def services_are_forked() -> Iterator[None]:
-    """Make every ``System`` in this process fork its services, which saves their imports."""
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(processes, "spawn_service", fork_service)
-        yield
 
 
 # An idle system uses a tenth of a core, so these two do not run for the whole session.

@@ -10,9 +10,11 @@ from pathlib import Path
 from statistics import quantiles
 from typing import Final, TypeVar
 
+from services.tools.runtime import processes
 from tests.bench.answering import answered
 from tests.bench.archives import archives_written
 from tests.bench.auditing import audited
+from tests.bench.baseline import start_interpreter
 from tests.bench.commit_point import Sizes, measure_commit_point
 from tests.bench.desk import Crowd, desk_used
 from tests.bench.door import door_measured, door_memory
@@ -97,6 +99,7 @@ def main() -> int:
     parser.add_argument("--json", type=Path, help="write the figures into this file too")
     options = parser.parse_args()
     report = Report()
+    processes.spawn_service = start_interpreter
     with tempfile.TemporaryDirectory(prefix="thidua-bench-") as name:
         folder = Path(name)
         if options.door_memory:

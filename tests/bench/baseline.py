@@ -1,4 +1,4 @@
-"""Release 0.2.0 as a benchmark baseline: its source from git, and a log and a signed load that it prepares."""
+"""A release as a benchmark baseline: its source from git, and a log and a signed load that it prepares."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from tests.bench.load import Signed
 from thidua.deciding.judge_versions import NEWEST
 from thidua.service.embedded_redis import RedisServer
 
-COMMIT: Final = "f8ba2268"
+COMMITS: Final = {"0.2.0": "f8ba2268", "0.3.0": "4e461f1f"}
 _REPOSITORY: Final = Path(__file__).parents[2]
 _PREPARE: Final = """
 import asyncio, json, sys
@@ -38,6 +38,11 @@ print(json.dumps([[(e.service, e.subject, e.jws.decode(), e.rx_ms) for e in part
 """A script for the baseline's own code. Later releases open the data of earlier ones, but not the reverse."""
 
 
+def start_interpreter(_name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
+    """Start a process in a new interpreter, as Compose does, so that its time and memory are its own."""
+    return subprocess.Popen(command, **{"stderr": subprocess.STDOUT, **options})
+
+
 @dataclass(frozen=True, slots=True)
 class PreparedLog:
     """
@@ -52,20 +57,22 @@ class PreparedLog:
 
 
 class Baseline:
-    """The baseline's source, extracted into *folder*. It runs with this interpreter and its libraries."""
+    """The source of a *release*, extracted into *folder*. It runs with this interpreter and its libraries."""
 
-    def __init__(self, folder: Path) -> None:
+    def __init__(self, folder: Path, release: str) -> None:
         self.folder = folder.resolve()
         folder.mkdir(parents=True)
-        command = ["git", "archive", COMMIT, "services", "shared", "tests/bench"]
+        command = ["git", "archive", COMMITS[release], "services", "shared", "tests/bench"]
         source = subprocess.run(command, cwd=_REPOSITORY, stdout=subprocess.PIPE, check=True)
         subprocess.run(["tar", "-x"], cwd=folder, input=source.stdout, check=True)
 
-    def spawn(self, _name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
+    def spawn(self, name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
         """Start a Python command that imports the baseline's packages instead of the installed ones."""
         path = os.pathsep.join((str(self.folder), str(self.folder / "shared")))
         environment = {**options.get("env", os.environ), "PYTHONPATH": path}
-        return subprocess.Popen(command, **{**options, "env": environment, "cwd": self.folder})
+        return start_interpreter(
+            name, command, **{**options, "env": environment, "cwd": self.folder}
+        )
 
     def prepare_log(self, folder: Path, events: int) -> PreparedLog:
         """Record the seed year up to its reporting stage in *folder*, and sign the next *events* events."""
@@ -74,7 +81,7 @@ class Baseline:
         try:
             arguments = map(str, (folder, valkey.url, events, NEWEST))
             command = [sys.executable, "-c", _PREPARE, *arguments]
-            script = self.spawn("prepare", command, stdout=subprocess.PIPE)
+            script = self.spawn("prepare", command, stdout=subprocess.PIPE, stderr=None)
             output, _ = script.communicate()
         finally:
             valkey.stop()

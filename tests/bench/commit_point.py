@@ -74,7 +74,7 @@ class Sample:
 
 def measure_commit_point(report: Report, folder: Path, sizes: Sizes) -> None:
     """Run the three variants in turn, and report each and the two ratios that have a target."""
-    baseline = Baseline(folder / "baseline")
+    baseline = Baseline(folder / "baseline", "0.2.0")
     log = baseline.prepare_log(folder / "log", sizes.warm_up + sizes.batched + sizes.single)
     samples: dict[str, list[Sample]] = {BASELINE: [], PLAIN: [], COMMITTING: []}
     with S3Server(folder / "store") as store:

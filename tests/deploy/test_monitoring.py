@@ -10,7 +10,7 @@ from typing import Any, Final
 import pytest
 import yaml
 
-from services.__main__ import APART, OPTIONAL, PORTS, PROCESSES
+from services.__main__ import PORTS
 from services.combined import ReportingMetrics
 from services.door.metrics import DoorMetrics
 from services.notifications.metrics import NotificationMetrics
@@ -20,6 +20,7 @@ from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.operations.health import PROCESSES as ASKED
 from services.tools.operations.status import PORTS as ASKED_ON
+from services.tools.runtime.factories import APART, OPTIONAL, PROCESSES
 from tests.deploy.stack import DEPLOY
 from thidua.clock import WallClock
 from thidua.service.metrics import DecidingMetrics, Figures

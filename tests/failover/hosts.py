@@ -22,7 +22,7 @@ from services.__main__ import PORTS
 from services.archive.store import SealedLog
 from services.tools.operations.provision import FOUNDING, REPLICATION_MOUNT
 from services.tools.operations.replication import REDIS_PORT, SENTINEL_PORT, SENTINEL_USER
-from tests.forking.processes import ForkedProcess
+from services.tools.runtime.forking import FORK_SERVER, ForkedProcess
 from thidua.log import Names
 
 if TYPE_CHECKING:
@@ -76,12 +76,16 @@ class Host:
             }
             if (key_file := self.secrets / FOUNDING / "keys" / f"{key}.pem").exists():
                 settings["THIDUA_SIGNING_KEY_FILE"] = str(key_file)
-            log = self.folder / f"{name}.log"
-            log.touch()
             command = [sys.executable, "-m", "services", "run", name, "--host", self.node.address]
-            self.processes[name] = ForkedProcess(
-                command, os.environ | settings, str(log), self.folder, self.node.join
-            )
+            with (self.folder / f"{name}.log").open("ab") as log:
+                self.processes[name] = FORK_SERVER.fork(
+                    name,
+                    command,
+                    env=os.environ | settings,
+                    stdout=log,
+                    cwd=self.folder,
+                    prepare=self.node.join,
+                )
 
     def send_signal(self, number: signal.Signals) -> None:
         for process in self.processes.values():

@@ -28,14 +28,12 @@ from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from services.tools.runtime import processes
 from services.tools.scenarios.format import read_scenario
 from tests.deploy.steps import Steps
 from tests.faults.cases import CASES
 from tests.faults.long_form import play_round
 from tests.faults.running import Run
 from tests.faults.tape import initialise_log, record, system, with_access
-from tests.forking.processes import fork_service
 from tests.trust_store import load_authorities_on_demand
 from thidua.testing.servers import engine_answers
 
@@ -86,8 +84,6 @@ def main() -> int:
 
 def _run_cases(options: argparse.Namespace, folder: Path) -> int:
     began = time.monotonic()
-    if options.short:
-        processes.spawn_service = fork_service
     tape = _record_baseline(folder, SHORT_PART if options.short else 1)
     _print_progress(
         options, f"calm year: {len(tape.said)} events, {len(tape.entries)} entries", began

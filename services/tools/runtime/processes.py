@@ -6,13 +6,17 @@ import os
 import signal
 import subprocess
 import sys
+import threading
 import time
+from concurrent.futures import Future, wait
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
-from pathlib import Path
-from typing import TYPE_CHECKING, Any, Final, Self
+from typing import TYPE_CHECKING, Final, Self, TypeAlias, TypeVar
 
+from services.tools.runtime.forking import FORK_SERVER, SOURCE_ROOT, ForkedProcess
+from thidua.errors import StopError
+from thidua.service._exits import describe_exit
 from thidua.service.embedded_redis import (
     LOOPBACK,
     START_SECONDS,
@@ -23,6 +27,7 @@ from thidua.service.embedded_redis import (
 
 if TYPE_CHECKING:
     from collections.abc import Callable
+    from pathlib import Path
     from types import TracebackType
 
     from services.routing import Process
@@ -36,11 +41,22 @@ NOTIFICATIONS: Final = "notifications"
 _KEYS: Final = {"archive": "reporting"}
 SLOW_SECONDS: Final = 10.0
 """The interval between reports of the processes that are not ready yet."""
+REDIS: Final = "redis"
+WATCH_SECONDS: Final = 0.2
+
+T = TypeVar("T")
+Child: TypeAlias = "subprocess.Popen[bytes] | ForkedProcess"
+
+spawn_service: Callable[..., Child] = FORK_SERVER.fork
 
 
-def spawn_service(_name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
-    """Start a service in a new interpreter."""
-    return subprocess.Popen(command, **options)  # noqa: S603 - our own module
+class ProcessEndedError(StopError):
+    """A process of a running system has ended."""
+
+    remedy = "Lý do ở cuối tệp nhật ký đó. / See the end of that file for the cause."
+
+    def __init__(self, name: str, log: Path, code: int) -> None:
+        super().__init__(f"{name} {' / '.join(describe_exit(code))}; {log}")
 
 
 @dataclass(slots=True)
@@ -57,13 +73,13 @@ class System:
     environment: dict[str, str]
     valkey: RedisServer
     ports: dict[str, int] = field(default_factory=lambda: {name: free_port() for name in ALL})
-    running: dict[str, subprocess.Popen[bytes]] = field(default_factory=dict)
+    running: dict[str, Child] = field(default_factory=dict)
     say: Callable[[str], None] = lambda _text: None
     keys: Path | None = None
     """The folder of the signing keys, if it is not ``folder/keys``."""
-    # Looked up for each system, so that the tests can replace the default.
-    spawn: Callable[..., subprocess.Popen[bytes]] = field(default_factory=lambda: spawn_service)
-    """The function that starts a process, given its name, its command and the options of ``Popen``."""
+    # Looked up for each system, so that the benchmarks can replace the default.
+    spawn: Callable[..., Child] = field(default_factory=lambda: spawn_service)
+    """The function that starts a process, with the arguments of ``ForkServer.fork``."""
 
     def url(self, name: str) -> str:
         """Return the base URL of a process."""
@@ -77,6 +93,15 @@ class System:
     def redis_url(self) -> str:
         """The URL of the Redis server."""
         return self.valkey.url
+
+    def log_file(self, name: str) -> Path:
+        """Return the log file of a process, or of ``REDIS``."""
+        return self.valkey.folder / "server.log" if name == REDIS else self.folder / f"{name}.log"
+
+    def exit_code(self, name: str) -> int | None:
+        """Return the exit code of a process, or of ``REDIS``, or ``None`` if it has not ended."""
+        process = self.valkey.process if name == REDIS else self.running[name]
+        return None if process is None else process.poll()
 
     def start(self, *names: str) -> None:
         """Start the named processes, or all processes if no name is given, and wait until they are ready."""
@@ -99,30 +124,25 @@ class System:
         if key.exists():
             environment["THIDUA_SIGNING_KEY_FILE"] = str(key)
         command = [sys.executable, "-m", "services", "run", role, "--port", str(port)]
-        with (self.folder / f"{name}.log").open("ab") as log:
+        with self.log_file(name).open("ab") as log:
             self.running[name] = self.spawn(
-                name,
-                command,
-                env=environment,
-                stdout=log,
-                stderr=subprocess.STDOUT,
-                cwd=Path(__file__).parents[3],
+                name, command, env=environment, stdout=log, cwd=SOURCE_ROOT
             )
 
     def wait_ready(self, *names: str) -> None:
         """
         Return when every named process is ready.
 
-        Raises ``NotStartedError`` when one ends, or is not ready in time.
+        Raises ``NotStartedError`` when one of them or Redis ends, or when one is not ready in time.
         """
         begun = time.monotonic()
         slow_after = SLOW_SECONDS
         while waiting := [name for name in names if not self.is_ready(name)]:
             waited = time.monotonic() - begun
-            ended = [name for name in waiting if self.running[name].poll() is not None]
+            ended = [name for name in (REDIS, *waiting) if self.exit_code(name) is not None]
             if ended or waited > START_SECONDS:
                 name = (ended or waiting)[0]
-                raise NotStartedError(name, self.folder / f"{name}.log", self.running[name].poll())
+                raise NotStartedError(name, self.log_file(name), self.exit_code(name))
             if waited > slow_after:
                 slow_after += SLOW_SECONDS
                 self.say(
@@ -141,6 +161,30 @@ class System:
             return False
         finally:
             connection.close()
+
+    def watch(self, work: Callable[[], T]) -> T:
+        """Return the result of *work*, or abandon it and raise ``ProcessEndedError`` as soon as any process ends."""
+        result: Future[T] = Future()
+
+        def run() -> None:
+            try:
+                result.set_result(work())
+            except BaseException as error:  # noqa: BLE001 - raised again in the calling thread
+                result.set_exception(error)
+
+        threading.Thread(target=run, name="watched", daemon=True).start()
+        while not wait([result], WATCH_SECONDS).done:
+            self._check_processes()
+        if result.exception() is not None:
+            # A dying process closes its connections just before its exit code is known.
+            time.sleep(WATCH_SECONDS)
+            self._check_processes()
+        return result.result()
+
+    def _check_processes(self) -> None:
+        for name in (REDIS, *self.running):
+            if (code := self.exit_code(name)) is not None:
+                raise ProcessEndedError(name, self.log_file(name), code)
 
     def kill(self, name: str) -> None:
         """End one process with SIGKILL."""
@@ -174,9 +218,7 @@ class System:
         self.stop()
 
 
-def _terminate_process(process: subprocess.Popen[bytes] | None) -> None:
-    if process is None:
-        return
+def _terminate_process(process: Child) -> None:
     if process.poll() is None:
         process.terminate()
     try:

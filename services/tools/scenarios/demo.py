@@ -16,6 +16,7 @@ import typer
 
 from services.tools.scenarios.progress import Progress
 from thidua.errors import ThiduaError
+from thidua.service.garbage_collection import collect_seldom
 
 SEED: Final = Path(__file__).with_name("border-2020.jsonl")
 
@@ -98,7 +99,9 @@ def _run(
     as_json: bool,
     port: int | None,
 ) -> dict[str, Any]:
+    collect_seldom()
     # These imports take seconds, so they come after the first progress message.
+    from services.tools.runtime.forking import FORK_SERVER  # noqa: PLC0415 - see above
     from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
     from services.tools.scenarios.mail_preview import ENVIRONMENT, start_preview  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
@@ -116,13 +119,14 @@ def _run(
     year, remaining = (
         (scenario, ()) if until is None else split_scenario_at_day_or_line(scenario, until)
     )
+    FORK_SERVER.fork_from_this_process()
     ensure_server(progress.print_message)
     with sandbox(year, folder, port=port, say=progress.print_message, settings=ENVIRONMENT) as box:
-        box.play(progress.report_lines_played)
+        box.system.watch(lambda: box.play(progress.report_lines_played))
         progress.print_message(
             "Kiểm tra lại sổ và số liệu / checking the log and the figures once more"
         )
-        outcome = box.outcome(scenario.first_cycle)
+        outcome = box.system.watch(lambda: box.outcome(scenario.first_cycle))
         if as_json:
             typer.echo(json.dumps(outcome, ensure_ascii=False, indent=1))
         elif until is None:
@@ -134,5 +138,5 @@ def _run(
             start_preview(box)
             typer.echo(describe_next_steps(box, folder), err=True)
             with suppress(KeyboardInterrupt):
-                threading.Event().wait()
+                box.system.watch(threading.Event().wait)
     return outcome

@@ -13,13 +13,15 @@ import os
 import signal
 import subprocess
 import time
-from contextlib import suppress
+from contextlib import contextmanager, suppress
+from functools import partial
 from typing import TYPE_CHECKING, Any, Final
 
+from services.tools.runtime.forking import FORK_SERVER, ForkedProcess
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
     from pathlib import Path
 
 KILL_SECONDS: Final = 60.0
@@ -38,17 +40,35 @@ class OrphanProcessError(RetryError):
 
 def spawn(pid_file: Path, command: Sequence[str], **options: Any) -> subprocess.Popen[bytes]:
     """Start *command*, first killing any earlier process that holds *pid_file*. *options* are passed to ``Popen``."""
-    kill_pid_file_holder(pid_file)
-    with pid_file.open("wb") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with _lock_pid_file(pid_file) as lock:
         # A session of its own: Ctrl-C reaches only the parent, which then stops Redis last.
         return subprocess.Popen(  # noqa: S603 - our own commands, passed as arguments
             [*_WRITE_PID_AND_RUN, str(pid_file), *command],
             stdin=subprocess.DEVNULL,
-            pass_fds=[lock.fileno()],
+            pass_fds=[lock],
             start_new_session=True,
             **options,
         )
+
+
+def fork(pid_file: Path, name: str, command: Sequence[str], **options: Any) -> ForkedProcess:
+    """Do the same as :func:`spawn` for a service. *options* are passed to ``ForkServer.fork``."""
+    with _lock_pid_file(pid_file) as lock:
+        prepare = partial(_start_session, pid_file)
+        return FORK_SERVER.fork(name, command, pass_fds=[lock], prepare=prepare, **options)
+
+
+def _start_session(pid_file: Path) -> None:
+    os.setsid()
+    pid_file.write_text(str(os.getpid()), encoding="ascii")
+
+
+@contextmanager
+def _lock_pid_file(pid_file: Path) -> Iterator[int]:
+    kill_pid_file_holder(pid_file)
+    with pid_file.open("wb") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        yield lock.fileno()
 
 
 def kill_orphans(folder: Path) -> None:

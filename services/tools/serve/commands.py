@@ -18,6 +18,7 @@ from dotenv import set_key
 from services.access.settings import ACCESS, Mode
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.policy_file import prepare_paper_record
+from services.tools.runtime.forking import FORK_SERVER
 from services.tools.runtime.processes import NOTIFICATIONS
 from services.tools.runtime.proxy import serve_proxy
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
@@ -108,10 +109,11 @@ def serve(
     )
     _interrupt_on_signals()
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
+        _print_status(f"Đang khởi động / starting: {folder.path}")
+        FORK_SERVER.fork_from_this_process()
         if access is not None:
             set_key(folder.settings_file, ACCESS, access)
         address = site_address(read_settings(folder) | network, port)
-        _print_status(f"Đang khởi động / starting: {folder.path}")
         system = stack.enter_context(deployment(folder, _print_status))
         subject_header = (os.environ | read_settings(folder)).get("THIDUA_CLIENT_SUBJECT_HEADER")
         local_url = stack.enter_context(

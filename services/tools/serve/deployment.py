@@ -9,7 +9,7 @@ from typing import IO, TYPE_CHECKING, Any
 
 from services.tools.operations.provision import new_password, password_digest, write_private_file
 from services.tools.runtime.processes import System
-from services.tools.serve.children import kill_orphans, spawn
+from services.tools.serve.children import fork, kill_orphans, spawn
 from services.tools.servers.installer import ensure_server
 from thidua.service.embedded_redis import LOOPBACK, RedisServer
 
@@ -17,6 +17,7 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Iterator
     from pathlib import Path
 
+    from services.tools.runtime.forking import ForkedProcess
     from services.tools.serve.data_folder import DataFolder
 
 
@@ -44,8 +45,8 @@ def deployment(folder: DataFolder, report: Callable[[str], None]) -> Iterator[Sy
     on exit.
     """
 
-    def spawn_process(name: str, command: list[str], **options: Any) -> subprocess.Popen[bytes]:
-        return spawn(folder.runtime_dir / f"{name}.pid", command, **options)
+    def spawn_process(name: str, command: list[str], **options: Any) -> ForkedProcess:
+        return fork(folder.runtime_dir / f"{name}.pid", name, command, **options)
 
     kill_orphans(folder.runtime_dir)
     redis = _configure_redis(folder, ensure_server(report))

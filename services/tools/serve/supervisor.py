@@ -9,7 +9,9 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final, NoReturn
 
+from services.tools.runtime.processes import REDIS
 from thidua.errors import ThiduaError
+from thidua.service._exits import describe_exit
 from thidua.service.embedded_redis import NotStartedError
 
 if TYPE_CHECKING:
@@ -18,7 +20,6 @@ if TYPE_CHECKING:
 
     from services.tools.runtime.processes import System
 
-REDIS: Final = "redis"
 FIRST_DELAY: Final = 0.5
 LONGEST_DELAY: Final = 30.0
 STABLE_SECONDS: Final = 60.0
@@ -80,10 +81,10 @@ class Supervisor:
     def run(self, on_ready: Callable[[], None]) -> NoReturn:
         """Supervise until interrupted; call *on_ready* when all processes are ready for the first time."""
         system, now = self._system, time.monotonic()
-        children = [_ChildProcess(REDIS, system.valkey.folder / "server.log", now)]
+        children = [_ChildProcess(REDIS, system.log_file(REDIS), now)]
         for name in system.ports:
             system.launch(name)
-            children.append(_ChildProcess(name, system.folder / f"{name}.log", now))
+            children.append(_ChildProcess(name, system.log_file(name), now))
         slow_at = now + SLOW_SECONDS
         while True:
             for child in children:
@@ -108,18 +109,17 @@ class Supervisor:
                 child.started, child.restart_at = now, None
                 self._restart_process(child.name)
             return
-        system = self._system
-        process = system.valkey.process if child.name == REDIS else system.running[child.name]
-        code = None if process is None else process.poll()
+        code = self._system.exit_code(child.name)
         if code is None:
             return
         if code == BAD_SETTINGS and not self._was_ready:
             raise SettingsRejectedError(child.name, child.log)
         child.delay = restart_delay(child.delay, now - child.started)
         child.restart_at = now + child.delay
+        vietnamese, english = describe_exit(code)
         self._report(
-            f"{child.name} dừng với mã {code}, sẽ khởi động lại sau {child.delay:g} giây / "
-            f"ended with code {code}, restarting in {child.delay:g} s ({child.log})"
+            f"{child.name} {vietnamese}, sẽ khởi động lại sau {child.delay:g} giây / "
+            f"{english}, restarting in {child.delay:g} s ({child.log})"
         )
 
     def _restart_process(self, name: str) -> None:

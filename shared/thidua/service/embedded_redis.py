@@ -19,6 +19,7 @@ from typing import IO, Final
 import redis
 
 from thidua.errors import StopError
+from thidua.service._exits import describe_exit
 
 LOOPBACK: Final = "127.0.0.1"
 START_SECONDS: Final = 300.0
@@ -32,7 +33,7 @@ class NotStartedError(StopError):
         if code is None:
             how = f"chưa sẵn sàng sau {START_SECONDS:.0f} giây / was not ready within {START_SECONDS:.0f} s"
         else:
-            how = f"tự dừng với mã {code} / ended with code {code}"
+            how = " / ".join(describe_exit(code))
         super().__init__(f"{name} {how}; {log}")
         self.code = code
 

@@ -145,3 +145,15 @@ def entry(url, position):
         return response.is_success and response.content
 
     return wait_until(served, f"entry {position}")
+
+
+def in_memory(pid, *secrets):
+    """Return whether the writable memory of a process that this one started contains any of the byte strings."""
+    regions = re.findall(r"^(\w+)-(\w+) rw", Path(f"/proc/{pid}/maps").read_text(), re.MULTILINE)
+    with Path(f"/proc/{pid}/mem").open("rb", buffering=0) as memory:
+        for first, end in ((int(first, 16), int(end, 16)) for first, end in regions):
+            with suppress(OSError):  # The region was unmapped meanwhile.
+                region = os.pread(memory.fileno(), end - first, first)
+                if any(secret in region for secret in secrets):
+                    return True
+    return False

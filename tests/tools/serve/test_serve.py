@@ -4,6 +4,7 @@ import json
 import shutil
 import signal
 import stat
+from base64 import b64decode
 from contextlib import closing
 
 import httpx
@@ -18,6 +19,7 @@ from tests.tools.serve.running import (
     ORIGIN,
     Served,
     entry,
+    in_memory,
     is_alive,
     kill,
     succeeded,
@@ -91,6 +93,19 @@ def test_redis_syncs_every_write_and_is_closed_to_other_users(running):
     assert stat.S_IMODE(running.data.stat().st_mode) == 0o700
 
 
+def test_a_service_inherits_no_key_but_its_own(running):
+    names = ("door", "units", "ballots", "pledges", "reporting")
+    folder = running.data / "secrets" / "founding" / "keys"
+    keys = {
+        name: (folder / f"{name}.pem").read_bytes().split(b"\n")[1] for name in (*names, "root")
+    }
+    # A key is in memory as a line of its PEM file, or as the 32 bytes at the end of that line.
+    forms = {owner: (line, b64decode(line)[-32:]) for owner, line in keys.items()}
+    for name in names:
+        pid = running.child(name).pid
+        assert [owner for owner in forms if in_memory(pid, *forms[owner])] == [name]
+
+
 def test_a_second_instance_is_refused_and_the_first_is_left_alone(running):
     children = running.children()
     second = thidua("serve", "--data", running.data, "--port", "0")
@@ -106,7 +121,7 @@ def test_a_second_instance_is_refused_and_the_first_is_left_alone(running):
 def test_killed_processes_are_restarted(running, unit, names):
     kill([running.child(name) for name in names])
     wait_until(lambda: running.admin("status").returncode == 0, running.output)
-    assert all(f"{name} dừng với mã -9" in running.output() for name in names)
+    assert all(f"{name} bị dừng bởi tín hiệu SIGKILL" in running.output() for name in names)
     assert entry(running.url, running.register_unit(unit))
 
 
@@ -150,7 +165,7 @@ def test_a_new_start_replaces_the_orphans_of_a_killed_supervisor(running):
     position = running.register_unit("SLA")
     recorded, orphans = entry(running.url, position), running.children()
     running.kill_supervisor()
-    assert all(map(is_alive, orphans))
+    assert is_alive(running.child("redis"))
 
     running.start(*IDENTITY)
     assert not any(map(is_alive, orphans))
