@@ -88,7 +88,7 @@ def create_app(settings: DoorSettings | None = None) -> FastAPI:  # noqa: PLR091
     draining = PublisherStreams(broker, client, names, door)
     door.metrics.tasks.add(
         BackgroundTask("publisher-streams", partial(draining.refresh, start=True), REFRESH_SECONDS),
-        BackgroundTask("receipt-index", door.reading.recover_from_failover, REFRESH_SECONDS),
+        BackgroundTask("receipt-index", door.reading.repair_pending_and_index, REFRESH_SECONDS),
         BackgroundTask("clock", event_log.look_at_clock, clock_watch.CHECK_SECONDS),
     )
 

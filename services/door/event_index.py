@@ -41,6 +41,11 @@ class EventIndex:
         self._names = names
         self._indexed_position = 0
 
+    @property
+    def last_known_position(self) -> int:
+        """The last position that the index covered when Redis last answered."""
+        return self._indexed_position
+
     async def add(self, after: int, events: Sequence[IndexedEvent]) -> int:
         """
         Add the log entries after position *after* to the index, and return the last indexed position.

@@ -111,15 +111,19 @@ class LogReader:
             while page := await self.log.read(self.receipts.position, PAGE):
                 await self._apply_entries(page)
 
-    async def recover_from_failover(self) -> None:
-        """Repair what a new Redis server may lack: pending events and the end of the index. Call this periodically."""
-        if not self._can_fall_behind:
-            return
+    async def repair_pending_and_index(self) -> None:
+        """
+        Repair what Redis may lack after a failover or a refused write: pending events and the end of the index.
+
+        Call this periodically.
+        """
         position = self.receipts.position
-        previous, self._run_id = self._run_id, (await self.log.gate()).run_id
-        if previous not in (None, self._run_id):
-            self.receipts.forget_pending()
-        if await self.places.stored_position() < position:
+        if self._can_fall_behind:
+            previous, self._run_id = self._run_id, (await self.log.gate()).run_id
+            if previous not in (None, self._run_id):
+                self.receipts.forget_pending()
+            await self.places.stored_position()
+        if self.places.last_known_position < position:
             async with self._lock:
                 await self._index_entries(self.receipts.position, [])
 

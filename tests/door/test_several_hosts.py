@@ -2,6 +2,7 @@
 
 import pytest
 from redis.asyncio import Redis
+from redis.exceptions import OutOfMemoryError
 
 from services.door.admission import NotAdmittedError
 from services.door.drafts import DraftStore, HandedOver
@@ -39,8 +40,8 @@ async def reader(request, redis_url, tmp_path):
 async def test_a_failover_ends_pending_answers_and_the_lost_index_is_rebuilt(reader):
     first = hash_in((await reader.log.read(0, 1))[0])
     reader.receipts.mark_pending([("lost", 5)])
-    await reader.recover_from_failover()
-    await reader.recover_from_failover()
+    await reader.repair_pending_and_index()
+    await reader.repair_pending_and_index()
     assert reader.receipts.pending_since("lost") == 5
 
     client = reader.log.client
@@ -49,8 +50,25 @@ async def test_a_failover_ends_pending_answers_and_the_lost_index_is_rebuilt(rea
             await successor.restore(NAMES.log, 0, await client.dump(NAMES.log))
             reader.log.client = successor
             reader.places = EventIndex(successor, NAMES)
-            await reader.recover_from_failover()
+            await reader.repair_pending_and_index()
             assert reader.receipts.pending_since("lost") is None
+            assert await reader.places.find([first]) == {first: 1}
+
+
+async def test_entries_that_a_full_redis_did_not_index_are_indexed_without_a_further_entry(
+    tmp_path,
+):
+    with own_redis(appendonly=False) as server:
+        async with Redis.from_url(server.url) as client:
+            for position, raw in enumerate(signed_log(tmp_path, 40).entries, 1):
+                await client.xadd(NAMES.log, {"e": raw}, f"{position}-0")
+            reader = LogReader(RedisLog(client, NAMES), origin=ORIGIN, sandbox=True)
+            await client.config_set("maxmemory", 1)
+            with pytest.raises(OutOfMemoryError):
+                await reader.catch_up()
+            await client.config_set("maxmemory", 0)
+            await reader.repair_pending_and_index()
+            first = hash_in((await reader.log.read(0, 1))[0])
             assert await reader.places.find([first]) == {first: 1}
 
 

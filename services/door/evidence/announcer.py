@@ -239,12 +239,13 @@ class EvidenceEventPublisher:
                 return "retry"
             try:
                 signatures = await asyncio.to_thread(self._signatures.read_signatures, use)
-            except StoreUnavailableError:
+            except (StoreUnavailableError, StoreFullError):
                 return "retry"
-            except (StoreFullError, FileNotFoundError):
-                signatures = None
-            if signatures is None:
+            except FileNotFoundError:
                 return "skipped"
+            if signatures is None:
+                # The machine was too busy to read them.
+                return "retry"
             checks = tuple(signature.check for signature in signatures)
             head = await self._catch_up_to_chain_head(kid)
             if use.key not in self.recorded:

@@ -9,6 +9,8 @@ import pytest
 import typer
 from typer.testing import CliRunner
 
+from services.door.evidence.signatures import SignatureReader
+from services.door.evidence.store import StoreFullError
 from services.tools.operations.recheck import recheck
 from tests.door.evidence.conftest import store_settings
 from tests.door.evidence.sender import Sender
@@ -24,7 +26,18 @@ COMMAND.command()(recheck)
 
 
 @pytest.mark.asyncio
-async def test_a_recheck_records_only_the_verdicts_that_changed(tmp_path):
+async def test_a_verdict_waits_for_a_full_disk_and_a_recheck_records_only_changes(
+    tmp_path, monkeypatch
+):
+    read, outcomes = SignatureReader.read_signatures, iter(["announce", "full", "busy"])
+
+    def read_after_trouble(reader, use):
+        outcome = next(outcomes, None) if use.size == len(SIGNED) else None
+        if outcome == "full":
+            raise StoreFullError("evidence")
+        return None if outcome == "busy" else read(reader, use)
+
+    monkeypatch.setattr(SignatureReader, "read_signatures", read_after_trouble)
     roots = tmp_path / "roots.pem"
     roots.write_bytes(ROOT)
     settings = {**store_settings(tmp_path), "signature_roots": roots}
