@@ -108,8 +108,10 @@ class WriteGateController:
         gate = await self.log.gate()
         stored_gate = self.archive.read_gate_state()
         is_verified = gate.is_open and stored_gate.is_open and stored_gate.run_id == gate.run_id
+        # On a full disk an alarm exists only in memory.
+        is_sound = is_verified and self.archive.read_alarm() is None
         # A log can be emptied and reinitialised without a restart of the server.
-        if is_verified and await self._describe_log_truncation() is None:
+        if is_sound and await self._describe_log_truncation() is None:
             return True
         return await self.compare_log_and_open_gate(gate.run_id)
 

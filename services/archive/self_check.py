@@ -9,6 +9,7 @@ import shutil
 import sys
 from contextlib import suppress
 from datetime import timedelta
+from itertools import takewhile
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
@@ -17,6 +18,7 @@ import structlog
 from services.archive.acknowledgements import unacknowledged_failures
 from services.archive.check_results import check_result_from_report, read_checks, store_check
 from services.archive.fingerprint_publishing import are_fingerprints_published, task_while_idle
+from thidua.audit.checks import Verdict
 from thidua.clock import format_instant, parse_instant
 from thidua.errors import RetryError
 from thidua.tlog.faults import ArchiveFaultError
@@ -115,11 +117,17 @@ async def verify_archive(
 
 
 def is_verification_due(archive: SealedLog, position: int, now: datetime) -> bool:
+    """Return whether the archive, which ends at *position*, should be verified now."""
     checks = read_checks(archive.folder)
     if not checks or checks[0].position != position:
         return True
-    is_failing = unacknowledged_failures(archive.folder, checks[0])
-    interval = RETRY_INTERVAL if is_failing else RECHECK_INTERVAL
+    incomplete = list(takewhile(lambda check: check.verdict == Verdict.NOT_CHECKED, checks))
+    interval = RECHECK_INTERVAL
+    if unacknowledged_failures(archive.folder, checks[0]):
+        interval = RETRY_INTERVAL
+    elif incomplete:
+        # The cause may pass, as a full disk does, or last, as a missing root key does.
+        interval = min(RETRY_INTERVAL * 2 ** (len(incomplete) - 1), RECHECK_INTERVAL)
     return now - parse_instant(checks[0].at) > interval
 
 

@@ -239,6 +239,9 @@ class Archive(SealedLog):
                 return
             try:
                 verified, fault = self._verify_entries(new_entries)
+                if fault is not None:
+                    # Before any write, so that the gate closes even if the disk is full.
+                    self._gate = GateState(self._gate.run_id, False, str(fault), str(fault))
                 if verified:
                     writer.add(verified)
                     self._sign_checkpoint(writer)
@@ -250,9 +253,7 @@ class Archive(SealedLog):
                 raise
             if fault is not None:
                 self._load_from_disk()
-                self._set_write_gate_state(
-                    replace(self._gate, is_open=False, reason=str(fault), alarm=str(fault))
-                )
+                _write_gate_state(self.folder, self._gate)
                 log.critical("archive_alarm", position=self.position + 1, reason=str(fault))
                 raise fault
 

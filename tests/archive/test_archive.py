@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
@@ -204,6 +205,27 @@ async def test_an_alarm_keeps_the_log_closed_until_a_person_lifts_it(
     again.stop()
     SealedLog(tmp_path).clear_alarm({"reason": "mất điện"})
     assert await gatekeeper(archive_in(tmp_path), server).open_gate_if_safe()
+
+
+@pytest.mark.parametrize("sound", [0, 3])
+async def test_an_alarm_closes_the_log_on_a_full_disk_and_is_stored_once_there_is_space(
+    tmp_path: Path, year: Entries, monkeypatch: pytest.MonkeyPatch, sound: int
+) -> None:
+    def no_space(_: int) -> None:
+        raise OSError(errno.ENOSPC, "No space left")
+
+    archive, server = sealed(tmp_path, year.raw[:20]), Server(year.raw)
+    keeper = gatekeeper(archive, server)
+    assert await keeper.open_gate_if_safe()
+    with monkeypatch.context() as full:
+        full.setattr("os.fsync", no_space)
+        with pytest.raises(OSError, match="No space"):
+            archive.seal([*year.raw[20 : 20 + sound], *year.raw[25:30]])
+        with pytest.raises(OSError, match="No space"):
+            await keeper.open_gate_if_safe()
+    assert not server.is_open
+    assert not await keeper.open_gate_if_safe()
+    assert archive.read_gate_state().alarm
 
 
 def test_entries_sealed_twice_count_once(tmp_path: Path, year: Entries) -> None:

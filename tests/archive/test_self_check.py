@@ -2,19 +2,24 @@
 
 from __future__ import annotations
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING
 
 import pytest
 
-from services.archive.check_results import read_checks, status_indicators
+from services.archive.check_results import (
+    VerificationRecord,
+    read_checks,
+    status_indicators,
+    store_check,
+)
 from services.archive.fingerprint_publishing import publish_fingerprints
-from services.archive.self_check import SelfCheckError, verify_archive
+from services.archive.self_check import SelfCheckError, is_verification_due, verify_archive
 from services.archive.store import Archive, SealedLog
 from services.reporting.temporary_rebuilds import fingerprints_at_position
 from services.tools.operations.init import CHECKPOINT_KEY, load_or_create_key, plan_new_log
 from thidua.audit.authentic import Authenticity
-from thidua.clock import parse_instant, to_ms
+from thidua.clock import format_instant, parse_instant, to_ms
 from thidua.deciding.genesis import first_entries
 from thidua.signing import Algorithm
 from thidua.tlog.notes import NoteSigner
@@ -92,3 +97,23 @@ async def test_a_check_that_gives_no_report_changes_nothing_that_is_shown(
     with pytest.raises((SelfCheckError, OSError)):
         await verify_archive(archive, policy, lambda: NOW)
     assert read_checks(archive.folder) == []
+
+
+@pytest.mark.parametrize(
+    ("verdicts", "minutes"),
+    [
+        (["holds"], 360),
+        (["holds", "not-checked"], 5),
+        (["not-checked"] * 3, 20),
+        (["not-checked"] * 20, 360),
+        (["not-checked", "holds"], 360),
+    ],
+)
+def test_an_incomplete_check_is_repeated_soon_and_then_ever_more_seldom(
+    tmp_path: Path, verdicts: list[str], minutes: int
+) -> None:
+    for verdict in verdicts:
+        store_check(tmp_path, VerificationRecord(format_instant(NOW), 7, "root", verdict))
+    due = NOW + timedelta(minutes=minutes)
+    assert not is_verification_due(SealedLog(tmp_path), 7, due)
+    assert is_verification_due(SealedLog(tmp_path), 7, due + timedelta(seconds=1))
