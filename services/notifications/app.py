@@ -36,6 +36,7 @@ from thidua.errors import RetryError
 from thidua.log import Names
 from thidua.refusals import Code, problem
 from thidua.service._background import BackgroundTask
+from thidua.service._optional_settings import rejections
 from thidua.service.health_routes import tell_health
 from thidua.service.stream_reader import AWAY, new_broker
 
@@ -65,7 +66,7 @@ _HEADERS: Final = {
 }
 
 
-def create_app(settings: NotificationSettings | None = None) -> FastAPI:
+def create_app(settings: NotificationSettings | None = None) -> FastAPI:  # noqa: PLR0915 - wires the components in sequence
     """Create the service. It keeps serving and sending while Redis is down. *settings* default to the environment."""
     settings = (settings or NotificationSettings.from_environment()).checked()
     sender, endpoints, now = settings.smtp_sender(), settings.endpoints(), WallClock().now
@@ -89,8 +90,11 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
         tasks.add(BackgroundTask(name, partial(asyncio.to_thread, step), seconds))
 
     subscription, has_caught_up = Subscription(stream, create_broker), threading.Event()
-    tasks.add(subscription.task)
-    repeat_in_thread("catch-up", partial(_catch_up, intake, has_caught_up), CATCH_UP_SECONDS)
+    # While a mail setting is invalid the cursor stays, so that the mails are written once it is corrected.
+    is_waiting = any(rejection.feature == "mail" for rejection in rejections())
+    if not is_waiting:
+        tasks.add(subscription.task)
+        repeat_in_thread("catch-up", partial(_catch_up, intake, has_caught_up), CATCH_UP_SECONDS)
     if writes_mail:
         repeat_in_thread("writing", lambda: mailer.write_due_mails(now()))
     if sender is not None:
@@ -122,7 +126,7 @@ def create_app(settings: NotificationSettings | None = None) -> FastAPI:
 
     async def ready() -> tuple[str, list[str]]:
         cursor = await asyncio.to_thread(lambda: intake.cursor)
-        errors = [] if subscription.is_running else [AWAY]
+        errors = [] if subscription.is_running or is_waiting else [AWAY]
         errors += [f"{task.name} fails" for task in tasks if task.failures]
         return f"{GROUP} position={position_of(cursor)}", errors
 

@@ -246,7 +246,7 @@ def test_entries_that_wait_are_work_while_the_log_grows_and_a_fault_when_nothing
 
 def test_a_page_of_figures_is_read_by_name_and_label() -> None:
     page = '# TYPE a gauge\na 1.5\n# TYPE b gauge\nb{folder="archive"} 2\nc{x="1",y="2"} 3\n'
-    assert parse_metrics(page) == {("a", ""): 1.5, ("b", "archive"): 2.0}
+    assert parse_metrics(page) == {("a", ""): 1.5, ("b", "archive"): 2.0, ("c", "1\t2"): 3.0}
 
 
 def test_reporting_in_one_process_stands_for_its_three_parts() -> None:

@@ -2,7 +2,6 @@
 Composition root of the ``caretaker`` process.
 
 It connects to nothing when it starts, because it must keep working while Redis or the database is down.
-Invalid alert settings turn the alerts off and make the process unready, but do not stop the backups.
 """
 
 from __future__ import annotations
@@ -14,15 +13,13 @@ from typing import TYPE_CHECKING, Final
 import structlog
 from fastapi import FastAPI, Response
 
-from services.tools.caretaker.alert_settings import AlertSettings, InvalidAlertsError
+from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_metrics import BackupMetrics
 from services.tools.caretaker.backup_scheduler import BackupScheduler
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
 from services.tools.caretaker.health_watch import CHECK_SECONDS, HealthWatch
-from services.tools.operations.health import CaretakerStatus
 from services.tools.operations.status import CARETAKER_STATUS, CARETAKER_STATUS_PATH
 from thidua.clock import WallClock
-from thidua.errors import SettingsError
 from thidua.service._background import BackgroundTask
 from thidua.service.health_routes import tell_health
 from thidua.service.metrics import Figures
@@ -55,22 +52,11 @@ def create_app() -> FastAPI:
             patience=BACKUP_PATIENCE_SECONDS,
         )
     )
-    watch: HealthWatch | None = None
-    settings_fault: str | None = None
-
-    def faults() -> list[str]:
-        return [settings_fault] if settings_fault else []
-
-    try:
-        watch = HealthWatch(
-            AlertSettings.from_environment(), backups.report, figures.page, WallClock().now
-        )
-    except SettingsError as error:
-        invalid = InvalidAlertsError(error)
-        settings_fault = f"{invalid}; {invalid.diagnostics()}"
-        log.error("alert_settings_invalid", reason=settings_fault)  # noqa: TRY400 - a traceback would not help the operator
-    else:
-        figures.tasks.add(BackgroundTask("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
+    watch = HealthWatch(
+        AlertSettings.from_environment(), backups.report, figures.page, WallClock().now
+    )
+    figures.tasks.add(BackgroundTask("alerts", watch.check, CHECK_SECONDS, delay=CHECK_SECONDS))
+    figures.ready.set(1)
 
     @asynccontextmanager
     async def lifespan(_: FastAPI) -> AsyncIterator[None]:
@@ -81,10 +67,9 @@ def create_app() -> FastAPI:
 
     async def ready() -> tuple[str, list[str]]:
         # A failed backup does not count: `docker compose up --wait` must succeed while a backup is overdue.
-        return "caretaker position=0", faults()
+        return "caretaker position=0", []
 
     async def metrics() -> bytes:
-        figures.ready.set(not faults())
         return figures.page()
 
     app = FastAPI(lifespan=lifespan, openapi_url=None)
@@ -92,11 +77,6 @@ def create_app() -> FastAPI:
 
     @app.get(CARETAKER_STATUS_PATH)
     def status() -> Response:
-        current = (
-            CaretakerStatus(backups.report(WallClock().now()), alerts_reach_somebody=False)
-            if watch is None
-            else watch.status()
-        )
-        return Response(CARETAKER_STATUS.dump_json(current), media_type="application/json")
+        return Response(CARETAKER_STATUS.dump_json(watch.status()), media_type="application/json")
 
     return app

@@ -15,6 +15,7 @@ from typing import Any, Final, Literal
 from services.tools.operations.backup_marker import BackupMarker
 from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.problems import Kind, Problem
+from thidua.service._optional_settings import FEATURES
 
 DECIDING: Final = ("units", "ballots", "pledges")
 REPORTING: Final = ("projector", "archive", "web")
@@ -67,6 +68,10 @@ _INTEGRITY_MESSAGES: Final[tuple[tuple[Kind, str, str, str], ...]] = (
 _TASK_MESSAGES: Final = {
     "thidua_task_failing": "tác vụ {0} lỗi liên tiếp / the {0} task keeps failing",
     "thidua_task_overdue": "tác vụ {0} lỡ lượt chạy / the {0} task has missed its run",
+}
+_SETTING_FILES: Final = {
+    "THIDUA_ALERTS": "secrets/alerts.toml (THIDUA_ALERTS)",
+    "THIDUA_WEBHOOKS": "secrets/webhooks.toml (THIDUA_WEBHOOKS)",
 }
 
 Figures = Mapping[tuple[str, str], float]
@@ -244,6 +249,7 @@ def assess_health(
         *_stuck_process_problems(before, now),
         # Most tasks fail while a store is down, which would only bury the cause.
         *_task_problems(now, only=CARETAKER if outages else None),
+        *_setting_problems(now),
         *_skipped_entry_problems(now.parked),
         *_store_problems(now, memory),
         *_delivery_problems(now.figures.get(NOTIFICATIONS, {})),
@@ -365,6 +371,23 @@ def _task_problems(snapshot: HealthSnapshot, only: str | None) -> Iterator[Probl
             if value and metric in _TASK_MESSAGES and only in (None, process):
                 summary = f"{process}: {_TASK_MESSAGES[metric].format(task)}"
                 yield Problem("task", summary, f"{process}:{task}")
+
+
+def _setting_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
+    """Yield a problem for each invalid setting and the feature that it turned off, however many processes report it."""
+    labels = {
+        label
+        for figures in snapshot.figures.values()
+        for metric, label in figures
+        if metric == "thidua_setting_rejected"
+    }
+    for label in sorted(labels):
+        key, *reason, setting = label.split("\t")
+        # During an upgrade, a process may know a feature that this release does not.
+        vi, en = (FEATURES[key].vi, FEATURES[key].en) if key in FEATURES else (key, key)
+        place = _SETTING_FILES.get(setting, setting)
+        summary = f"đã tắt {vi} vì {place} sai / turned off {en} because of a mistake in {place}"
+        yield Problem("setting", summary, f"{key}:{setting}", " ".join(reason))
 
 
 def _public_url_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:

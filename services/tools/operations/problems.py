@@ -25,6 +25,7 @@ Kind = Literal[
     "redis-memory",
     "restore",
     "self-check",
+    "setting",
     "stream",
     "stuck",
     "tables",
@@ -79,6 +80,9 @@ REMEDIES: Final[dict[Kind, str]] = {
     "self-check": (
         "Giữ một bản sao dữ liệu rồi tìm nguyên nhân; riêng V11, xem `thidua alerts acknowledge`. / "
         "Keep a copy of the data and find the cause; for V11, see `thidua alerts acknowledge`."
+    ),
+    "setting": (
+        "Sửa thiết lập đó rồi khởi động lại hệ thống. / Correct that setting, then restart the system."
     ),
     "stream": (
         "Địa chỉ /health/ready của cổng tiếp nhận nêu bên gửi. / "

@@ -181,13 +181,12 @@ class HealthPoller:
 
 
 def parse_metrics(page: str) -> Figures:
-    """Parse metrics in the Prometheus text format, skipping those with more than one label."""
+    """Parse metrics in the Prometheus text format, joining the values of several labels with tabs, in the order of their names."""
     values: dict[tuple[str, str], float] = {}
     for family in text_string_to_metric_families(page):
         for sample in family.samples:
-            if len(sample.labels) <= 1:
-                label = next(iter(sample.labels.values()), "")
-                values[sample.name, label] = sample.value
+            label = "\t".join(value for _, value in sorted(sample.labels.items()))
+            values[sample.name, label] = sample.value
     return values
 
 

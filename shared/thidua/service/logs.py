@@ -87,10 +87,12 @@ def set_up(service: str, *, level: str = "info", stream: TextIO | None = None) -
         structlog.processors.ExceptionRenderer(ExceptionDictTransformer(show_locals=False)),
         structlog.processors.JSONRenderer(ensure_ascii=False, sort_keys=True),
     ]
+    # An unknown level is reported with the other settings, which needs a working log.
+    threshold = _LEVELS.get(level, logging.INFO)
     target = cast("TextIO", _LossyStream(stream or sys.stderr))
     structlog.configure(
         processors=[*shared, *formatting],
-        wrapper_class=structlog.make_filtering_bound_logger(_LEVELS[level]),
+        wrapper_class=structlog.make_filtering_bound_logger(threshold),
         logger_factory=structlog.WriteLoggerFactory(target),
         cache_logger_on_first_use=False,
     )
@@ -101,7 +103,7 @@ def set_up(service: str, *, level: str = "info", stream: TextIO | None = None) -
             processors=[structlog.stdlib.ProcessorFormatter.remove_processors_meta, *formatting],
         )
     )
-    logging.basicConfig(handlers=[handler], level=max(_LEVELS[level], logging.INFO), force=True)
+    logging.basicConfig(handlers=[handler], level=max(threshold, logging.INFO), force=True)
 
 
 def logger(**bound: object) -> FilteringBoundLogger:

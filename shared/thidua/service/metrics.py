@@ -19,6 +19,7 @@ from redis.exceptions import RedisError
 
 from thidua.clock import WallClock
 from thidua.service._background import BackgroundTasks
+from thidua.service._optional_settings import rejections
 
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -42,6 +43,13 @@ class Figures:
         self.tasks = BackgroundTasks()
         """The process's background tasks. They belong here so that none can run unreported."""
         self.registry.register(self.tasks)
+        rejected = self.gauge(
+            "setting_rejected",
+            "1 for an invalid setting whose feature is turned off",
+            *("setting", "feature", "reason"),
+        )
+        for rejection in rejections():
+            rejected.labels(rejection.setting, rejection.feature, rejection.reason).set(1)
 
     def gauge(self, name: str, says: str, *labels: str) -> Gauge:
         """Create a gauge named ``thidua_<name>`` in this registry."""

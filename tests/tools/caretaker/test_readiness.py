@@ -1,5 +1,6 @@
 """What ``thidua status`` reports about a caretaker with invalid alert settings or a crashing job."""
 
+import os
 import socket
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
@@ -14,6 +15,7 @@ from services.tools.operations.health import CARETAKER, assess_health
 from services.tools.operations.status import HealthPoller
 from tests.tools.caretaker.test_backup_scheduler import TASK
 from thidua.service import _background
+from thidua.service._optional_settings import create_without_invalid_features
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.testing.waiting import wait_until
 
@@ -21,6 +23,7 @@ from thidua.testing.waiting import wait_until
 @pytest.fixture
 def alerts(tmp_path, monkeypatch):
     """Configure a caretaker whose backup is due at once, and return its empty ``alerts.toml``."""
+    monkeypatch.setattr(os, "environ", dict(os.environ))
     file = tmp_path / "alerts.toml"
     file.touch()
     (tmp_path / "founded.json").write_text("{}")
@@ -48,7 +51,8 @@ def running_caretaker():
         snapshot = poller.take_snapshot()
         return assess_health(snapshot, snapshot, frozenset({CARETAKER}))
 
-    server = uvicorn.Server(uvicorn.Config(app.create_app(), ws="none", log_config=None))
+    created = create_without_invalid_features(app.create_app, os.environ)
+    server = uvicorn.Server(uvicorn.Config(created, ws="none", log_config=None))
     with socket.create_server((LOOPBACK, 0)) as listener, ThreadPoolExecutor(1) as thread:
         poller = HealthPoller({CARETAKER: f"http://{LOOPBACK}:{listener.getsockname()[1]}"})
         thread.submit(server.run, [listener])
@@ -74,12 +78,23 @@ def test_invalid_alert_settings_fail_the_status_but_do_not_stop_the_backups(
     alerts.write_bytes(content)
     with capture_logs() as logs, running_caretaker() as report:
         wait_until(lambda: report().backup, "a backup")
-        [need] = report().needs
-    [error] = [line for line in logs if line["log_level"] == "error"]
-    assert (error["event"], error["reason"] in need) == ("alert_settings_invalid", True)
-    for part in (where, what, "hãy sửa rồi khởi động lại", "correct it, then restart"):
-        assert part in error["reason"]
+        need = next(need for need in report().needs if "turned off alerts" in need)
+        assert [process.state for process in report().processes][-1] == "ready"
+    assert where in need
+    assert what in need
+    assert {line["event"] for line in logs if line["log_level"] == "error"} == {"setting_rejected"}
     assert "hunter2" not in f"{need} {logs}"
+
+
+@pytest.mark.usefixtures("alerts")
+def test_each_invalid_backup_setting_is_named_and_no_backup_is_made_or_deleted(monkeypatch):
+    monkeypatch.setenv("THIDUA_BACKUP_HOURS", "48")
+    monkeypatch.setenv("THIDUA_BACKUP_KEEP_DAYS", "ninety")
+    with running_caretaker() as report:
+        days, hours = sorted(report().needs, key=lambda need: "HOURS" in need)
+        assert any("backups are turned off" in warning for warning in report().warnings)
+    assert "THIDUA_BACKUP_HOURS: Input should be less than or equal to 24" in hours
+    assert "THIDUA_BACKUP_KEEP_DAYS" in days
 
 
 @pytest.mark.usefixtures("alerts")

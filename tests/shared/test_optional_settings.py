@@ -1,0 +1,92 @@
+"""An invalid optional setting turns its feature off and is reported; any other stops the process."""
+
+import os
+
+import pytest
+
+from services.archive.settings import ReportingSettings
+from services.door.settings import DoorSettings
+from services.tools.caretaker.alert_settings import AlertSettings
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.operations.health import HealthSnapshot, assess_health
+from services.tools.operations.status import parse_metrics
+from thidua.errors import SettingsError
+from thidua.service._optional_settings import FEATURES, create_without_invalid_features
+from thidua.service.metrics import Figures
+
+CLASSES = (ReportingSettings, DoorSettings, AlertSettings, BackupScheduleSettings)
+
+
+@pytest.fixture
+def start(monkeypatch, tmp_path):
+    """Return a function that reads every process's settings, and returns them with the problems reported."""
+
+    def create():
+        reporting, door, alerts, backups = (kind.from_environment() for kind in CLASSES)
+        _ = door.commit_point_address, door.client_authentication, door.trusted_roots_file
+        _ = alerts.smtp_sender(), alerts.endpoints(), alerts.tls(), backups.checked()
+        reporting.load_witness_policy()
+        return (reporting, door, alerts, backups), Figures()
+
+    def start(**settings):
+        given = {"ORIGIN": "thidua.test/p0", "SIGNING_KEY": "key", "EVIDENCE_FOLDER": tmp_path}
+        environment = {f"THIDUA_{name}": str(value) for name, value in (given | settings).items()}
+        monkeypatch.setattr(os, "environ", environment)
+        read, figures = create_without_invalid_features(create, environment)
+        metrics = parse_metrics(figures.page().decode())
+        snapshot = HealthSnapshot(figures={"door": metrics, "web": metrics})
+        return read, assess_health(snapshot, snapshot, frozenset()).problems
+
+    return start
+
+
+def test_every_optional_setting_exists():
+    fields = {name.upper() for kind in CLASSES for name in kind.model_fields}
+    for feature in FEATURES.values():
+        assert {*feature.settings.split(), *feature.off} <= fields
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "feature"),
+    [
+        ("BACKUP_HOURS", "48", "backups"),
+        ("BACKUP_BUCKET_URL", "hunter2", "backup-bucket"),
+        ("SMTP_URL_FILE", "/no/such/file", "mail"),
+        ("MAIL_FROM", "hunter2", "mail"),
+        ("WEBHOOKS", "[hunter2", "webhooks"),
+        ("NOTIFICATION_ROOTS", "-----BEGIN hunter2", "private-roots"),
+        ("SIGNATURE_ROOTS", "/no/such/file", "evidence"),
+        ("OTLP_ENDPOINT", "http://user:hunter2@collector", "tracing"),
+        ("SITE_LOGO", "logo.gif", "logo"),
+        ("LOG_LEVEL", "verbose", "log-level"),
+    ],
+)
+def test_an_invalid_optional_setting_is_reported_once_without_its_value(
+    start, name, value, feature
+):
+    _, [problem] = start(**{name: value})
+    assert problem.key == f"setting:{feature}:THIDUA_{name.removesuffix('_FILE')}"
+    assert problem.detail
+    assert "hunter2" not in str(problem)
+
+
+def test_a_feature_is_turned_off_rather_than_run_with_a_default(start):
+    (_, door, _, backups), problems = start(BACKUP_KEEP_DAYS="ninety", EVIDENCE_TYPES="exe")
+    assert (backups.backup_hours, door.evidence_folder, len(problems)) == (0, None, 2)
+    assert start()[1] == ()
+
+
+@pytest.mark.parametrize(
+    "name",
+    [
+        "ACCESS",
+        "PUBLISHER_TOKENS",
+        "CLIENT_SUBJECT_HEADER",
+        "COMMIT_POINT_URL",
+        "WITNESSES",
+        "RATE_EVENTS",
+    ],
+)
+def test_a_setting_that_protects_the_log_stops_the_process(start, name):
+    with pytest.raises(SettingsError, match=name):
+        start(BACKUP_HOURS="48", **{name: "wrong!"})
