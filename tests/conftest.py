@@ -110,7 +110,7 @@ def made_once(
     return build
 
 
-# An idle system uses a tenth of a core, so these two do not run for the whole session.
+# An idle system holds hundreds of megabytes, so these two do not run for the whole session.
 @pytest.fixture(scope="module")
 def seed_year(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Sandbox]:
     """Provide a running system in which the seed year has been played."""

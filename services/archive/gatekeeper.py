@@ -28,6 +28,8 @@ log = structlog.get_logger(__name__)
 PAGE: Final = 1000
 PATROL_BATCH_SIZE: Final = 256
 """The number of sealed entries compared in each background check while the server runs."""
+PATROL_REST_CHECKS: Final = 20
+"""The number of background checks between two complete comparisons of a log that has not grown."""
 CLOSED: Final = "closed by the archive"
 """The value stored in place of a Redis run id to keep the write gate closed."""
 
@@ -101,6 +103,7 @@ class WriteGateController:
         self._history = history
         self._trimming = trimming
         self._patrol_position = 0
+        self._checks_at_rest = 0
         self._closed_for: str | None = None
 
     async def open_gate_if_safe(self) -> bool:
@@ -190,11 +193,17 @@ class WriteGateController:
         # The full comparison then reports the position.
         return not mismatch or await self.compare_log_and_open_gate((await self.log.gate()).run_id)
 
+    def _is_patrol_due(self) -> bool:
+        is_complete = self._patrol_position == self.archive.position
+        self._checks_at_rest = (self._checks_at_rest + 1) % PATROL_REST_CHECKS if is_complete else 0
+        return self._checks_at_rest == 0
+
     async def check(self) -> None:
         """Allow or block writes to the log, look for altered entries and remove old entries from Redis."""
         # Run these in sequence: entries trimmed during a comparison would appear to be lost.
         if (
             await self.open_gate_if_safe()
+            and self._is_patrol_due()
             and await self.compare_next_log_range()
             and self._trimming is not None
         ):

@@ -124,6 +124,7 @@ class LogConsumerProcess:
             await part.prepare_to_consume()
         await position_reporter.tell()
         for part in self.parts:
+            position_reporter._wake_with(part.follower)
             part.follower.rewind()
         await self.side.broker.start()
         tasks = self.metrics.tasks

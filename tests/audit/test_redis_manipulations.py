@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from services.archive.gatekeeper import PATROL_BATCH_SIZE, WriteGateController
+from services.archive.gatekeeper import PATROL_BATCH_SIZE, PATROL_REST_CHECKS, WriteGateController
 from services.archive.store import PUBLIC, Archive
 from thidua.audit.authentic import Authenticity, NotAuthenticError
 from thidua.errors import LogCorruptError
@@ -212,3 +212,13 @@ async def test_a_stale_copy_of_the_archive_seals_the_same_again_or_keeps_the_gat
     assert not await trimmed.keeper.open_gate_if_safe()
     assert "begins at position 90" in str(young.read_gate_state().reason)
     young.stop()
+
+
+async def test_a_log_that_does_not_grow_is_compared_again_after_a_rest(guarded: Guarded) -> None:
+    await guarded.keeper.check()
+    await delete_sealed(guarded)
+    is_open = []
+    for _ in range(PATROL_REST_CHECKS):
+        await guarded.keeper.check()
+        is_open.append((await guarded.log.gate()).is_open)
+    assert is_open == [True] * (PATROL_REST_CHECKS - 1) + [False]

@@ -10,6 +10,7 @@ from structlog.testing import capture_logs
 
 from thidua.service import logs
 from thidua.service._background import (
+    ACTIVE_SECONDS,
     FAILING_SECONDS,
     PATIENCE_SECONDS,
     RETRY_SECONDS,
@@ -145,3 +146,14 @@ async def test_a_wake_up_ends_the_pause():
         await until(lambda: len(script.outcomes) == 1, "the first run")
         wake_up.set()
         await until(lambda: not script.outcomes, "the second run")
+
+
+async def test_a_task_polls_quickly_only_for_a_while_after_it_was_woken():
+    wake_up = asyncio.Event()
+    script = Script(wake_up=wake_up, active_seconds=0.02)
+    pauses = [await script.task.run_once()]
+    wake_up.set()
+    for _ in range(3):
+        pauses.append(await script.task.run_once())
+        script.now += ACTIVE_SECONDS / 2
+    assert pauses == [30, 0.02, 0.02, 30]

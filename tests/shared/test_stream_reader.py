@@ -211,3 +211,11 @@ async def test_a_follower_that_must_stop_stays_up_takes_nothing_and_says_why(
         await add(redis_url, 2)
         taker.fault = None
         assert taker.taken == []
+
+
+async def test_a_batch_wakes_the_tasks_that_wait_for_it(redis_url: str) -> None:
+    wake_up = asyncio.Event()
+    async with following(redis_url, Taker()) as follower:
+        follower._wake_ups.append(wake_up)
+        await add(redis_url, 1)
+        await until(wake_up.is_set, "the task is woken")

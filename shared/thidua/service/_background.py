@@ -33,6 +33,8 @@ FAILING_SECONDS: Final = 10.0
 """Failures are reported once they have also lasted this long, because a quick task fails often in a short outage."""
 RETRY_SECONDS: Final = 0.25
 """The shortest pause after a failure."""
+ACTIVE_SECONDS: Final = 2.0
+"""How long a task stays active after it was woken."""
 PATIENCE_SECONDS: Final = 600.0
 LONG_PATIENCE_SECONDS: Final = 12 * 3600.0
 """The patience for a step that may read the whole log."""
@@ -56,6 +58,8 @@ class BackgroundTask:
     """The least ratio of a pause to the run before it, which limits an expensive step's share of the CPU."""
     wake_up: asyncio.Event | None = None
     """An event that ends the pause after a successful run."""
+    active_seconds: float | None = None
+    """The pause while the task is active, for a step that polls for the result of whatever woke it."""
     patience: float = PATIENCE_SECONDS
     """The seconds after a run was due at which the task is overdue, unless that run has ended."""
     clock: Callable[[], float] = time.monotonic
@@ -64,6 +68,11 @@ class BackgroundTask:
     _failing_since: float = field(default=0.0, init=False)
     _error: type[BaseException] | None = field(default=None, init=False)
     _due: float = field(default=math.inf, init=False)
+    _woken_at: float = field(default=-math.inf, init=False)
+
+    @property
+    def is_active(self) -> bool:
+        return self.active_seconds is not None and self.clock() - self._woken_at < ACTIVE_SECONDS
 
     @property
     def is_failing(self) -> bool:
@@ -81,7 +90,7 @@ class BackgroundTask:
         await asyncio.sleep(self.delay)
         while True:
             pause = await self.run_once()
-            if self.wake_up is None or self.failures or not pause:
+            if self.wake_up is None or self.failures or self.is_active or not pause:
                 await asyncio.sleep(pause)
             else:
                 with suppress(TimeoutError):
@@ -90,16 +99,17 @@ class BackgroundTask:
 
     async def run_once(self) -> float:
         """Run the step, record the outcome, and return the seconds until the next run."""
-        if self.wake_up is not None:
-            self.wake_up.clear()
         began = self.clock()
+        if self.wake_up is not None and self.wake_up.is_set():
+            self.wake_up.clear()
+            self._woken_at = began
         try:
-            pause = 0.0 if await self.step() else self.seconds
+            pause = 0.0 if await self.step() else self._usual_pause()
         except (Exception, asyncio.CancelledError) as error:
             # A step also gets CancelledError from awaiting something else that was cancelled.
             if isinstance(error, asyncio.CancelledError) and _is_being_cancelled():
                 raise
-            pause = max(self.seconds, RETRY_SECONDS)
+            pause = max(self._usual_pause(), RETRY_SECONDS)
             self._record_failure(error)
         else:
             if self.failures:
@@ -108,6 +118,9 @@ class BackgroundTask:
         pause = max(pause, self.rest_ratio * (now - began))
         self._due = now + pause
         return pause
+
+    def _usual_pause(self) -> float:
+        return (self.is_active and self.active_seconds) or self.seconds
 
     def _record_failure(self, error: BaseException) -> None:
         """Count the failure. Of consecutive errors of one type, only the first that can be written is logged."""

@@ -207,6 +207,7 @@ def deciding_app(
     entries = Follower(
         broker, names.log, deciding.from_log, lambda: f"{judging.position}-0", most=1, bell=True
     )
+    progress._wake_with(inbox, entries)
 
     @asynccontextmanager
     async def lifespan() -> AsyncIterator[None]:

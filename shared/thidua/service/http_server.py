@@ -6,6 +6,7 @@ import asyncio
 import gc
 import os
 import threading
+from contextlib import suppress
 from typing import TYPE_CHECKING, Any, Final
 
 import structlog
@@ -34,6 +35,16 @@ class Server(uvicorn.Server):
     is atomic, so the next process finds no partial work.
     """
 
+    _stopping: asyncio.Event | None = None
+
+    async def main_loop(self) -> None:
+        """Renew the ``Date`` header each second until shutdown. Uvicorn's own loop wakes ten times as often."""
+        self._stopping = asyncio.Event()
+        while not await self.on_tick(0):
+            with suppress(TimeoutError):
+                async with asyncio.timeout(1):
+                    await self._stopping.wait()
+
     def handle_exit(self, sig: int, frame: FrameType | None) -> None:
         """Begin shutdown: start the deadline timer and release waiting requests."""
         if not self.should_exit:
@@ -44,6 +55,8 @@ class Server(uvicorn.Server):
             leave = getattr(getattr(self.config.app, "state", None), "leave", None)
             if leave is not None:
                 loop.call_soon_threadsafe(leave)
+            if self._stopping is not None:
+                loop.call_soon_threadsafe(self._stopping.set)
         super().handle_exit(sig, frame)
 
 

@@ -7,6 +7,7 @@ appending an entry, so reporting after every entry would delay the entries that 
 
 from __future__ import annotations
 
+import asyncio
 from itertools import count
 from typing import TYPE_CHECKING, Final
 
@@ -16,9 +17,11 @@ if TYPE_CHECKING:
     from collections.abc import Callable, Mapping
 
     from thidua.log import EventLog
+    from thidua.service.stream_reader import Follower
 
 LOOK_SECONDS: Final = 0.02
-"""The interval in seconds at which the consumers' positions are polled."""
+"""The interval in seconds at which the consumers' positions are polled while entries arrive."""
+_IDLE_SECONDS: Final = 2.0
 TELL_EVERY: Final = 5
 """The number of polls between reports for a consumer that keeps advancing. An idle one is reported at the next poll."""
 ASK_EVERY: Final = 25
@@ -40,7 +43,16 @@ class Telling:
         self._last_seen: dict[str, int] = {}
         self._polls_since_report: dict[str, int] = {}
         self._polls = count(1)
-        self.task = BackgroundTask("progress", self._poll, LOOK_SECONDS, delay=LOOK_SECONDS)
+        self._wake_up = asyncio.Event()
+        self._wake_up.set()
+        self.task = BackgroundTask(
+            "progress",
+            self._poll,
+            _IDLE_SECONDS,
+            delay=LOOK_SECONDS,
+            wake_up=self._wake_up,
+            active_seconds=LOOK_SECONDS,
+        )
 
     async def tell(self) -> None:
         """Report each consumer's position if it differs from the one stored in Redis."""
@@ -52,8 +64,13 @@ class Telling:
         """Report the consumers' log positions periodically until cancelled."""
         await self.task.repeat()
 
+    def _wake_with(self, *followers: Follower) -> None:
+        """Poll quickly whenever one of the *followers* receives entries."""
+        for follower in followers:
+            follower._wake_ups.append(self._wake_up)
+
     async def _poll(self) -> None:
-        if next(self._polls) % ASK_EVERY:
+        if self.task.is_active and next(self._polls) % ASK_EVERY:
             await self._publish_changed_log_positions()
         else:
             await self.tell()
@@ -64,5 +81,6 @@ class Telling:
             is_due = polls >= TELL_EVERY or self._last_seen.get(name) == current
             self._last_seen[name], self._polls_since_report[name] = current, polls + 1
             if is_due and self._reported.get(name) != current:
+                self._wake_up.set()
                 await self._log.follow(name, current)
                 self._reported[name], self._polls_since_report[name] = current, 1

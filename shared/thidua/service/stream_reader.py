@@ -45,7 +45,8 @@ RawEntry = tuple[str, dict[bytes, bytes]]
 """A stream entry as Redis returns it: id and fields."""
 Take = Callable[[list[RawEntry]], Awaitable[None]]
 
-POLL_MS = 1000
+POLL_MS = 4000
+"""How long a read waits for entries. Redis answers as soon as one arrives, so this delays nothing."""
 SILENT_SECONDS = 10.0
 """The socket timeout in seconds, after which the connection is reopened. Redis answers a poll within ``POLL_MS``."""
 CONNECT_SECONDS = 5.0
@@ -137,6 +138,7 @@ class Follower:
         self._failures = 0
         self._last_error: str | None = None
         self._failed_up_to = "0-0"
+        self._wake_ups: list[asyncio.Event] = []
         self.subscriber: StreamBatchSubscriber = broker.subscriber(
             stream=StreamSub(
                 stream,
@@ -200,7 +202,14 @@ class Follower:
             for name, fields in zip(raw["message_ids"], raw["data"], strict=True)
         ]
         with in_trace(_single_entry_traceparent(entries)):
+            # Before too, because a handler may pause after it has processed the entries.
+            self._wake_tasks()
             await self._deliver_entries(entries)
+            self._wake_tasks()
+
+    def _wake_tasks(self) -> None:
+        for wake_up in self._wake_ups:
+            wake_up.set()
 
     async def _deliver_entries(self, entries: list[RawEntry]) -> None:
         try:
