@@ -28,6 +28,14 @@ if TYPE_CHECKING:
     from thidua.tlog.notes import Checkpoint
 
 _LINK: Final = re.compile(r'href="(/(?!static/|archive/|v1/openapi|bo-phieu)[^"#]*)')
+_TEMPLATES: Final = Environment(
+    loader=ChoiceLoader(
+        [PackageLoader(f"services.portal.{name}") for name in ("rendering", "pages", "desk")]
+    ),
+    autoescape=True,
+    undefined=StrictUndefined,
+    lstrip_blocks=True,
+)
 
 
 class Renderer:
@@ -47,17 +55,6 @@ class Renderer:
         self._members_only = members_only
         self._voting_page = voting_page
         self._archive = archive
-        self._templates = Environment(
-            loader=ChoiceLoader(
-                [
-                    PackageLoader(f"services.portal.{name}")
-                    for name in ("rendering", "pages", "desk")
-                ]
-            ),
-            autoescape=True,
-            undefined=StrictUndefined,
-            lstrip_blocks=True,
-        )
 
     def render_page(
         self,
@@ -123,7 +120,7 @@ class Renderer:
         )
         reader = READER.get()
         is_anonymous = self._members_only and reader is None
-        return self._templates.get_template(template).render(
+        return _TEMPLATES.get_template(template).render(
             {
                 **common,
                 "s": formatter,
