@@ -15,6 +15,8 @@ export PYTHONDONTWRITEBYTECODE :=
 BROWSER := (page or desk)
 SYSTEM := (system or postgres or redis or ballots or foreign)
 EVERYDAY := not $(SYSTEM) and not $(BROWSER) and not long
+SLOW := $(shell grep ^tests tests/slow.txt)
+SEEDS ?= $(shell od -An -N3 -tu4 /dev/urandom)
 LONG_RUNS := THIDUA_RULES=300 THIDUA_MUTATIONS=300 THIDUA_ACTIVATIONS=all THIDUA_TEST_INPUTS=200000 THIDUA_TEST_DOOR_EXAMPLES=150
 LONG_TESTS := tests/rules tests/publishers tests/audit/foreign tests/ballots/kills tests/portal/journeys \
   tests/system/test_judge_activation.py tests/door/test_mutations.py tests/door/test_openapi.py tests/portal/desk/test_remedies.py \
@@ -23,7 +25,7 @@ LONG_TESTS := tests/rules tests/publishers tests/audit/foreign tests/ballots/kil
 # Stop with one message if a program is missing. The arguments are the program and its Debian package.
 require = command -v $(1) >/dev/null || { echo "Cần $(1) / $(1) is required: apt-get install $(2)" >&2; exit 1; }
 
-.PHONY: help demo run test test-system test-browser test-long test-failover test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
+.PHONY: help demo run test test-all test-search test-system test-browser test-long test-failover test-deploy check check-scripts fix coverage golden bench papers wheels lock up status down clean
 
 help:
 	@echo "make demo           play the example year and serve it on http://127.0.0.1:8080"
@@ -33,15 +35,17 @@ help:
 	@echo "make down           stop the stack"
 	@echo
 	@echo "make test           the everyday tests (ARGS goes to pytest: ARGS='tests/units -k ranking')"
+	@echo "make test-all       make test, then the slow tests in tests/slow.txt (with ARGS, whatever it selects of both)"
 	@echo "make test-system    crashes, backups, PostgreSQL, other Redis versions and independent verifiers"
 	@echo "make test-browser   the desk, the voting page and the offline verifier in Chromium"
-	@echo "make test-long      the long forms of the property, fuzz, publisher and crash tests (ARGS selects test files)"
+	@echo "make test-search    the property tests with new random examples (SEEDS='1 2 3' chooses them)"
+	@echo "make test-long      make test-search, then the long forms of the property, fuzz, publisher and crash tests (ARGS selects test files)"
 	@echo "make test-failover  three hosts in network namespaces, under faults; Linux only (ARGS=--short)"
 	@echo "make test-deploy    the Compose stack; needs a Docker engine (ARGS=--short)"
 	@echo "make check          lint, type checks and import rules"
 	@echo "make check-scripts  check the browser scripts against the supported browsers (part of test-system; needs npm)"
 	@echo "make fix            format the code and apply automatic lint fixes"
-	@echo "make coverage       the everyday tests with a branch coverage report"
+	@echo "make coverage       the tests of make test-all with a branch coverage report"
 	@echo "make bench          benchmarks (ARGS=--short; docs/performance.md lists the other options)"
 	@echo
 	@echo "make golden         regenerate AsyncAPI, OpenAPI, schemas, reference pages and type stubs"
@@ -75,8 +79,19 @@ demo: server
 run: server
 	@$(BIN)/thidua serve $(ARGS)
 
+# The order of a set of strings is fixed too, so that a run can be repeated exactly.
 test: server
-	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(EVERYDAY)" $(ARGS)
+	@PYTHONHASHSEED=0 $(BIN)/python -m pytest -q $(WORKERS) -m "$(EVERYDAY)" $(addprefix --ignore=,$(SLOW)) $(ARGS)
+
+test-all: server $(if $(ARGS),,test)
+	@$(BIN)/python -m pytest -q $(WORKERS) -m "$(EVERYDAY)" $(or $(ARGS),$(SLOW))
+
+# Every seed runs, even after a failure. To repeat a failure, pass the seed that is printed before it.
+test-search: servers
+	@status=0; for seed in $(SEEDS); do echo "== make test-search SEEDS=$$seed"; \
+	  THIDUA_SEED=$$seed PYTHONHASHSEED=$$seed $(BIN)/python -m pytest -q $(WORKERS) --hypothesis-seed $$seed \
+	    -m "(hypothesis or search) and not long" $(ARGS) || status=1; \
+	done; exit $$status
 
 # With ARGS, only the selected pytest tests run. The crash tests mostly wait, so they come first, while CI runs the browser tests.
 test-system: servers
@@ -93,7 +108,7 @@ test-browser: server
 	@$(call require,node,nodejs); command -v chromium-headless-shell >/dev/null || $(call require,chromium,chromium-headless-shell)
 	@THIDUA_DESK=short $(BIN)/python -m pytest -q -m "$(BROWSER) and not long" $(ARGS)
 
-test-long: servers
+test-long: servers $(if $(ARGS),,test-search)
 	@$(LONG_RUNS) $(BIN)/python -m pytest -q --timeout 1800 $(or $(ARGS),$(LONG_TESTS))
 ifeq ($(ARGS),)
 	@$(BIN)/python -m tests.faults

@@ -8,9 +8,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
 import pytest
-from hypothesis import settings
 
 from services.tools.servers.installer import InstallError, ensure_server
+from tests.route_cache import analyse_each_parameter_once
+from tests.seeds import configure_hypothesis
 from tests.trust_store import load_authorities_on_demand
 from thidua.deciding import Facts, Judgement, Refused
 from thidua.refusals import CATALOGUE, Code
@@ -25,9 +26,7 @@ if TYPE_CHECKING:
 
 pytest_plugins = ["thidua.testing.fixtures", "tests.buckets"]
 
-settings.register_profile("dev", deadline=None, max_examples=50)
-settings.register_profile("ci", deadline=None, max_examples=50, derandomize=True)
-settings.load_profile(os.environ.get("THIDUA_TEST_PROFILE", "dev"))
+configure_hypothesis()
 
 
 class AtOnce:
@@ -60,6 +59,7 @@ class AtOnce:
 def pytest_configure(config: pytest.Config) -> None:
     collect_seldom()
     load_authorities_on_demand()
+    analyse_each_parameter_once()
     reporter = config.pluginmanager.get_plugin("terminalreporter")
     if reporter is not None:
         config.pluginmanager.register(AtOnce(reporter))

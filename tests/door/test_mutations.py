@@ -11,6 +11,7 @@ from copy import deepcopy
 from random import Random
 from typing import TYPE_CHECKING, Any, Final
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -235,6 +236,7 @@ def for_many_seeds(check: Callable[[Random], str], seeds: int = SEEDS) -> Counte
     return ends
 
 
+@pytest.mark.search
 def test_a_mutated_event_meets_a_code_of_the_catalogue_or_the_judge() -> None:
     ends = for_many_seeds(lambda chance: at_the_border(token(chance, TYP, chance.choice(BASES))))
 
@@ -246,6 +248,7 @@ def test_a_mutated_event_meets_a_code_of_the_catalogue_or_the_judge() -> None:
     } <= ends.keys(), ends  # fmt: skip
 
 
+@pytest.mark.search
 def test_events_of_a_batch_are_answered_as_each_alone() -> None:
     def told(one: AuthenticatedEvent | NotAdmittedError) -> object:
         return (one.code, one.facts, one.event) if isinstance(one, NotAdmittedError) else one
@@ -276,6 +279,7 @@ def test_events_of_a_batch_are_answered_as_each_alone() -> None:
     assert {"admitted", "none"} <= for_many_seeds(check, FEWER).keys()
 
 
+@pytest.mark.search
 def test_a_mutated_receipt_is_malformed_or_a_receipt() -> None:
     base = {
         "origin": ORIGIN,
@@ -296,6 +300,7 @@ def test_a_mutated_receipt_is_malformed_or_a_receipt() -> None:
     assert {"JSON_INVALID", "HEADER_INVALID", "refused"} <= for_many_seeds(check, FEWER).keys()
 
 
+@pytest.mark.search
 def test_a_mutated_body_is_tokens_or_one_named_problem() -> None:
     def check(chance: Random) -> str:
         tokens = [token(chance, TYP, chance.choice(BASES)).decode("latin-1") for _ in range(2)]

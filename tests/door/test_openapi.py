@@ -81,6 +81,7 @@ def test_every_answer_of_the_way_in_is_declared_with_its_status_and_an_example()
 
 
 @pytest.mark.system
+@pytest.mark.search
 @pytest.mark.asyncio(loop_scope="module")
 async def test_no_request_that_the_document_allows_or_forbids_is_unanswered_or_breaks_the_door(
     house: DoorStack,

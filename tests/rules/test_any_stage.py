@@ -11,17 +11,19 @@ import pytest
 
 from tests.rules.disturbed_year import Cluster
 from tests.rules.whole_year import MATTERS, STAGES
+from tests.seeds import seeds
 from thidua.contracts import ballots as b
 
 CASES: Final = int(os.environ.get("THIDUA_RULES", "10"))
 """How many years are tried; ``make test-long`` tries more."""
 
 
+@pytest.mark.search
 def test_through_whatever_happens_to_its_units_a_year_comes_to_its_outcomes(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     happened: Counter[str] = Counter()
-    for seed in range(CASES):
+    for seed in seeds(CASES):
         chance = random.Random(seed)
         cluster = Cluster(chance, often=chance.choice((0.02, 0.05, 0.1)))
         try:

@@ -5,8 +5,11 @@ from __future__ import annotations
 import random
 from typing import TYPE_CHECKING, Final
 
+import pytest
+
 from tests.rules.disturbed_year import Cluster
 from tests.rules.whole_year import STAGES
+from tests.seeds import seeds
 from tests.tools.scenarios.going_by import is_it
 from tests.units import year_2020 as year
 from thidua.contracts import Scope, service_of, upcast
@@ -56,9 +59,10 @@ class Asked(Cluster):
         return found
 
 
+@pytest.mark.search
 def test_whatever_happens_to_its_units_who_may_go_on_is_offered_it() -> None:
     held = 0
-    for seed in range(YEARS):
+    for seed in seeds(YEARS):
         cluster = Asked(random.Random(seed), often=0.05)
         for stage in STAGES:
             stage(cluster)

@@ -7,7 +7,7 @@ from collections import Counter
 from typing import TYPE_CHECKING, Final
 
 import pytest
-from hypothesis import Phase, given, seed, settings
+from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
 from tests.rules.short_year import CODES, NUMBERS, Facts, IrrelevantInputs, outcome, played
@@ -60,7 +60,6 @@ def tried() -> Iterator[Counter[str]]:
     print(f"\nyears told twice, with other codes and in another order: {told}")
 
 
-@seed(2020)
 @settings(deadline=None, max_examples=CASES, database=None, phases=[Phase.generate])
 @given(facts=years, telling=tellings)
 def test_a_year_comes_to_the_same_with_other_codes_and_in_another_order(

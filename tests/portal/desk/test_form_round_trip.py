@@ -15,6 +15,7 @@ from services.portal.desk.form_parsing import to_form_input
 from services.portal.desk.form_validation import build_event, input_field_specs
 from services.portal.desk.forms import FormBuilder
 from services.portal.desk.tasks import NON_TASK_EVENTS, Task
+from tests.seeds import seeds
 from thidua.contracts import CONTRACTS, Scope
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
@@ -158,9 +159,10 @@ def task_for(data):
 
 
 @pytest.mark.parametrize("kind", KINDS, ids=lambda kind: kind.TYPE)
+@pytest.mark.search
 def test_every_valid_value_is_signed_as_it_was_shown(kind):
     schema, shapes = kind.model_json_schema(), field_specs(kind)
-    for seed, least in enumerate((1, 1, 0.7, 0.5, 0.5, 0.3, 0)):
+    for seed, least in zip(seeds(7), (1, 1, 0.7, 0.5, 0.5, 0.3, 0), strict=True):
         given = Values(schema, Random(f"{kind.TYPE} {seed}"), least).of(schema)
         data = kind.model_validate_json(json.dumps(given))
         task = task_for(data)

@@ -12,6 +12,7 @@ import pytest
 from tests.rules.mistakes.mistakes import mistakes_in
 from tests.rules.mistakes.read_models import projected_outcome
 from tests.rules.mistakes.years import EXTENDED, year_named
+from tests.seeds import seeds
 from tests.units.any_events import withdrawal_of
 from thidua.contracts.remedies import REMEDIES
 from thidua.deciding import Recorded
@@ -20,9 +21,10 @@ RUNS_PER_YEAR: Final = int(os.environ.get("THIDUA_RULES", "4"))
 
 
 @pytest.mark.parametrize("name", EXTENDED)
+@pytest.mark.search
 def test_the_judges_answer_every_remedy_in_every_state_and_agree(name: str) -> None:
     year, remedies = year_named(name), 0
-    for seed in range(RUNS_PER_YEAR):
+    for seed in seeds(RUNS_PER_YEAR):
         rng = random.Random(f"{name} {seed}")
         length = rng.randrange(20, len(year.steps))
         log, now = year.clean[length].branch(), year.steps[length - 1].at

@@ -15,6 +15,7 @@ from tests.rules.mistakes.mistakes import KINDS, Mistake, mistakes_in
 from tests.rules.mistakes.read_models import projected_outcome
 from tests.rules.mistakes.repair import POINTS, Repair
 from tests.rules.mistakes.years import EXTENDED, SHIPPED, Year, year_named
+from tests.seeds import seeds
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import secret_ballots as s
@@ -78,9 +79,10 @@ CORRECTABLE: Final = [kind for kind, remedy in REMEDIES.items() if isinstance(re
 
 
 @pytest.mark.parametrize("name", SHIPPED)
+@pytest.mark.search
 def test_a_random_mistake_in_a_shipped_year_is_repaired(name: str) -> None:
     year, tally = year_named(name), Counter()
-    for seed in range(100 * RUNS_PER_YEAR):
+    for seed in seeds(100 * RUNS_PER_YEAR):
         rng = random.Random(f"{name} {seed}")
         event_type = rng.choice(sorted({step.data.word() for step in year.steps}))
         index = rng.choice(

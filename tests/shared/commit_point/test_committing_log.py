@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 import pytest
 from redis.asyncio import Redis
 
+from tests.seeds import seeds
 from tests.shared.test_loop import NOON, ORIGIN, UNITS, YEAR, a_desk, a_judging
 from thidua.audit.authentic import Authenticity
 from thidua.client.receipts import hash_in
@@ -418,7 +419,8 @@ async def test_a_wake_up_that_a_failover_lost_is_repeated(site):
     assert last["type"] == "thidua.pledges.pledge-concluded.v1"
 
 
-@pytest.mark.parametrize("seed", range(5))
+@pytest.mark.parametrize("seed", seeds(5))
+@pytest.mark.search
 async def test_two_primaries_and_lost_replies_leave_one_authentic_history(site, seed):
     chance, other = random.Random(seed), Site(site.desk, site.store, site.servers)
     await site.replicate()
