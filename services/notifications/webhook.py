@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 import httpx
 from pydantic import AfterValidator, BaseModel, ConfigDict, Field, SecretStr, field_validator
 
+from thidua._network import AsyncTransport, failure_reason
 from thidua.errors import RetryError
 
 if TYPE_CHECKING:
@@ -77,19 +78,27 @@ def signed_headers(target: Target, message_id: str, now: datetime, body: bytes) 
 
 
 def new_client(tls: ssl.SSLContext) -> httpx.AsyncClient:
-    """Return an HTTP client that contacts only the given URL: it follows no redirects and ignores proxy settings."""
+    """Return an HTTP client that follows no redirects, so that it delivers only to the given URL."""
     # httpx logs the URL of every request, and a receiver's URL may contain a secret.
     logging.getLogger("httpx").setLevel(logging.WARNING)
     return httpx.AsyncClient(
-        verify=tls, follow_redirects=False, trust_env=False, timeout=TIMEOUT_SECONDS
+        transport=AsyncTransport(tls),
+        follow_redirects=False,
+        trust_env=False,
+        timeout=TIMEOUT_SECONDS,
     )
 
 
 async def send_webhook(
-    client: httpx.AsyncClient, target: Target, message_id: str, body: bytes, now: datetime
+    client: httpx.AsyncClient,
+    target: Target,
+    message_id: str,
+    body: bytes,
+    now: datetime,
+    content_type: str = "application/json",
 ) -> None:
     """Post a JSON *body*; raise :class:`WebhookError` unless the receiver answers with a 2xx status in time."""
-    headers = {"content-type": "application/json", **signed_headers(target, message_id, now, body)}
+    headers = {"content-type": content_type, **signed_headers(target, message_id, now, body)}
     url = target.url.get_secret_value()
     try:
         # The response's body is never read, so its size and speed do not matter.
@@ -99,7 +108,7 @@ async def send_webhook(
         ):
             pass
     except (httpx.HTTPError, httpx.InvalidURL, TimeoutError) as error:
-        raise WebhookError(type(error).__name__) from None
+        raise WebhookError(failure_reason(error)) from None
     if not response.is_success:
         seconds = response.headers.get("retry-after", "")[:9]
         raise WebhookError(

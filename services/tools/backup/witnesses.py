@@ -14,6 +14,7 @@ import httpx
 
 from services.archive.cosigning import WitnessPoller
 from services.archive.store import SealedLog
+from thidua._network import AsyncTransport
 from thidua.errors import RetryError, StopError
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.policy import NONE
@@ -75,7 +76,7 @@ async def query_witnesses(
     has seen different entries, which means that the log has forked.
     """
     archive = SealedLog(backup)
-    async with httpx.AsyncClient(transport=transport) as client:
+    async with httpx.AsyncClient(transport=transport or AsyncTransport()) as client:
         poller = WitnessPoller(archive, policy, client)
         lines = await poller.query_witnesses()
     if poller.diverged:

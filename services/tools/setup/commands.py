@@ -32,6 +32,7 @@ from services.tools.setup.identity import (
     code_from_name,
 )
 from services.tools.setup.link import SETUP_PATH, InvitationLink
+from thidua._network import Transport
 from thidua.cli.answers import note
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorClient
@@ -195,9 +196,8 @@ def invite(
 def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
     auth = ClientProof(access=publisher.session).auth
     try:
-        invitations: list[dict[str, Any]] = (
-            httpx.get(url, timeout=30, auth=auth).raise_for_status().json()
-        )
+        with httpx.Client(timeout=30, auth=auth, transport=Transport()) as http:
+            invitations: list[dict[str, Any]] = http.get(url).raise_for_status().json()
     except (httpx.HTTPError, ValueError):
         raise PagesUnavailableError(url) from None
     return invitations

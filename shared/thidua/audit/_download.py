@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 
 import httpx
 
+from thidua._network import Transport
 from thidua.client._access import is_challenge
 from thidua.client._retry_after import parse_retry_after
 from thidua.errors import RetryError
@@ -85,6 +86,7 @@ def connect(
         base_url = httpx.URL(url.rstrip("/") + "/")
     except httpx.InvalidURL as error:
         raise ArchiveAwayError(url, str(error)) from None
+    transport = transport or Transport()
     with httpx.Client(base_url=base_url, timeout=SECONDS, transport=transport, auth=auth) as client:
         yield RemoteArchive(client, sleep)
 

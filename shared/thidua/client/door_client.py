@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 
 import httpx
 
+from thidua._network import Transport
 from thidua.client._access import sign_session
 from thidua.client._retry_after import parse_retry_after
 from thidua.client.client_proof import ClientProof
@@ -206,7 +207,7 @@ class DoorClient:
             base_url=self.url,
             timeout=timeout,
             headers=proof.headers,
-            verify=proof.verify,
+            transport=Transport(proof.verify),
             auth=proof.auth,
         )
         self._proof = proof

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final, Protocol, Self
 import httpx
 from pydantic import BaseModel, ConfigDict, ValidationError
 
+from thidua._network import Transport
 from thidua.client._feed_event import FeedEvent, of_type
 from thidua.client.client_proof import ClientProof
 from thidua.errors import RejectError, RetryError, StopError
@@ -136,7 +137,7 @@ class Feed:
     ) -> None:
         self.url = url.rstrip("/")
         self._http = httpx.Client(
-            base_url=self.url, verify=proof.verify, auth=proof.auth, transport=transport
+            base_url=self.url, auth=proof.auth, transport=transport or Transport(proof.verify)
         )
 
     def __enter__(self) -> Self:

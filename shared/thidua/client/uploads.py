@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 import httpx
 
+from thidua._network import Transport
 from thidua.client.client_proof import ClientProof
 from thidua.client.door_client import DoorUnreachableError
 from thidua.client.evidence import (
@@ -94,9 +95,7 @@ class EvidenceClient:
         """
         statement = upload_of(path, aud=self.origin, unit=unit, subject=subject, exp=0)
         deadline = time.monotonic() + self.patience
-        with httpx.Client(
-            base_url=self.url, timeout=60.0, verify=self.proof.verify, auth=self.proof.auth
-        ) as http:
+        with _connect(self.url, self.proof) as http:
             while True:
                 created = self._request_with_retries(
                     http, statement, "POST", UPLOADS, {"upload-length": str(statement.size)}
@@ -144,8 +143,7 @@ class EvidenceClient:
     def has_at(url: str, sha256: str, proof: ClientProof | None = None) -> bool:
         """Return whether the store at *url* has a file with this hash that passed the malware scan."""
         try:
-            proof = proof or ClientProof()
-            with httpx.Client(timeout=30.0, verify=proof.verify, auth=proof.auth) as http:
+            with _connect(url, proof or ClientProof(), timeout=30.0) as http:
                 response = http.head(f"{url}/v1/evidence/{sha256}")
                 if response.status_code == HTTPStatus.UNAUTHORIZED:
                     # The response to HEAD has no body, so ask for the reason on a route with the same policy.
@@ -169,14 +167,10 @@ class EvidenceClient:
         headers = {"authorization": say(statement, self.key, self.kid)}
         address = f"{self.url}/v1/evidence/{sha256}"
         try:
-            with httpx.stream(
-                "GET",
-                address,
-                headers=headers,
-                timeout=60.0,
-                verify=self.proof.verify,
-                auth=self.proof.auth,
-            ) as response:
+            with (
+                _connect(self.url, self.proof) as http,
+                http.stream("GET", address, headers=headers) as response,
+            ):
                 if response.is_error:
                     response.read()
                     raise NotTakenError(response.status_code, _problem_document(response))
@@ -194,9 +188,7 @@ class EvidenceClient:
         statement = RequestStatement(
             aud=self.origin, request=f"DELETE {path}", hash=hashlib.sha256().hexdigest(), exp=0
         )
-        with httpx.Client(
-            base_url=self.url, timeout=60.0, verify=self.proof.verify, auth=self.proof.auth
-        ) as http:
+        with _connect(self.url, self.proof) as http:
             self._request_with_retries(http, statement, "DELETE", path, {})
 
     def _wait_for_outcome(
@@ -270,6 +262,12 @@ class EvidenceClient:
         exp = WallClock().now_ms() // 1000 + STATEMENT_SECONDS
         fresh = statement.model_copy(update={"exp": exp})
         return {**TUS, "authorization": say(fresh, self.key, self.kid)}
+
+
+def _connect(url: str, proof: ClientProof, timeout: float = 60.0) -> httpx.Client:
+    return httpx.Client(
+        base_url=url, timeout=timeout, auth=proof.auth, transport=Transport(proof.verify)
+    )
 
 
 def _is_transient_error(response: httpx.Response) -> bool:

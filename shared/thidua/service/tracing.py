@@ -98,11 +98,16 @@ class Tracing:
             OTLPSpanExporter,
         )
         from opentelemetry.sdk.trace.sampling import TraceIdRatioBased  # noqa: PLC0415 - only needed for tracing
+        from requests import Session  # noqa: PLC0415 - only needed for tracing
+
+        from thidua._network import is_local  # noqa: PLC0415 - only needed for tracing
 
         # One line for a batch that could not be sent is enough.
         logging.getLogger("opentelemetry.exporter").setLevel(logging.ERROR)
+        url, direct = f"{settings.otlp_endpoint.rstrip('/')}/v1/traces", Session()
+        direct.trust_env = False
         exporter = OTLPSpanExporter(
-            f"{settings.otlp_endpoint.rstrip('/')}/v1/traces", timeout=SEND_SECONDS
+            url, timeout=SEND_SECONDS, session=direct if is_local(url) else None
         )
         sampler = None if share is None else TraceIdRatioBased(share)
         return cls(service, exporter, log=settings.origin, sampler=sampler)

@@ -75,8 +75,10 @@ class SealedSite:
         """Return the log entries in one bundle, which is a numbered archive file. The last bundle may be incomplete."""
         import httpx  # noqa: PLC0415 - most processes read a folder and start faster without it
 
+        # The archive is one of our processes, and a client with its own transport uses no proxy.
+        transport = self._transport or httpx.AsyncHTTPTransport()
         try:
-            async with httpx.AsyncClient(timeout=SECONDS, transport=self._transport) as client:
+            async with httpx.AsyncClient(timeout=SECONDS, transport=transport) as client:
                 size = _checkpoint_size(
                     await self._download_archive_file(client, CHECKPOINT), self.origin
                 )

@@ -1,0 +1,97 @@
+"""The route of an HTTP request through an office network, and the reason when a connection fails."""
+
+from __future__ import annotations
+
+import ssl
+from ipaddress import ip_address
+from typing import Generic, TypeVar
+from urllib.request import getproxies, proxy_bypass
+
+import httpx
+
+_Transport = TypeVar("_Transport", httpx.HTTPTransport, httpx.AsyncHTTPTransport)
+
+
+def is_local(url: str | httpx.URL) -> bool:
+    """
+    Return whether a URL names this machine, or a host without a domain, such as a Compose service.
+
+    A proxy cannot reach those, and would see the credentials that our processes send each other.
+    """
+    host = httpx.URL(url).host
+    try:
+        address = ip_address(host)
+    except ValueError:
+        return "." not in host or host.endswith(".localhost")
+    return address.is_loopback or address.is_unspecified
+
+
+def proxy_for(url: httpx.URL) -> str | None:
+    """Return the proxy that the usual variables (``HTTPS_PROXY``, ``NO_PROXY`` …) select for a URL."""
+    if is_local(url):
+        return None
+    proxies = getproxies()
+    proxy = proxies.get(url.scheme) or proxies.get("all")
+    if not proxy or proxy_bypass(f"{url.host}:{url.port}" if url.port else url.host):
+        return None
+    return proxy if "://" in proxy else f"http://{proxy}"
+
+
+def failure_reason(error: BaseException) -> str:
+    """Return the type of a connection error, or the cause if TLS failed. The result never quotes a URL."""
+    cause: BaseException | None = error
+    while cause is not None:
+        if isinstance(cause, ssl.SSLCertVerificationError):
+            return f"TLS: {cause.verify_message}"
+        if isinstance(cause, ssl.SSLError) and (reason := getattr(cause, "reason", None)):
+            return f"TLS: {reason.lower().replace('_', ' ')}"
+        cause = cause.__cause__ or cause.__context__
+    return type(error).__name__
+
+
+class _Routes(Generic[_Transport]):
+    """One transport for each proxy in use. Each is made on first use, so an unused proxy setting cannot fail."""
+
+    def __init__(self, kind: type[_Transport], verify: ssl.SSLContext | bool) -> None:
+        self._kind: type[_Transport] = kind
+        self._verify = verify
+        self.opened: dict[str | None, _Transport] = {}
+
+    def select(self, request: httpx.Request) -> _Transport:
+        proxy = proxy_for(request.url)
+        if proxy not in self.opened:
+            try:
+                self.opened.setdefault(proxy, self._kind(self._verify, proxy=proxy))
+            except (ImportError, ValueError, httpx.InvalidURL):
+                # The setting may contain a password.
+                message = "HTTPS_PROXY, HTTP_PROXY, ALL_PROXY: cần dạng / expected http://HOST:PORT"
+                raise httpx.ProxyError(message, request=request) from None
+        return self.opened[proxy]
+
+
+class Transport(httpx.BaseTransport):
+    """A transport that sends each request through the proxy that :func:`proxy_for` selects."""
+
+    def __init__(self, verify: ssl.SSLContext | bool = True) -> None:
+        self._routes = _Routes(httpx.HTTPTransport, verify)
+
+    def handle_request(self, request: httpx.Request) -> httpx.Response:
+        return self._routes.select(request).handle_request(request)
+
+    def close(self) -> None:
+        for transport in self._routes.opened.values():
+            transport.close()
+
+
+class AsyncTransport(httpx.AsyncBaseTransport):
+    """The asynchronous form of :class:`Transport`."""
+
+    def __init__(self, verify: ssl.SSLContext | bool = True) -> None:
+        self._routes = _Routes(httpx.AsyncHTTPTransport, verify)
+
+    async def handle_async_request(self, request: httpx.Request) -> httpx.Response:
+        return await self._routes.select(request).handle_async_request(request)
+
+    async def aclose(self) -> None:
+        for transport in self._routes.opened.values():
+            await transport.aclose()
