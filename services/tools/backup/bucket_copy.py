@@ -125,12 +125,11 @@ class BackupBucket:
             return manifest, draft.finish(manifest)
 
     def _store(self, name: str, source: Path, sha256: str) -> None:
-        # Objects are never overwritten, so a damaged one is deleted before the second attempt.
         for _ in range(2):
-            self._bucket.create_from_file(name, source)
+            self._bucket.write_file(name, source)
             if self._sha256(name) == sha256:
                 return
-            self._bucket.delete(name)
+        self._bucket.delete(name)
         raise UploadDiffersError(name, self._bucket.address)
 
     def _sha256(self, name: str) -> str | None:

@@ -1,11 +1,14 @@
-"""A client for a folder in an S3-compatible bucket, whose objects are created once and never overwritten."""
+"""A client for a folder in an S3-compatible bucket."""
 
 from __future__ import annotations
 
+import base64
+import hashlib
 import re
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import cached_property
+from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, BinaryIO, Final, Self
 from urllib.parse import parse_qsl, unquote, urlsplit
 
@@ -20,6 +23,9 @@ READ_SECONDS: Final = 5
 CHUNK_BYTES: Final = 1 << 20
 PART_BYTES: Final = 128 << 20
 """Larger files are sent in parts of this size: S3 accepts at most 5 GiB at once, and 10,000 parts."""
+BUSY_DELAYS: Final = (0.1, 0.2, 0.4, 0.8, 1.6)
+"""The pauses, in seconds, before a request is repeated after a conflict or throttling. Some stores allow one write to a key each second."""
+_BUSY_CODES: Final = frozenset({"ConditionalRequestConflict", "OperationAborted", "SlowDown"})
 _PATH: Final = re.compile(r"/([a-z0-9][a-z0-9.-]{2,62})((?:/[\w.-]+)*)/?")
 _EXAMPLE: Final = "https://ACCESS_KEY:SECRET_KEY@s3.example.vn/bucket/folder"
 
@@ -110,19 +116,21 @@ class Bucket:
         The result is also ``False`` if this call created the object but had to repeat the request.
         """
         with self._suppress("PreconditionFailed"):
-            self._client.put_object(**self._locate(name), Body=content, IfNoneMatch="*")
+            self._client.put_object(**self._locate(name), **_body(content), IfNoneMatch="*")
             return True
         return False
 
     def create_from_file(self, name: str, path: Path) -> bool:
         """Create an object from a file of any size, as :meth:`create` does."""
-        with path.open("rb") as file:
-            if path.stat().st_size <= PART_BYTES:
-                return self.create(name, file)
-            with self._suppress("PreconditionFailed"):
-                self._create_in_parts(name, iter(lambda: file.read(PART_BYTES), b""))
-                return True
+        with self._suppress("PreconditionFailed"):
+            self._upload(name, path, IfNoneMatch="*")
+            return True
         return False
+
+    def write_file(self, name: str, path: Path) -> None:
+        """Create or replace an object from a file of any size. The store need not support conditional writes."""
+        with self._suppress():
+            self._upload(name, path)
 
     def read(self, name: str) -> bytes | None:
         """Return an object's content, or ``None`` if there is no such object."""
@@ -168,16 +176,23 @@ class Bucket:
         if "_client" in vars(self):
             self._client.close()
 
-    def _create_in_parts(self, name: str, contents: Iterator[bytes]) -> None:
+    def _upload(self, name: str, path: Path, **condition: str) -> None:
+        with path.open("rb") as file:
+            if path.stat().st_size <= PART_BYTES:
+                self._client.put_object(**self._locate(name), **_body(file), **condition)
+            else:
+                self._upload_in_parts(name, iter(lambda: file.read(PART_BYTES), b""), **condition)
+
+    def _upload_in_parts(self, name: str, contents: Iterator[bytes], **condition: str) -> None:
         upload = self._locate(name)
         upload["UploadId"] = self._client.create_multipart_upload(**upload)["UploadId"]
         try:
             parts = []
             for number, content in enumerate(contents, 1):
-                response = self._client.upload_part(**upload, PartNumber=number, Body=content)
+                response = self._client.upload_part(**upload, PartNumber=number, **_body(content))
                 parts.append({"PartNumber": number, "ETag": response["ETag"]})
             self._client.complete_multipart_upload(
-                **upload, MultipartUpload={"Parts": parts}, IfNoneMatch="*"
+                **upload, MultipartUpload={"Parts": parts}, **condition
             )
         except Exception:
             with self._suppress("NoSuchUpload"):
@@ -193,6 +208,8 @@ class Bucket:
         from botocore.handlers import add_expect_header  # noqa: PLC0415 - as above
         from botocore.session import Session  # noqa: PLC0415 - as above
 
+        from thidua._network import is_local  # noqa: PLC0415 - as above
+
         address = self.address
         client = Session().create_client(
             "s3",
@@ -204,6 +221,7 @@ class Bucket:
             config=Config(
                 connect_timeout=CONNECT_SECONDS,
                 read_timeout=self._read_seconds,
+                proxies={} if address.endpoint and is_local(address.endpoint) else None,
                 # One repetition covers an idle connection that the server has closed; callers decide on more.
                 retries={"mode": "standard", "total_max_attempts": 2},
                 # Several S3-compatible servers reject the checksums that the library adds by default.
@@ -213,6 +231,7 @@ class Bucket:
         )
         # "Expect: 100-continue" would add a round trip to every write.
         client.meta.events.unregister("before-call.s3", add_expect_header)
+        client.meta.events.register("needs-retry.s3", _delay_while_busy)
         return client
 
     @contextmanager
@@ -221,6 +240,8 @@ class Bucket:
         from botocore.exceptions import BotoCoreError, ClientError  # noqa: PLC0415 - as in _client
         from urllib3.exceptions import HTTPError  # noqa: PLC0415 - as above
 
+        from thidua._network import failure_reason  # noqa: PLC0415 - as above
+
         try:
             yield
         except ClientError as error:
@@ -228,4 +249,27 @@ class Bucket:
             if code not in expected_codes:
                 raise BucketUnavailableError(self.address, code) from error
         except (BotoCoreError, HTTPError) as error:
-            raise BucketUnavailableError(self.address, type(error).__name__) from error
+            raise BucketUnavailableError(self.address, failure_reason(error)) from error
+
+
+def _body(content: bytes | BinaryIO) -> dict[str, Any]:
+    """Return an upload's arguments. Object Lock requires a checksum, and ``Content-MD5`` is the one that every store knows."""
+    digest = hashlib.md5(usedforsecurity=False)
+    if isinstance(content, bytes):
+        digest.update(content)
+    else:
+        start = content.tell()
+        while chunk := content.read(CHUNK_BYTES):
+            digest.update(chunk)
+        content.seek(start)
+    return {"Body": content, "ContentMD5": base64.b64encode(digest.digest()).decode()}
+
+
+def _delay_while_busy(response: tuple[Any, Any] | None, attempts: int, **_: Any) -> float | None:
+    """Return the pause before the S3 library repeats a request, or ``None`` if it should not."""
+    if response is None or attempts > len(BUSY_DELAYS):
+        return None
+    http, parsed = response
+    code = parsed.get("Error", {}).get("Code")
+    is_busy = http.status_code == HTTPStatus.TOO_MANY_REQUESTS or code in _BUSY_CODES
+    return BUSY_DELAYS[attempts - 1] if is_busy else None

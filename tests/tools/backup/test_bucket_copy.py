@@ -91,7 +91,7 @@ def test_an_object_left_by_an_interrupted_upload_is_not_trusted(bucket, upload):
 
 
 def test_a_backup_that_does_not_read_back_is_not_listed(backups, upload, monkeypatch):
-    monkeypatch.setattr(Bucket, "create_from_file", lambda self, name, _: self.create(name, b"?"))
+    monkeypatch.setattr(Bucket, "write_file", lambda self, name, _: self.create(name, b"?"))
     with pytest.raises(UploadDiffersError):
         upload(0, A, {"a": b"content"})
     assert backups.names() == []
