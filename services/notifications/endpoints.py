@@ -83,9 +83,13 @@ class EndpointWorker:
             if page and page.events:
                 await asyncio.to_thread(self.store.require_writable, self.now())
             for event in page.events if page else ():
-                message_id = f"evt_{event.eventhash}"
                 await send_webhook(
-                    self.client, self.endpoint, message_id, event.to_json().encode(), self.now()
+                    self.client,
+                    self.endpoint,
+                    f"evt_{event.eventhash}",
+                    event.to_json().encode(),
+                    self.now(),
+                    self.endpoint.content_type,
                 )
                 if not await self._save(cursor, cursor=event.cursor, **HEALTHY):
                     return True

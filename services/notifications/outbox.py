@@ -21,7 +21,12 @@ from sqlalchemy.dialects.sqlite import insert
 from services.notifications.address_book import find_addresses
 from services.notifications.back_off import retry_delay
 from services.notifications.letters import Letter, Site, render_body, render_subject
-from services.notifications.smtp import Mail, MailRefusedError, SmtpUnavailableError
+from services.notifications.smtp import (
+    Mail,
+    MailRefusedError,
+    SendingRefusedError,
+    SmtpUnavailableError,
+)
 from services.notifications.store import addresses, mails, set_variable
 from services.reporting.withholding import WITHHELD
 from thidua.clock import from_ms, to_ms
@@ -140,9 +145,12 @@ class Outbox:
         changes: dict[str, object] = {"state": "sent", "letter": None, "error": None}
         try:
             send(self._render(row))
-        except MailRefusedError as error:
+        except (MailRefusedError, SendingRefusedError) as error:
             log.warning("mail_refused", mail=row.id, owner=row.owner, reason=str(error))
-            is_final = error.is_permanent or now - from_ms(row.created_at) > RETRY_PERIOD
+            # Only this mail waits, because the server may refuse just one domain or one text.
+            is_final = isinstance(error, MailRefusedError) and (
+                error.is_permanent or now - from_ms(row.created_at) > RETRY_PERIOD
+            )
             changes = {
                 "state": "failed" if is_final else "pending",
                 "failures": row.failures + 1,

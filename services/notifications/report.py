@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from sqlalchemy import func, select
 
 from services.archive.event_source import position_of
 from services.notifications.outbox import SERVER_FAILURE
+from services.notifications.smtp import SendingRefusedError
 from services.notifications.store import addresses, endpoints, mails
 
 if TYPE_CHECKING:
@@ -49,7 +50,7 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
     [(address_count,)] = store.rows(select(func.count()).select_from(addresses))
     counts = store.rows(select(mails.c.state, func.count()).group_by(mails.c.state))
     refused = store.rows(select(addresses.c.owner).where(addresses.c.error.is_not(None)))
-    failure = store.variable(SERVER_FAILURE) or {}
+    failure = store.variable(SERVER_FAILURE) or _longest_refusal(store)
     return DeliveryReport(
         addresses=address_count,
         mails={"pending": 0, "sent": 0, "failed": 0} | {row[0]: row[1] for row in counts},
@@ -64,3 +65,11 @@ def delivery_report(store: Store, configured: Collection[str]) -> DeliveryReport
             if row.name in configured
         ],
     )
+
+
+def _longest_refusal(store: Store) -> dict[str, Any]:
+    """Return the failures and the error of the waiting mail that the server has refused to send most often."""
+    refused = (mails.c.state == "pending", mails.c.error.startswith(SendingRefusedError.PREFIX))
+    query = select(mails.c.failures, mails.c.error).where(*refused)
+    rows = store.rows(query.order_by(mails.c.failures.desc()).limit(1))
+    return {"failures": rows[0].failures, "error": rows[0].error} if rows else {}

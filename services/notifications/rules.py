@@ -7,7 +7,7 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
 
 from thidua.clock import local_day
-from thidua.contracts import CONTRACTS
+from thidua.contracts import CONTRACTS, wire_names
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import pledges as p
@@ -63,7 +63,9 @@ def task_link(cycle: str, name: str) -> str:
 def linked_action(link: str) -> str | None:
     """Return the Vietnamese name of the action whose form a :func:`task_link` opens, or ``None`` for another link."""
     wire_type = _TYPE_BY_SHORT_NAME.get(link.rpartition("/")[2]) if "/den-viec/" in link else None
-    return wire_type and event_name(wire_type, "vi")
+    # The name of this event is a noun, and a request needs a verb.
+    verb = "ghi " if wire_type in wire_names(u.CrossCheckRecordedV3) else ""
+    return wire_type and verb + event_name(wire_type, "vi")
 
 
 def code_of(source: str) -> str:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import ssl
 import tomllib
 from pathlib import Path
-from typing import Annotated, Final, Self, TypeVar
+from typing import Annotated, Final, Literal, Self, TypeVar
 
 from pydantic import (
     BaseModel,
@@ -37,6 +37,8 @@ class Endpoint(Target):
     types: tuple[str, ...] = ()
     clusters: tuple[Annotated[str, StringConstraints(pattern=f"^{_CODE}/{_CODE}$")], ...] = ()
     units: tuple[Annotated[str, StringConstraints(pattern=f"^{_CODE}$")], ...] = ()
+    content_type: Literal["application/json", "application/cloudevents+json"] = "application/json"
+    """The CloudEvents SDKs need the second. It is not the default, because receivers may rely on the first."""
 
     @field_validator("types")
     @classmethod

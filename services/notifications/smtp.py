@@ -14,6 +14,7 @@ from email.utils import format_datetime, formataddr
 from typing import TYPE_CHECKING, Final, NamedTuple, Self
 from urllib.parse import unquote, urlsplit
 
+from thidua._network import failure_reason
 from thidua.clock import LOCAL
 from thidua.errors import RetryError, ThiduaError
 
@@ -30,6 +31,15 @@ _DEFAULT_PORTS: Final = {"smtp": 587, "smtps": 465}
 _FIRST_PERMANENT_CODE: Final = 500
 _SERVER_CODES: Final = frozenset({421, 530})
 """The replies that concern the connection or the login, whichever command they answer."""
+_STATUS: Final = re.compile(r"[45]\.[1-467]\.\d{1,3}\b")
+"""An enhanced status code that names a cause. Servers use 5.0.0 and 5.5.0 for anything."""
+_RECIPIENT_STATUS: Final = re.compile(r"[45]\.(1\.([0-46]|10)|2\.\d+)")
+"""The enhanced status codes (RFC 3463) for a wrong address or an unusable mailbox."""
+_RECIPIENT_CODES: Final = frozenset({450, 550, 551, 552, 553})
+_NOT_THE_RECIPIENT: Final = re.compile(
+    r"relay|rcpthosts|sender|authenticat|limit|spam|block|polic|denied", re.IGNORECASE
+)
+"""Words that tell these replies apart where a server, such as Exim, sends no enhanced status code."""
 
 
 class SmtpUnavailableError(RetryError):
@@ -39,13 +49,26 @@ class SmtpUnavailableError(RetryError):
 
 
 class MailRefusedError(ThiduaError):
-    """The mail server refused one mail or its recipient."""
+    """The mail server refused the recipient's address."""
 
     remedy = "Kiểm tra địa chỉ người nhận. / Check the recipient's address."
 
     def __init__(self, code: int) -> None:
         super().__init__(f"SMTP {code}")
         self.is_permanent = code >= _FIRST_PERMANENT_CODE
+
+
+class SendingRefusedError(RetryError):
+    """The mail server refused a mail for a reason that is not the recipient's, such as a quota or a relay rule."""
+
+    remedy = (
+        "Đề nghị quản trị máy chủ thư cho phép THIDUA_MAIL_FROM gửi thư và kiểm tra hạn mức. / "
+        "Ask the mail administrator to let THIDUA_MAIL_FROM send, and to check its quota."
+    )
+    PREFIX: Final = "sending refused: "
+
+    def __init__(self, reply: str) -> None:
+        super().__init__(f"{self.PREFIX}SMTP {reply}")
 
 
 class Mail(NamedTuple):
@@ -77,7 +100,9 @@ def build_message(mail: Mail, sender: str) -> bytes:
     # Not EmailMessage: it decodes encoded words in a value, so text such as "=?utf-8?q?=0A?=" would not stay
     # text, and it encodes a long List-Unsubscribe, which mail programs then ignore.
     message = MIMEText(mail.body.replace("\n", "\r\n"), "plain", "utf-8")
-    message["Subject"] = Header(single_line(mail.subject), "utf-8", header_name="Subject")  # type: ignore[assignment]  # the compat32 policy takes a Header
+    # Folded here, because the other headers must stay on one line. RFC 2047 allows 76 characters.
+    subject = Header(single_line(mail.subject), "utf-8", 76, "Subject")
+    message["Subject"] = subject.encode()
     message["From"] = formataddr((SENDER_NAME, sender), "utf-8")
     message["To"] = mail.to
     message["Date"] = format_datetime(mail.date.astimezone(LOCAL))
@@ -129,7 +154,8 @@ class SmtpSender:
         """
         Yield a function that sends one mail over a shared connection.
 
-        The function raises :class:`MailRefusedError`; it and this method raise :class:`SmtpUnavailableError`.
+        The function raises :class:`MailRefusedError` or :class:`SendingRefusedError`; it and this method raise
+        :class:`SmtpUnavailableError`.
         """
         server, name = self.server, self.sender.partition("@")[2]
         with _translate_errors():
@@ -163,15 +189,29 @@ def _translate_errors() -> Iterator[None]:
     try:
         yield
     except smtplib.SMTPRecipientsRefused as error:
-        [(code, _)] = error.recipients.values()
-        raise _error_for_smtp_code(code) from None
+        [(address, (code, reply))] = error.recipients.items()
+        raise _refusal(code, reply, address) from None
     except smtplib.SMTPDataError as error:
-        raise _error_for_smtp_code(error.smtp_code) from None
+        raise _refusal(error.smtp_code, error.smtp_error) from None
     except smtplib.SMTPResponseException as error:
         raise SmtpUnavailableError(f"{type(error).__name__} {error.smtp_code}") from None
     except (OSError, UnicodeError) as error:
-        raise SmtpUnavailableError(type(error).__name__) from None
+        raise SmtpUnavailableError(failure_reason(error)) from None
 
 
-def _error_for_smtp_code(code: int) -> ThiduaError:
-    return SmtpUnavailableError(f"SMTP {code}") if code in _SERVER_CODES else MailRefusedError(code)
+def _refusal(code: int, reply: bytes | str, recipient: str | None = None) -> ThiduaError:
+    """Return the error for the reply to a mail's *recipient*, or else to its content. It quotes only codes."""
+    if code in _SERVER_CODES:
+        return SmtpUnavailableError(f"SMTP {code}")
+    text = reply if isinstance(reply, str) else reply.decode("ascii", "replace")
+    status = _STATUS.match(text)
+    if recipient is not None:
+        words = text.replace(recipient, "")
+        if status:
+            # Postfix also reports an unknown sender in reply to the recipient.
+            is_recipient = bool(_RECIPIENT_STATUS.fullmatch(status[0])) and "Sender" not in words
+        else:
+            is_recipient = code in _RECIPIENT_CODES and not _NOT_THE_RECIPIENT.search(words)
+        if is_recipient:
+            return MailRefusedError(code)
+    return SendingRefusedError(f"{code} {status[0]}" if status else str(code))

@@ -20,7 +20,7 @@ SENDER = "thidua@example.vn"
 
 
 class MailServer:
-    """``replies`` maps a recipient to a refusal, and ``on_mail`` runs before a mail is confirmed."""
+    """``replies`` maps a recipient to a refusal, which after ``DATA`` answers the content, and ``on_mail`` runs before a mail is confirmed."""
 
     def __init__(self, port, scheme):
         self.url = f"{scheme}://thidua:m%40t-khau@localhost:{port}"
@@ -28,13 +28,16 @@ class MailServer:
         self.on_mail = lambda mail: None
 
     async def handle_RCPT(self, server, session, envelope, address, options):  # noqa: N802 - aiosmtpd's name
-        if address not in self.replies:
-            envelope.rcpt_tos.append(address)
-        return self.replies.get(address, "250 OK")
+        if not self.replies.get(address, "DATA").startswith("DATA"):
+            return self.replies[address]
+        envelope.rcpt_tos.append(address)
+        return "250 OK"
 
     async def handle_DATA(self, server, session, envelope):  # noqa: N802 - aiosmtpd's name
         mail = message_from_bytes(envelope.content, policy=policy.default)
         assert envelope.rcpt_tos == [mail["To"]]
+        if mail["To"] in self.replies:
+            return self.replies[mail["To"]].removeprefix("DATA ")
         self.mails.append(mail)
         self.on_mail(mail)
         return "250 OK"

@@ -4,12 +4,15 @@ from contextlib import closing
 from datetime import date, timedelta
 
 from services.notifications.backup import export_subscriptions, import_subscriptions
+from services.notifications.rules import linked_action, task_link
 from services.reporting.withholding import WITHHELD
 from tests.archive.growing_log import SECRET, adjustment, growing_log
 from tests.notifications.conftest import QUIET, SITE, Service
 from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, Entries, unit
 from tests.reporting.year import CHAIR, SHA, SPKI, UNITS, founding, ranking, spring
 from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import recording as r
 from thidua.contracts import units as u
 
 SERVICE = "/services/units"
@@ -172,3 +175,13 @@ def test_after_the_log_has_lost_its_end_only_new_events_are_mailed(log, service,
         assert resumed.mails() == {}
         other.add(MINISTRY, returned("SLA"), at="2020-04-21 08:00")
         assert resumed.mails().keys() == {"SLA"}
+
+
+def test_every_request_in_a_mail_starts_with_a_verb():
+    asked = (
+        *(u.ParticipationRegistered, p.PledgeSigned, u.CrossCheckRecordedV3, u.ProtestResolved),
+        *(r.DisputeAnswered, b.TieDecided, b.OfficerRecognised, b.DossierCompleted),
+    )
+    verbs = ("đăng ký ", "ký ", "ghi ", "trả lời ", "quyết định ", "công nhận ", "bổ sung ")
+    actions = [linked_action(task_link(CYCLE, event.word())) for event in asked]
+    assert [action for action in actions if not action.startswith(verbs)] == []

@@ -1,7 +1,9 @@
 """Sending mail to a real SMTP server."""
 
+import re
 import ssl
 from datetime import timedelta
+from email import message_from_bytes, policy
 
 import pytest
 from sqlalchemy.exc import DatabaseError
@@ -9,7 +11,13 @@ from sqlalchemy.exc import DatabaseError
 from services.notifications.outbox import retry_now
 from services.notifications.report import delivery_report
 from services.notifications.settings import NotificationSettings
-from services.notifications.smtp import Mail, SmtpSender, SmtpServer, SmtpUnavailableError
+from services.notifications.smtp import (
+    Mail,
+    SmtpSender,
+    SmtpServer,
+    SmtpUnavailableError,
+    build_message,
+)
 from tests.notifications.receivers import ROOTS, SECRET, SENDER, mail_server
 from tests.reporting.entries import MINISTRY
 from thidua.contracts import units as u
@@ -84,12 +92,18 @@ def test_a_refused_address_delays_no_other_and_a_failing_server_loses_nothing(
     for code in ("LCA", "HGI", "SLA"):
         log.adjust("Nộp muộn", code)
     service.write()
-    server.replies = {"lca@example.vn": "550 lca@example.vn unknown", "hgi@example.vn": "451 Later"}
+    server.replies = {
+        "lca@example.vn": "550 lca@example.vn unknown",
+        "hgi@example.vn": "450 4.2.2 Full",
+    }
     broken, working = sender_for(server.url, roots=None), sender_for(server.url)
 
     assert not service.outbox.deliver(broken.connect, service.now)
     assert not service.outbox.deliver(working.connect, service.now), "it backs off"
-    assert delivery_report(service.store, ()).smtp_error == "SSLCertVerificationError"
+    assert (
+        delivery_report(service.store, ()).smtp_error
+        == "TLS: unable to get local issuer certificate"
+    )
     service.now += timedelta(seconds=1)
     service.outbox.deliver(working.connect, service.now)
     report = delivery_report(service.store, ())
@@ -102,6 +116,53 @@ def test_a_refused_address_delays_no_other_and_a_failing_server_loses_nothing(
     service.outbox.deliver(working.connect, service.now)
     assert (len(server.mails), delivery_report(service.store, ()).refused) == (3, [])
     assert "@example.vn" not in "".join(capsys.readouterr())
+
+
+@pytest.mark.parametrize(
+    ("reply", "is_the_recipients"),
+    [
+        ("550 5.1.1 <lca@example.vn>: User unknown in relay recipient table", True),
+        ("552 5.2.2 Mailbox full", True),
+        ("550 5.5.0 Mailbox unavailable", True),
+        ("550 Unrouteable address", True),
+        ("554 5.7.1 Relay access denied", False),
+        ("550 relay not permitted", False),
+        ("550 5.1.0 <thidua@example.vn>: Sender address rejected", False),
+        ("553 5.1.8 Domain not found", False),
+        ("452 4.3.1 Insufficient system storage", False),
+        ("DATA 550 5.4.5 Daily user sending quota exceeded", False),
+        ("DATA 554 5.2.2 The mailbox that submits is full", False),
+    ],
+)
+def test_only_a_refusal_of_the_recipient_gives_up_a_mail_and_any_other_is_reported(
+    log, service, server, reply, is_the_recipients
+):
+    for code in ("LCA", "HGI"):
+        log.adjust("Nộp muộn", code)
+    service.write()
+    server.replies, sender = {"lca@example.vn": reply}, sender_for(server.url)
+    for days in (0, 6):
+        service.outbox.deliver(sender.connect, service.now + timedelta(days))
+
+    report = delivery_report(service.store, ())
+    assert [mail["To"] for mail in server.mails] == ["hgi@example.vn"]
+    assert (report.refused, report.mails["pending"], report.smtp_failures) == (
+        (["LCA"], 0, 0) if is_the_recipients else ([], 1, 2)
+    )
+    server.replies = {}
+    service.outbox.deliver(sender.connect, service.now + timedelta(7))
+    assert len(server.mails) == (1 if is_the_recipients else 2)
+    assert delivery_report(service.store, ()).smtp_failures == 0
+
+
+def test_a_long_subject_is_folded_and_the_unsubscribe_address_is_not():
+    subject, url = "Ủy ban Mặt trận Tổ quốc, " * 20 + "hết", f"https://so.vn/{'a' * 100}"
+    raw = build_message(MAIL._replace(subject=subject, unsubscribe_url=url), SENDER)
+    head = raw.partition(b"\r\n\r\n")[0].decode()
+
+    assert [line for line in head.split("\r\n") if len(line) > 76] == [f"List-Unsubscribe: <{url}>"]
+    assert not re.search("[^\r]\n", head)
+    assert message_from_bytes(raw, policy=policy.default)["Subject"] == subject
 
 
 MAIL_SETTINGS = {"mail_from": SENDER, "smtp_url": "smtp://localhost", "public_url": "https://so.vn"}

@@ -142,3 +142,14 @@ async def test_an_unregistered_unit_in_a_filter_is_a_visible_failure(log, servic
 
 def test_the_operator_erases_an_address(service):
     assert [run(service, "erase", "LCA@example.vn").exit_code for _ in range(2)] == [0, 1]
+
+
+@pytest.mark.parametrize("options", [{}, {"content_type": "application/cloudevents+json"}])
+async def test_the_media_type_is_plain_json_unless_the_endpoint_asks_for_cloudevents(
+    log, receiver, start_worker, options
+):
+    worker = start_worker(**options)
+    log.adjust("Nộp muộn")
+    await worker.deliver()
+    [request] = receiver.requests
+    assert request.headers["content-type"] == options.get("content_type", "application/json")
