@@ -14,6 +14,7 @@ from tests.portal.pages.conftest import site_on
 from tests.reporting.entries import MINISTRY, unit
 from thidua.clock import LOCAL
 from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 
 
@@ -69,6 +70,7 @@ async def test_a_deadline_keeps_its_id_and_loses_its_alarm_once_it_is_met(march,
     visit = later["Đoàn chấm điểm chéo đến đơn vị"]
     assert (visit.start, visit.end) == (date(2020, 11, 6), date(2020, 11, 10))
     assert {title: chairs[title].start for title in chairs.keys() - later.keys()} == {
+        "Đã xong: Gửi giao ước về cơ quan chủ trì": date(2020, 3, 29),
         "Hạn cuối: Gửi báo cáo của cụm": date(2020, 12, 4),
         "Hạn cuối: Chốt chấm điểm": date(2020, 12, 4),
     }
@@ -92,6 +94,29 @@ async def test_a_conference_is_moved_masked_and_removed_with_its_event(tmp_path)
             item = {"event": "conference-convened", "item": {"conference": "tong-ket"}}
             log.add(unit("LCH"), b.BallotEventWithdrawn(**item, reason="Không tổ chức"))
             assert "Hội nghị" not in await calendar(client, "HGI")
+
+
+async def test_a_shortcoming_stays_in_the_calendar_once_it_is_mended(tmp_path):
+    async def deadlines(client):
+        events = await calendar(client, "HGI")
+        return {title.partition(":")[0]: e["uid"] for title, e in events.items() if e.start == day}
+
+    day, name = date(2020, 9, 29), {"inspection": "dot-1"}
+    team = {"inspected": ("HGI",), "lead": "LCH", "members": ("LCH",), "place": "Hà Giang"}
+    found = p.Shortcoming(
+        shortcoming="so", of="HGI", found="Thiếu", recommended="Bổ sung", until=day
+    )
+    result = {"held_on": date(2020, 9, 1), "result": "Đạt", "shortcomings": (found,)}
+    with growing_log(tmp_path) as log:
+        transport = httpx.ASGITransport(site_on(log.engine, tmp_path / "archive"))
+        async with httpx.AsyncClient(transport=transport, base_url="http://site") as client:
+            log.add(unit("LCH"), p.InspectionPlanned(starts=date(2020, 9, 1), **name, **team))
+            log.add(unit("LCH"), p.InspectionRecorded(unit="LCH", **name, **result))
+            due = await deadlines(client)
+            log.add(
+                unit("HGI"), p.ShortcomingMended(unit="HGI", shortcoming="so", done="Xong", **name)
+            )
+            assert await deadlines(client) == {"Đã xong": due["Hạn cuối"]}
 
 
 async def test_a_unit_in_two_clusters_has_the_deadlines_of_both(tmp_path):
@@ -129,3 +154,9 @@ def test_users_text_stays_text_in_a_calendar(text, shown):
     assert (event["summary"], event["location"]) == (shown, shown)
     assert event["description"] == f"\N{FULLWIDTH LESS-THAN SIGN}b>{shown}"
     assert "attendee" not in event
+
+
+def test_a_calendar_without_entries_still_has_a_component():
+    changed = datetime(2020, 1, 1, tzinfo=UTC)
+    content = write_calendar("Thi đua", [], owner="o", site="http://site", changed=changed)
+    assert [part.name for part in Calendar.from_ical(content).subcomponents] == ["VTIMEZONE"]

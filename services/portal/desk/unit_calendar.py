@@ -11,6 +11,7 @@ from services.portal.documents.calendar_file import CalendarEntry
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.conferences import conferences
 from services.reporting.projections.inspections import inspections
+from services.reporting.projections.rules import cycle_regulation
 from thidua.clock import local_day, parse_instant
 from thidua.deciding.duties import YEARS
 
@@ -35,6 +36,8 @@ def calendar_entries(request: DeskRequest) -> Iterator[CalendarEntry]:
             if view.cycle_row.opened and view.own_progress_row is not None:
                 cycle = _CycleCalendarBuilder(view)
                 yield from cycle.steps()
+                yield from cycle.cluster_steps()
+                yield from cycle.shortcomings()
                 yield from cycle.other_deadlines()
                 yield from cycle.conferences()
                 yield from cycle.visits()
@@ -71,17 +74,48 @@ class _CycleCalendarBuilder:
                 key, name, date.fromisoformat(cell.until), is_done=is_done
             )
 
+    def cluster_steps(self) -> Iterator[CalendarEntry]:
+        """Yield a calendar entry for the deadline of each step that the cluster's officers take."""
+        view = self._view
+        rules = cycle_regulation(view.request.read, view.cycle)
+        if rules is None or not view.is_officer:
+            return
+        pending = {step.step for step in view.progress_board.next if view.is_running}
+        for step, deadline in (
+            ("pledge-sent", rules.deadlines.pledge_sent),
+            ("cluster-report", rules.deadlines.cluster_report),
+        ):
+            is_done = step in view.milestones
+            if deadline and (is_done or step in pending):
+                name = self._words.label("step", step)
+                yield self._build_deadline_entry(
+                    f"step/{step}/", name, deadline.last_day, is_done=is_done
+                )
+
+    def shortcomings(self) -> Iterator[CalendarEntry]:
+        """Yield a calendar entry for each day by which the unit must fix what an inspection found."""
+        view, name = self._view, self._words.label("step", "shortcoming")
+        days = {
+            found["until"]
+            for row in view.request.read.rows(inspections, cycle=view.cycle)
+            for found in row["shortcomings"] or ()
+            if found["of"] == self._code and found["until"]
+        }
+        pending = {
+            step.until
+            for step in view.progress_board.next
+            if step.step == "shortcoming" and self._code in step.units
+        }
+        for day in sorted(days if view.is_running else days - pending):
+            yield self._build_deadline_entry(
+                f"step/shortcoming/{day}", name, date.fromisoformat(day), is_done=day not in pending
+            )
+
     def other_deadlines(self) -> Iterator[CalendarEntry]:
-        """Yield calendar entries for the remaining deadlines: the cluster officers' steps, fixes after inspections, and other tasks."""
+        """Yield a calendar entry for each other task that has a deadline, as long as it is open."""
         view, row = self._view, self._view.own_progress_row
         if not view.is_running or row is None:
             return
-        for step in view.progress_board.next:
-            is_own = step.step == "shortcoming" and self._code in step.units
-            if step.until and (is_own or (not step.units and view.is_officer)):
-                key = f"step/{step.step}/{step.until if is_own else ''}"
-                name = self._words.label("step", step.step)
-                yield self._build_deadline_entry(key, name, date.fromisoformat(step.until))
         listed = [view.task_for_own_step(cell) for cell in (*row.cells, *row.periods) if cell.until]
         for task in view.required_tasks:
             if task.until and task not in listed and task.event_name not in _EVENTS_WITH_OWN_ENTRY:

@@ -15,6 +15,14 @@ MEDIA_TYPE: Final = "text/calendar; charset=utf-8"
 _REFRESH_INTERVAL: Final = timedelta(hours=6)
 _ALARM_BEFORE: Final = timedelta(days=2, hours=16)
 """For an all-day entry, this is 08:00 three days earlier."""
+_TIME_ZONE: Final = """BEGIN:VTIMEZONE
+TZID:Asia/Ho_Chi_Minh
+BEGIN:STANDARD
+DTSTART:19750613T000000
+TZOFFSETFROM:+0800
+TZOFFSETTO:+0700
+END:STANDARD
+END:VTIMEZONE"""
 _LINE_BREAK: Final = re.compile(r"\r\n|[\r\v\f\x85\u2028\u2029]")
 _CONTROL: Final = re.compile(r"[\x00-\x08\x0e-\x1f\x7f]")
 
@@ -44,7 +52,7 @@ def write_calendar(
 ) -> bytes:
     """Return an iCalendar file. *owner* is used to make the entries' ids globally unique, and *site* is the base URL of links."""
     # Imported here because it is slow to load and only calendar requests need it.
-    from icalendar import Alarm, Calendar, Event, vDuration, vText  # noqa: PLC0415 - see above
+    from icalendar import Alarm, Calendar, Event, Timezone, vDuration, vText  # noqa: PLC0415 - see above
 
     calendar = Calendar()
     calendar.add("prodid", "-//thidua//calendar//VI")
@@ -53,6 +61,8 @@ def write_calendar(
         # The library does not know that these are text, and would not escape a plain string.
         calendar.add(field, vText(_strip_control_characters(name)))
     calendar.add("refresh-interval", vDuration(_REFRESH_INTERVAL), {"VALUE": "DURATION"})
+    # A calendar needs at least one component (RFC 5545, section 3.6), also before it has entries.
+    calendar.add_component(Timezone.from_ical(_TIME_ZONE))
     for entry in entries:
         event = Event()
         event.add("uid", str(uuid5(NAMESPACE_URL, f"{owner}/{entry.key}")))
