@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, TypeAlias
 
-from sqlalchemy import func, literal_column, select
+from sqlalchemy import and_, func, literal_column, or_, select
 from sqlalchemy import table as table_clause
 
 if TYPE_CHECKING:
@@ -66,10 +66,17 @@ def build_match_condition(
     Each term is a list of alternative phrases, one of which must occur.
     """
     if connection.dialect.name == "postgresql":
-        query = " & ".join(f"({' | '.join(map(' <-> '.join, term))})" for term in terms)
+        query = " & ".join(f"({' | '.join(map(' & '.join, term))})" for term in terms)
         # A literal, not a bound parameter: the database matches an expression index by its text.
         simple: ColumnElement[str] = literal_column("'simple'")
-        return func.to_tsvector(simple, table.c.words).bool_op("@@")(func.to_tsquery(simple, query))
+        vector, padded = func.to_tsvector(simple, table.c.words), " " + table.c.words + " "
+        # A tsvector keeps only 256 positions of a word, so the index finds the words and LIKE their order.
+        in_order = (
+            or_(*(padded.contains(f" {' '.join(phrase)} ") for phrase in term))
+            for term in terms
+            if any(len(phrase) > 1 for phrase in term)
+        )
+        return and_(vector.bool_op("@@")(func.to_tsquery(simple, query)), *in_order)
     query = " AND ".join(f"({' OR '.join(map(_quote_search_phrase, term))})" for term in terms)
     index = _index_name(table.name)
     return table.c.position.in_(

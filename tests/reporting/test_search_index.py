@@ -77,6 +77,19 @@ def test_entries_are_found_by_their_whole_words(engine: Engine) -> None:
         assert [row["cluster"] for row in find_clusters(read, parse_query("bien gioi"))] == ["BGPB"]
 
 
+def test_a_phrase_is_found_however_often_its_words_came_before(engine: Engine) -> None:
+    log = Entries()
+    founding(log)
+    text = "điểm " * 300 + "thưởng cho sáng kiến"
+    log.publish_event(unit("LCA"), u.ReportSubmitted(unit="LCA", kind="yearly", summary=text))
+    projector = Projector(engine)
+    projector.start()
+    projector.apply(log.raw)
+    with read_snapshot(engine) as read:
+        queries = map(parse_query, ('"điểm thưởng"', '"thưởng điểm"'))
+        assert [find_entries(read, query, limit=1).total for query in queries] == [1, 0]
+
+
 def test_a_dropped_generation_leaves_no_index_and_the_live_one_keeps_its_own(
     engine: Engine,
 ) -> None:
