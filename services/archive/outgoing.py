@@ -30,6 +30,8 @@ _UNIT_FIELDS: Final = (
     *("nominee", "member", "recorder"),
 )
 _UNIT_CODE: Final = re.compile(r"[A-Z0-9][A-Z0-9-]+")
+_CONTROLS: Final = re.compile(r"[\x00-\x1f\x7f-\x9f]+")
+"""The characters that CloudEvents forbids in an attribute, such as the line break in a correction's reason."""
 _AUTHORITY_NEWS: Final = wire_names(
     u.LogRestored,
     u.JudgeActivatedV2,
@@ -112,7 +114,11 @@ def outgoing_event(
         "withheld": event != signed or None,
         "data": event["data"],
     }
-    document = {name: value for name, value in attributes.items() if value is not None}
+    document = {
+        name: _CONTROLS.sub(" ", value) if isinstance(value, str) else value
+        for name, value in attributes.items()
+        if value is not None
+    }
     text = json.dumps(document, ensure_ascii=False, separators=(",", ":"))
     return OutgoingEvent(entry.position, cursor, signed["type"], cluster, units, text.encode())
 

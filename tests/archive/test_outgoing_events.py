@@ -58,6 +58,14 @@ def test_an_event_is_the_same_wherever_its_page_begins(whole_year):
     assert alone.to_json() in {event.to_json() for event in events}
 
 
+def test_a_reason_typed_on_two_lines_is_an_attribute_without_control_characters(log):
+    renamed = u.ClusterFormed(
+        cluster="BGPB", name_vi="Cụm", valid_from=date(2019, 1, 1), basis="QĐ"
+    )
+    log.add(MINISTRY, renamed, correction="Ghi nhầm.\n\tSửa theo công văn.")
+    assert everything(log)[-1].correction == "Ghi nhầm. Sửa theo công văn."
+
+
 def test_attributes_follow_the_cloudevents_naming_and_type_rules(whole_year):
     for event in everything(whole_year):
         document = json.loads(event.to_json())

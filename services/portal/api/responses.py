@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
-from typing import Any, Final, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 
 from pydantic import BaseModel, Field
 
 from services.portal.rendering.errors import PROBLEM
 from services.reporting.projections.records import Record
+
+if TYPE_CHECKING:
+    from fastapi import FastAPI
 
 T = TypeVar("T")
 
@@ -63,7 +66,7 @@ class Counted(BaseModel):
 
 
 def _openapi_problem_response(description: str) -> dict[str, Any]:
-    content = {PROBLEM: {"schema": Problem.model_json_schema()}}
+    content = {PROBLEM: {"schema": {"$ref": "#/components/schemas/Problem"}}}
     return {"description": description, "content": content}
 
 
@@ -74,3 +77,15 @@ ERROR_RESPONSES: Final[dict[int | str, dict[str, Any]]] = {
     ),
 }
 """The error responses that any endpoint may return."""
+
+
+def publish_problem_schema(app: FastAPI) -> None:
+    """Add the schema that :data:`ERROR_RESPONSES` refers to. Client generators drop responses that each repeat it."""
+    build = app.openapi
+
+    def build_with_problem() -> dict[str, Any]:
+        document = build()
+        document["components"]["schemas"].setdefault("Problem", Problem.model_json_schema())
+        return document
+
+    app.openapi = build_with_problem  # type: ignore[method-assign]

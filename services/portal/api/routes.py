@@ -15,7 +15,13 @@ from services.archive.table_check import read_table_check
 from services.portal.api.cycle_api import build_cycle_router
 from services.portal.api.documents import build_document_router
 from services.portal.api.receipts import MAX_RECEIPT_LENGTH, check_receipt
-from services.portal.api.responses import ERROR_RESPONSES, Answer, Counted, Listed
+from services.portal.api.responses import (
+    ERROR_RESPONSES,
+    Answer,
+    Counted,
+    Listed,
+    publish_problem_schema,
+)
 from services.portal.history_cache import capture_as_of_parameter
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import NotFoundError, require_found
@@ -72,6 +78,7 @@ def add_api(
     sealed = APIRouter()
     _add_archive_routes(sealed, archive)
     app.include_router(sealed, prefix="/v1", responses=ERROR_RESPONSES)
+    publish_problem_schema(app)
 
 
 def _wrap_in_envelope(read: ReadSnapshot, data: Any, *, sandbox: bool) -> Answer[Any]:

@@ -118,6 +118,19 @@ async def test_every_answer_is_as_the_openapi_document_says(
             assert described["description"]
 
 
+async def test_every_error_response_refers_to_one_schema(client: httpx.AsyncClient) -> None:
+    document = (await client.get("/v1/openapi.json")).json()
+    schemas = [
+        response["content"]["application/problem+json"]["schema"]
+        for path in document["paths"].values()
+        for status, response in path["get"]["responses"].items()
+        if status in {"4XX", "503"}
+    ]
+    assert schemas == [{"$ref": "#/components/schemas/Problem"}] * len(schemas)
+    problem = (await client.get("/v1/units/XYZ")).json()
+    assert mismatch(problem, schemas[0], document["components"]["schemas"]) is None
+
+
 async def test_every_path_of_the_openapi_document_is_asked_for_here(
     client: httpx.AsyncClient,
 ) -> None:
