@@ -88,8 +88,9 @@ def _create_cosigner(archive: Archive, policy: Policy) -> CosignatureCollector:
     import httpx  # noqa: PLC0415 - slow import that only a log with witnesses needs
 
     from services.archive.cosigning import CosignatureCollector  # noqa: PLC0415 - it imports httpx
+    from thidua._network import AsyncTransport  # noqa: PLC0415 - it imports httpx
 
-    return CosignatureCollector(archive, policy, httpx.AsyncClient())
+    return CosignatureCollector(archive, policy, httpx.AsyncClient(transport=AsyncTransport()))
 
 
 class ArchiveComponent:

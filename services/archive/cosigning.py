@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 import httpx
 import structlog
 
+from thidua._network import failure_reason
 from thidua.service._background import BackgroundTask
 from thidua.tlog.faults import ArchiveFaultError
 from thidua.tlog.witness import SIZE_TYPE, write_request
@@ -93,7 +94,7 @@ class WitnessPoller:
                     timeout=RESPONSE_TIMEOUT_SECONDS,
                 )
             except httpx.HTTPError as error:
-                log.warning("witness_away", witness=name, error=type(error).__name__)
+                log.warning("witness_away", witness=name, error=failure_reason(error))
                 return None
             response_text = response.text.strip()
             if response.status_code == HTTPStatus.OK:
