@@ -20,6 +20,9 @@ import typer
 from typer.main import get_command
 
 from services import __main__ as processes
+from services.tools.caretaker.alert_settings import AlertSettings
+from services.tools.caretaker.backup_settings import BackupScheduleSettings
+from services.tools.runtime.factories import FACTORIES
 from tests.released.library import library, modules
 from thidua.cli.app import app as thidua
 from thidua.contracts import CONTRACTS
@@ -98,7 +101,10 @@ def exits() -> Json:
 
 def settings() -> Json:
     """Return the environment variables that each process and the Compose file read."""
-    found = {name: {"takes": dict(_variables(_settings_of(_maker(name))))} for name in _processes()}
+    # The caretaker reads the settings of each of its jobs separately.
+    kinds = {name: _settings_of(_maker(name)) for name in FACTORIES if name != "caretaker"}
+    kinds |= {"caretaker backups": BackupScheduleSettings, "caretaker alerts": AlertSettings}
+    found = {name: {"takes": dict(_variables(kind))} for name, kind in kinds.items()}
     compose = (ROOT / "deploy" / "compose.yaml").read_text(encoding="utf-8")
     given: dict[str, str] = {}
     for name, mark in re.findall(r"\$\{(\w+)(?::?([-?]))?", compose):
@@ -107,12 +113,8 @@ def settings() -> Json:
     return found | {"deploy/compose.yaml": {"takes": given}}
 
 
-def _processes() -> dict[str, str]:
-    return {**processes.PROCESSES, **processes.APART}
-
-
 def _maker(name: str) -> Any:
-    module, _, maker = _processes()[name].partition(":")
+    module, _, maker = FACTORIES[name].partition(":")
     return getattr(import_module(module), maker)
 
 
