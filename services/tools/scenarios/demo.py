@@ -104,6 +104,7 @@ def _run(
     from services.tools.runtime.forking import FORK_SERVER  # noqa: PLC0415 - see above
     from services.tools.scenarios.format import read_scenario, split_scenario_at_day_or_line  # noqa: PLC0415 - see above
     from services.tools.scenarios.mail_preview import ENVIRONMENT, start_preview  # noqa: PLC0415 - see above
+    from services.tools.scenarios.rehearsal import with_judge_version  # noqa: PLC0415 - see above
     from services.tools.scenarios.results import (  # noqa: PLC0415 - see above
         describe_next_lines,
         describe_next_steps,
@@ -113,7 +114,7 @@ def _run(
     from services.tools.scenarios.secret_ballots import with_secret_ballots  # noqa: PLC0415 - see above
     from services.tools.servers.installer import ensure_server  # noqa: PLC0415 - see above
 
-    scenario = read_scenario(path)
+    scenario = with_judge_version(read_scenario(path), progress.print_message)
     if secret:
         scenario = with_secret_ballots(scenario)
     year, remaining = (

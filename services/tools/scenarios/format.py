@@ -20,6 +20,7 @@ from thidua.clock import LOCAL
 from thidua.contracts.base import Code, Name, Reason
 from thidua.contracts.envelope import SourceDocument
 from thidua.contracts.units import ClockAdvanced
+from thidua.deciding.judge_versions import NEWEST
 from thidua.errors import RejectError
 from thidua.refusals import Code as RefusalCode
 
@@ -64,7 +65,7 @@ class Authority(_ScenarioModel):
 
 
 class Setup(_ScenarioModel):
-    """A scenario's sandbox log name, its authority, and the signature algorithm of each publishing unit."""
+    """A scenario's sandbox log name, its authority, each publishing unit's signature algorithm, and its rules."""
 
     title: Name
     origin: Annotated[str, StringConstraints(pattern=r"^sandbox/[a-z0-9][a-z0-9./-]{1,100}$")]
@@ -72,6 +73,7 @@ class Setup(_ScenarioModel):
     publishers: Annotated[
         dict[Code, Literal["ES256", "EdDSA", "RS256", "PS256"]], Field(min_length=1)
     ]
+    judge_version: Annotated[int, Field(strict=True, ge=1, le=NEWEST)] | None = None
 
 
 class Line(_ScenarioModel):

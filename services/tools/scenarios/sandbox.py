@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import contextmanager, nullcontext
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from shutil import copy
 from typing import TYPE_CHECKING, Any, Final
 
@@ -199,7 +199,7 @@ def plan_sandbox_log(scenario: Scenario, folder: Path) -> Founding:
     )
     keys = folder / "keys"
     copy(keys / "root.pem", keys / f"{setup.authority.code}.pem")
-    return founding
+    return replace(founding, judges=setup.judge_version or founding.judges)
 
 
 async def _read_entries(redis_url: str) -> list[Entry]:
