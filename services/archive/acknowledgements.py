@@ -1,8 +1,8 @@
 """
 The operator's acknowledgements of a failed check V11.
 
-An event that names a wrong checkpoint stays in the log, so V11 fails for good even if only a client was at
-fault. An acknowledgement covers exactly the events found so far. It silences ``thidua status`` and the alerts,
+An event that names a wrong checkpoint stays in the log, so V11 fails for good if several offices use a faulty
+client. An acknowledgement covers exactly the events found so far. It silences ``thidua status`` and the alerts,
 and changes neither the audit page nor ``thidua verify``.
 """
 

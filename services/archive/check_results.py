@@ -95,16 +95,19 @@ def check_result_from_report(
     for caveat in document["caveats"]:
         if caveat["severity"] == Severity.FAILURE:
             cases[caveat["check"]] += caveat["count"]
+    doubts = {
+        caveat["check"]: {"doubted_by": caveat["kid"].partition("/")[0]}
+        for caveat in document["caveats"]
+        if (caveat["kind"], caveat["severity"]) == ("other-history", Severity.WARNING)
+    }
+    details = doubts | {check: {"cases": count} for check, count in cases.items()}
     return VerificationRecord(
         at=at,
         position=document["size"],
         root=document["root"],
         verdict=str(verdict),
         witnesses=witnesses,
-        results=tuple(
-            {**result, "cases": cases[result["check"]]} if result["check"] in cases else result
-            for result in document["checks"]
-        ),
+        results=tuple(result | details.get(result["check"], {}) for result in document["checks"]),
     )
 
 

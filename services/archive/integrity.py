@@ -29,6 +29,8 @@ class IntegrityProblems:
     failed_checks: tuple[str, ...] = ()
     differing_tables: tuple[str, ...] = ()
     unannounced_restores: tuple[int, ...] = ()
+    doubted_by: tuple[str, ...] = ()
+    """An office that named a checkpoint which the log lacks, if that is only a warning."""
 
     @property
     def are_figures_in_doubt(self) -> bool:
@@ -43,4 +45,5 @@ def read_integrity_problems(folder: Path) -> IntegrityProblems:
         unacknowledged_failures(folder, checks[0]) if checks else (),
         () if tables is None else tables.differing,
         tuple(restore.position for restore in read_unannounced_restores(folder)),
+        tuple(r["doubted_by"] for last in checks[:1] for r in last.results if "doubted_by" in r),
     )

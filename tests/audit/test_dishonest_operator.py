@@ -185,7 +185,7 @@ def reorder_published(year):
 
 @attack
 def reorder_named(year):
-    """Swaps two published entries, and a later event names their checkpoint."""
+    """Swaps two published entries, and one office's later event names their checkpoint."""
     return swap_published_entries(year, is_named=True)
 
 
@@ -233,7 +233,7 @@ def roll_back(year):
 
 @attack
 def roll_back_named(year):
-    """Rolls the log back, and a later event names a lost checkpoint."""
+    """Rolls the log back, and one office's later event names a lost checkpoint."""
     operator, seen = lose_registration(year)
     operator.record(operator.sign_again(year.last("pledge-signed", "LCA"), LATE, seen), LATE)
     return operator
@@ -431,21 +431,43 @@ def test_an_event_resent_after_a_declared_restore_is_only_a_warning(year, tmp_pa
     }
 
 
-@pytest.mark.parametrize("units", [["LCA"], ["LCA", "DBN"]])
-def test_the_finding_of_a_lost_checkpoint_names_the_keys_that_saw_it(year, tmp_path, units):
+@pytest.mark.parametrize(
+    ("units", "has_receipt", "verdict"),
+    [
+        (["LCA"], False, Verdict.NOTHING),
+        (["LCA", "LCA"], False, Verdict.NOTHING),
+        (["LCA", "DBN"], False, Verdict.FAILS),
+        (["LCA"], True, Verdict.FAILS),
+    ],
+)
+def test_a_lost_checkpoint_fails_only_with_a_second_office_or_a_receipt(
+    year, tmp_path, units, has_receipt, verdict
+):
     operator, seen = lose_registration(year)
-    events = [operator.sign_again(year.last("pledge-signed", unit), LATE, seen) for unit in units]
-    for jws in events:
+    kids = []
+    for unit in units:
+        jws = operator.sign_again(year.last("pledge-signed", unit), LATE, seen)
         operator.send(jws, arrival=LATE)
+        kids.append(parse_jws(jws).kid)
+    if not has_receipt:
+        operator.kept.clear()
+    archive = operator.seal(tmp_path / "archive")
+    (tmp_path / "policy.txt").write_text(write_policy(operator.policy))
+    (tmp_path / "receipts.jws").write_text("\n".join(operator.kept))
+    command = ["node", DOCS.parent / "shared/verifiers/verify.mjs", archive, "policy.txt", "--json"]
+    command += ["--receipts", "receipts.jws"] if has_receipt else []
 
-    report = operator.audit(operator.seal(tmp_path), [])
+    report = operator.audit(archive, operator.kept)
+    second = subprocess.run(command, capture_output=True, text=True, check=False, cwd=tmp_path)
 
     [finding] = [caveat for caveat in caveats(report) if caveat.kind == "other-history"]
-    kids = [parse_jws(jws).kid for jws in events]
-    assert outcome(report) == "fails"
-    assert finding.kid == kids[0]
+    assert next(r.verdict for r in report.results if r.check == "V11") is verdict
+    assert (finding.kid, finding.count) == (kids[0], len(units))
+    assert finding.en.startswith("LCA (key")
     assert all(kid in finding.en and kid in finding.vi for kid in kids)
-    assert ("other keys" in finding.en) == (len(units) > 1)
+    [other] = [c for c in json.loads(second.stdout)["caveats"] if c["kind"] == "other-history"]
+    assert (other["severity"], other["en"][:3]) == (finding.severity, "LCA")
+    assert report.fails == (second.returncode != 0) == (verdict is Verdict.FAILS)
 
 
 def restore_with_pending_events(operator, folder, time):
@@ -725,11 +747,13 @@ def test_an_acknowledged_wrong_checkpoint_stops_alerting_until_there_is_another(
         return exit_code, read_integrity_problems(tmp_path).failed_checks
 
     assert acknowledge("--cases", "1", "--reason", "Lỗi phần mềm") == (1, ())
+    assert failures_after_event_from("SLA") == ()
+    assert read_integrity_problems(tmp_path).doubted_by == ("SLA",)
     assert failures_after_event_from("LCA") == ("V11",)
-    assert acknowledge("--cases", "1") == (1, ("V11",))
-    assert acknowledge("--cases", "1", "--reason", "Lỗi phần mềm") == (0, ())
+    assert acknowledge("--cases", "2") == (1, ("V11",))
+    assert acknowledge("--cases", "2", "--reason", "Lỗi phần mềm") == (0, ())
     assert status_indicators(read_checks(tmp_path)[0])[0].state == "fails"
 
     assert failures_after_event_from("DBN") == ("V11",)
-    assert acknowledge("--cases", "1", "--reason", "Lỗi phần mềm") == (1, ("V11",))
-    assert acknowledge("--cases", "2", "--reason", "Cùng phần mềm") == (0, ())
+    assert acknowledge("--cases", "2", "--reason", "Lỗi phần mềm") == (1, ("V11",))
+    assert acknowledge("--cases", "3", "--reason", "Cùng phần mềm") == (0, ())

@@ -72,6 +72,10 @@ class CaveatList:
         if self._counts[group] <= MAX_LISTED:
             self._listed.append(caveat)
 
+    def has_failure(self, check: str) -> bool:
+        """Return whether a finding so far makes *check* fail."""
+        return any(group[1:] == (check, Severity.FAILURE) for group in self._counts)
+
     def finish(self) -> list[Caveat]:
         """Return the caveats, the most severe first, followed by a summary of each kind that is not fully listed."""
         ranks = list(Severity)

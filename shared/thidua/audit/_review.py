@@ -5,14 +5,14 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, Final
 
-from thidua.audit._caveats import Caveat, CaveatList, Severity
+from thidua.audit._caveats import Caveat, CaveatList
 from thidua.audit._file_review import FileReview
 from thidua.audit._power_review import PowerReview
 from thidua.audit._receipt_review import ReceiptReview
+from thidua.audit._seen_review import SeenReview
 from thidua.audit._timing_review import TimingReview
 from thidua.client._receipt_files import KeptReceipts
 from thidua.log.entry import arrival_of
-from thidua.signing.base64url import encode_base64url
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import WIDTH
 
@@ -41,7 +41,6 @@ class PublisherEvidence:
 
 
 NO_EVIDENCE: Final = PublisherEvidence()
-_MAX_NAMED_KEYS: Final = 10
 
 
 class Review:
@@ -68,8 +67,6 @@ class Review:
             if focus is None
             else _filter_reporter_by_result(focus, self.caveats.add)
         )
-        self._authentic = authentic
-        self._tiles = tiles
         self._powers = PowerReview(report, focus)
         receipts = ReceiptReview(evidence.receipts, authentic, folds, report)
         self._receipts = receipts if evidence.receipts else None
@@ -78,11 +75,7 @@ class Review:
         if folds:
             end_ms = _estimate_end(tiles)
             self._timing = TimingReview(authentic, folds, report, end_ms, receipts.is_confirmed)
-        self._seen_count = 0
-        self._last_consistent: tuple[int, str] | None = None
-        self._inconsistent_count = 0
-        self._shortest_inconsistent: tuple[int, int, str] | None = None
-        self._inconsistent_kids: set[str] = set()
+        self._seen = SeenReview(authentic, tiles)
 
     def before_entry(self, entry: Entry) -> None:
         """Let the receipt audit inspect the next log entry before the replay applies it."""
@@ -92,8 +85,8 @@ class Review:
     def observe(self, entry: Entry, opened: Opened | None) -> None:
         """Run each audit on a log entry that has been authenticated, before the entry changes the services' state."""
         event = None if opened is None else opened.event
-        if event is not None and self._authentic.seen:
-            self._check_seen_checkpoints(event.kid)
+        if event is not None:
+            self._seen.observe(event)
         if self._timing is not None:
             self._timing.observe(entry, event)
         if self._receipts is not None:
@@ -105,69 +98,20 @@ class Review:
 
     def finish(self) -> dict[str, int]:
         """Complete the audits after the last log entry, and return the number of items that passed each verification check."""
-        passed = {"V11": self._seen_count}
+        passed = {"V11": self._seen.passed}
         self._powers.finish()
-        self._report_inconsistent_checkpoints()
         if self._timing is not None:
             self._timing.finish()
         if self._receipts is not None:
             self._receipts.finish(self._powers.restores)
             passed["V18"] = self._receipts.passed
+        disproved = self._receipts is not None and self.caveats.has_failure("V18")
+        if seen := self._seen.finish(self._powers.restores, has_conflicting_receipt=disproved):
+            self.caveats.add(seen)
         if self._files is not None:
             self._files.finish()
             passed["V17"] = self._files.passed
         return passed
-
-    def _check_seen_checkpoints(self, kid: str) -> None:
-        """
-        Check that the log contains each earlier state (checkpoint) that publishers reported having seen (check V11).
-
-        The checked checkpoints are discarded after each entry, so that they do not accumulate in memory. *kid*
-        is the key that signed the current entry.
-        """
-        for seen, position in self._authentic.seen.items():
-            size, root = seen
-            if seen == self._last_consistent or (
-                size < position and encode_base64url(self._tiles.root(size)) == root
-            ):
-                self._last_consistent = seen
-                self._seen_count += 1
-            else:
-                self._inconsistent_count += 1
-                self._inconsistent_kids.add(kid)
-                found = (size, position, kid)
-                self._shortest_inconsistent = min(self._shortest_inconsistent or found, found)
-        self._authentic.seen.clear()
-
-    def _report_inconsistent_checkpoints(self) -> None:
-        """
-        Report the checkpoints that publishers saw and that this log does not contain.
-
-        This is only a warning if the log records a restore that lost those entries. Checking the shortest
-        checkpoint is enough: a restore that explains it explains all. The finding names the signing keys,
-        because one key may be a faulty client, whereas several independent ones indicate a rewritten log.
-        """
-        if self._shortest_inconsistent is None:
-            return
-        size, position, kid = self._shortest_inconsistent
-        vi = f"mã xác nhận {size} mà bên gửi (khóa {kid}) đã thấy không thuộc sổ này"
-        en = f"a publisher (key {kid}) saw a checkpoint of {size} entries that is not part of this log"
-        if others := sorted(self._inconsistent_kids - {kid}):
-            names = ", ".join(others[:_MAX_NAMED_KEYS])
-            names += ", …" if len(others) > _MAX_NAMED_KEYS else ""
-            vi += f"; khóa khác cũng ghi mã không thuộc sổ ({len(others)}): {names}"
-            en += f"; other keys that name such a checkpoint ({len(others)}): {names}"
-        severity = Severity.FAILURE
-        if restores := [
-            restore.position for restore in self._powers.restores if restore.kept < size
-        ]:
-            vi += f"; lần khôi phục ở mục {restores[-1]} có thể là nguyên nhân"
-            en += f"; the restore at entry {restores[-1]} can explain this"
-            severity = Severity.WARNING
-        count = self._inconsistent_count
-        self.caveats.add(
-            Caveat("other-history", "V11", position, vi, en, (), severity, kid=kid, count=count)
-        )
 
 
 def _filter_reporter_by_result(

@@ -28,6 +28,10 @@ export class Caveats {
     else this.omitted += 1;
   }
 
+  hasFailure(check) {
+    return this.listed.some((caveat) => caveat.check === check && caveat.severity === "failure");
+  }
+
   // Return the caveats, the most severe first.
   sorted() {
     return [...this.listed].sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) || a.position - b.position);

@@ -133,10 +133,6 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
   });
   const disclosed = [];
   if (isComplete) {
-    await verdicts.attempt(["V11"], async () => {
-      if (leaves.length !== head.size) throw new UnreadableError("the log was not read to its end");
-      if (!(await review.checkSeenCheckpoints(leaves))) verdicts.record("V11", "nothing", "no event names a checkpoint");
-    });
     review.finish();
     if (!receipts.length) verdicts.record("V18", "nothing", "no receipts were given");
     else if (areReceiptsRead) {
@@ -145,6 +141,10 @@ async function checkEntries({ archive, receipts, disclosures, onProgress }, head
         if (!receiptReview.passed) verdicts.record("V18", "nothing", "no receipt was confirmed");
       });
     }
+    await verdicts.attempt(["V11"], async () => {
+      if (leaves.length !== head.size) throw new UnreadableError("the log was not read to its end");
+      if (!(await review.checkSeenCheckpoints(leaves))) verdicts.record("V11", "nothing", "no event names a checkpoint");
+    });
     for (const { name, read } of disclosures) {
       await verdicts.attempt(["V19"], async () => disclosed.push(...(await commitments.verifyDisclosure(log, name, await read()))));
     }

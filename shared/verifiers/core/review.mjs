@@ -34,8 +34,8 @@ export class OperatorReview {
     // After a correction, a service that could not go back keeps the wrong time.
     if (this.wrongClockMs === null || Math.abs(rxMs - this.wrongClockMs) > WEEK) this.latestMs = Math.max(this.latestMs, rxMs);
     if (jws && event.seen) {
-      const id = `${event.seen.size} ${event.seen.root}`;
-      if (!this.seen.has(id)) this.seen.set(id, { size: event.seen.size, root: event.seen.root, position });
+      const id = `${event.source} ${event.seen.size} ${event.seen.root}`;
+      if (!this.seen.has(id)) this.seen.set(id, { size: event.seen.size, root: event.seen.root, position, office: event.source });
     }
     if (entry.refused) this.summary.refused += 1;
     else {
@@ -162,20 +162,26 @@ export class OperatorReview {
   }
 
   // Check V11 and return the number of checkpoints that publishers named. A declared restore explains a lost one.
+  // Any other fails the check only if several offices name one, or if a signed receipt contradicts the log too.
   async checkSeenCheckpoints(leaves) {
     const seen = [...this.seen.values()].sort((a, b) => a.size - b.size);
     const sizes = seen.filter(({ size, position }) => Number.isInteger(size) && size < position).map(({ size }) => size);
     const roots = await rootsAtSizes(leaves, sizes);
-    const other = seen.find(({ size, root, position }) => size >= position || !roots.has(size) || toBase64url(roots.get(size)) !== root);
-    if (other) {
-      const isExplained = this.restores.some(({ kept }) => kept < other.size);
+    const others = seen.filter(({ size, root, position }) => size >= position || !roots.has(size) || toBase64url(roots.get(size)) !== root);
+    if (others.length) {
+      const [{ size, position, office }] = others;
+      const offices = new Set(others.filter((other) => !this.restores.some(({ kept }) => kept < other.size)).map((other) => other.office));
+      const fails = offices.size > 1 || (offices.size === 1 && this.caveats.hasFailure("V18"));
+      let advice = fails ? "" : " Đề nghị đơn vị kiểm tra phần mềm gửi và cung cấp biên nhận.";
+      if (offices.size > 1) advice = ` Có ${offices.size} cơ quan, đơn vị đã thấy bản sổ khác.`;
+      if (!offices.size) advice = " Nguyên nhân có thể là lần khôi phục đã ghi trong sổ.";
       this.caveats.add({
         kind: "other-history",
         check: "V11",
-        severity: isExplained ? "warning" : "failure",
-        position: other.position,
-        vi: `Bên gửi đã thấy một bản sổ gồm ${other.size} mục, khác với sổ này.${isExplained ? " Nguyên nhân có thể là lần khôi phục đã ghi trong sổ." : ""}`,
-        en: `a publisher saw a checkpoint of ${other.size} entries that is not part of this log`,
+        severity: fails ? "failure" : "warning",
+        position,
+        vi: `${this.nameOf(office)} đã thấy một bản sổ gồm ${size} mục, khác với sổ này.${advice}`,
+        en: `${office.split("/").at(-1)} saw a checkpoint of ${size} entries that is not part of this log`,
       });
     }
     return seen.length;

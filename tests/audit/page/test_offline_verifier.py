@@ -236,8 +236,9 @@ def test_publishers_evidence_is_checked_in_a_log_of_several_tiles(inspect, page,
         == "warnings"
     )
     expect(row(page, "V11")).to_contain_text("Đạt")
-    assert inspect(fingerprint, with_entry(next_event(seen={"size": 1, "root": root}))) == "fails"
-    expect(row(page, "V11")).to_contain_text("KHÔNG ĐẠT")
+    wrong = with_entry(next_event(seen={"size": 1, "root": root}))
+    assert inspect(fingerprint, wrong) == "warnings"
+    expect(page.get_by_text("đã thấy một bản sổ gồm 1 mục")).to_be_visible()
 
     dropped = next_event(id="dropped")
     claims = {
