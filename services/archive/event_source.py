@@ -6,13 +6,13 @@ A cursor is a position and a prefix of the Merkle root at that position, so it i
 
 from __future__ import annotations
 
-import json
 import re
 from dataclasses import dataclass
 from functools import cache
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.archive.outgoing import OutgoingEvent, outgoing_event
+from services.archive.pending_takedowns import PendingTakedowns
 from services.reporting.projections.invitations import invitations
 from services.reporting.projections.keys import keys
 from services.reporting.projections.takedowns import withheld_positions
@@ -21,10 +21,8 @@ from services.reporting.projections.units import clusters, units
 from services.reporting.snapshot import read_snapshot
 from services.reporting.withholding import TextMask, load_mask
 from thidua.client.feed import FeedFilter, FeedPage, HistoryLostError
-from thidua.contracts.units import TextWithheld
 from thidua.errors import RejectError, RetryError
 from thidua.log import read_entry
-from thidua.signing.jws import payload_of
 from thidua.tlog.tiles import WIDTH
 
 if TYPE_CHECKING:
@@ -45,13 +43,6 @@ MAX_SCANNED_ENTRIES: Final = 2048
 """The number of entries after which a read returns, even if its filter has matched none."""
 MAX_BATCH_BYTES: Final = 512 * 1024
 """The size at which a batch ends. It bounds the memory that a consumer who stops reading can hold."""
-
-
-class TakedownsPendingError(RetryError):
-    """The read models lag behind the archive, for example during a rebuild, and may not know all withheld text yet."""
-
-    def __init__(self) -> None:
-        super().__init__("the read models have not caught up with the archive")
 
 
 class CursorAheadError(RetryError):
@@ -117,6 +108,7 @@ class EventSource:
     def __init__(self, archive: SealedLog, engine: Engine) -> None:
         self.archive = archive
         self.engine = engine
+        self.takedowns = PendingTakedowns(archive)
         self._mask: tuple[frozenset[tuple[str, int]], TextMask] = frozenset(), TextMask()
 
     def head(self) -> Head:
@@ -138,6 +130,7 @@ class EventSource:
 
     def mask(self, read: ReadSnapshot) -> TextMask:
         """Return the filter that hides the texts that authorities have withheld, according to a snapshot of the read models."""
+        self.takedowns.require_none(read.position)
         files = self.archive.tile_folder()
         return self._text_mask_for_head(_read_feed_head(read, files.size), files)
 
@@ -167,8 +160,8 @@ class EventSource:
             head = _read_feed_head(read, files.size)
             start = head.position if after == LATEST else position_of(after)
             end = max(start, min(head.position, start + MAX_SCANNED_ENTRIES))
-            if start != end and _may_withhold_text(files, head.position):
-                raise TakedownsPendingError
+            if start != end:
+                self.takedowns.require_none(head.position)
             events = self._convert_entries_to_events(files, start, end, read, head)
             taken, is_full = take_batch(filter(wanted.matches, events), limit)
         if is_full:
@@ -201,18 +194,6 @@ def _read_feed_head(read: ReadSnapshot, sealed: int) -> Head:
     position = min(sealed, read.position)
     withheld = (pair for pair in withheld_positions(read) if pair[1] <= position)
     return Head(position, frozenset(withheld))
-
-
-def _may_withhold_text(files: TileFolder, projected: int) -> bool:
-    """Return whether an archived entry after the position *projected* may be a takedown of text."""
-    if files.size - projected > MAX_SCANNED_ENTRIES:
-        return True
-    entries = (read_entry(*entry) for entry in files.entries(projected, files.size))
-    return any(
-        json.loads(payload_of(entry.jws or b""))["type"] == TextWithheld.TYPE
-        for entry in entries
-        if entry.is_recorded
-    )
 
 
 def _cursor_at_position(files: TileFolder, position: int) -> str:

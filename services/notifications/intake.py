@@ -118,6 +118,7 @@ class Intake:
 
     def catch_up(self) -> None:
         """Handle all events after the last handled one by reading the feed, which also has those that the Redis stream has dropped."""
+        head = self.source.head().position
         try:
             for event in GapFiller(self.source, self.cursor).catch_up():
                 if isinstance(event.data, TextWithheld):
@@ -126,6 +127,8 @@ class Intake:
                     self.queue_notices(event)
         except HistoryLostError:
             self._reset_cursor_after_log_loss()
+        # The feed ends where the read models do, and a later takedown may concern a queued mail.
+        self.source.takedowns.require_none(head)
 
     def _reset_cursor_after_log_loss(self) -> None:
         cursor = position_after_loss(self.source)

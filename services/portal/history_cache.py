@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 
 from fastapi import Query
 
+from services.archive.pending_takedowns import PendingTakedowns, TakedownsPendingError
 from services.portal.sealed_entries import read_archived_entry_bytes
 from services.reporting.as_of import read_models_as_of as built_as_of
 from services.reporting.fingerprint import FingerprintCache
@@ -88,6 +89,7 @@ class ReadModelProvider:
         self.live = live
         self.figures = FingerprintCache()
         self._archive = archive
+        self._takedowns = PendingTakedowns(archive)
         self._most_entries = most_entries
         self._cache: OrderedDict[int, _CachedDatabase] = OrderedDict()
         self._cache_lock = threading.Lock()
@@ -136,13 +138,18 @@ class ReadModelProvider:
         """
         Return the filter that hides the texts that an authority has withheld.
 
-        It is rebuilt from the archive only when they change.
+        It is rebuilt from the archive only when they change. Raise :class:`TakedownsPendingError` while the
+        read models lack a takedown, or the archive lacks the text that one refers to.
         """
+        self._takedowns.require_none(read.position)
         withheld = frozenset(withheld_positions(read))
         if not withheld:
             return TextMask()
-        # A withheld entry may be sealed only later.
-        key = withheld, min(self._archive.position, max(position for _, position in withheld))
+        sealed = self._archive.position
+        if any(sealed < position <= read.position for _, position in withheld):
+            raise TakedownsPendingError
+        # A withheld entry may be written only later.
+        key = withheld, min(sealed, max(position for _, position in withheld))
         cached_key, mask = self._mask
         if key != cached_key:
             mask = load_mask(withheld, partial(read_archived_entry_bytes, self._archive))

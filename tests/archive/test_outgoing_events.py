@@ -7,8 +7,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from services.archive.event_source import TakedownsPendingError
 from services.archive.outgoing import outgoing_event
+from services.archive.pending_takedowns import TakedownsPendingError
 from services.reporting.withholding import WITHHELD, TextMask
 from tests.archive.growing_log import SECRET, adjustment, growing_log
 from tests.portal.pages.test_withholding import MARKER, withheld_year

@@ -18,8 +18,8 @@ from services.archive.event_source import (
     LATEST,
     START,
     CursorAheadError,
-    TakedownsPendingError,
 )
+from services.archive.pending_takedowns import TakedownsPendingError
 from services.portal.api.long_polling import MAX_LIMIT, MAX_WAITING_REQUESTS, LongPollingFeedReader
 from services.portal.api.responses import ERROR_RESPONSES
 from services.portal.rendering.errors import PROBLEM, RETRY_SECONDS

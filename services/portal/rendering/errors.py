@@ -10,6 +10,7 @@ from fastapi.responses import JSONResponse, Response
 from sqlalchemy.exc import SQLAlchemyError
 from starlette.exceptions import HTTPException
 
+from services.archive.pending_takedowns import TakedownsPendingError
 from services.portal.history_cache import InvalidAsOfError, StillRebuildingError
 from services.reporting.snapshot import NoReadModelsError
 from thidua.errors import RetryError, ThiduaError
@@ -134,6 +135,7 @@ def add_error_handlers(
     for kind in (
         NoReadModelsError,
         StillRebuildingError,
+        TakedownsPendingError,
         LogLoadingError,
         SQLAlchemyError,
         ArchiveFaultError,
