@@ -36,7 +36,7 @@ from tests.audit.played import sealed
 from tests.conftest import SEED
 from tests.door.evidence.files import pdf
 from tests.released.drafts import request_draft
-from tests.released.links import linked_addresses
+from tests.released.links import linked_addresses, table_headings
 from tests.released.mistakes import played_with_mistakes
 from tests.released.write_installation import record_installation
 from tests.shared.browser.script import Script
@@ -99,8 +99,10 @@ def system(folder: Path, target: Path) -> None:
         done = home.backup(folder / "backup" / "backup", "--keys", str(folder / "backup" / "keys"))
         if done.exit_code:
             raise SystemExit(done.output)
-        links = json.dumps(linked_addresses(box.site), ensure_ascii=False, indent=1, sort_keys=True)
-        (target / "links.json").write_text(f"{links}\n", encoding="utf-8")
+        links = linked_addresses(box.site)
+        for name, found in (("links", links), ("tables", table_headings(box.site, links))):
+            text = json.dumps(found, ensure_ascii=False, indent=1, sort_keys=True)
+            (target / f"{name}.json").write_text(f"{text}\n", encoding="utf-8")
         served = {
             "draft": draft,
             "outcome": get_json(box, f"/v1/outcome?cycle={CYCLE}"),

@@ -36,7 +36,8 @@ class WorkbookEvent(NamedTuple):
 
 def excel_form_for_task(task: Task) -> Form | None:
     """Return the kind of Excel template with which a task can be filled in, if there is one."""
-    event = type(task.offer.data)
+    # Under older rules, a task has an earlier version of its event type.
+    event = event_of(task.offer.data.TYPE)
     return next((form for form in FORMS.values() if event_of(form.wire_type) is event), None)
 
 
@@ -87,7 +88,7 @@ def _matches_task(draft: Draft, task: Task) -> bool:
     """Return whether a workbook event has the task's type, subject and fixed field values."""
     offer = task.offer
     return (
-        type(offer.data) is type(draft.data)
+        isinstance(draft.data, type(offer.data))
         and offer.subject == draft.told.subject
         and all(
             getattr(draft.data, name) == getattr(offer.data, name)

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Annotated, Any, Final, NamedTuple
 
-from fastapi import APIRouter, Query
+from fastapi import APIRouter, Query, Request
 from fastapi.responses import HTMLResponse
 
-from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.page_route import PageRoute, request_address
 from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.name_order import name_key
+from services.reporting.progress import STEPS
 from services.reporting.projections.awards import read_awards
-from services.reporting.projections.cycles import cycles, find_cycle, milestones
+from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.cycles import all_cycles, cycles, find_cycle, milestones
 from services.reporting.projections.outdated import outdated_results
 from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.timeline import timeline_entries
 from services.reporting.projections.units import clusters
 
 if TYPE_CHECKING:
@@ -25,6 +28,9 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 CLUSTERS_PER_PAGE: Final = 5
+_MAX_BOARDS: Final = 12
+"""The number of newest cycles whose progress is computed for the download."""
+_LATEST_ENTRIES: Final = 10
 
 YearFilter = Annotated[str, Query(alias="nam", pattern=r"^([0-9]{4})?$")]
 ClusterFilter = Annotated[str, Query(alias="cum", max_length=40)]
@@ -45,9 +51,12 @@ def home_page(read_models: ReadModelProvider, renderer: Renderer, language: str)
 
     @routes.get("/")
     def show_home(
-        year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
+        request: Request, year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
     ) -> HTMLResponse:
         with read_models.open_snapshot() as read:
+            if request_address(request).is_download:
+                tables = _tables_context(read)
+                return renderer.render_page("home_tables.html", language, "/", read, **tables)
             context = _home_context(read, int(year) if year else None, cluster, page)
             return renderer.render_page(
                 "home.html", language, "/", read, source="/v1/cycles", **context
@@ -83,6 +92,19 @@ def _home_context(read: ReadSnapshot, year: int | None, cluster: str, page: int)
         "page": shown,
         "summaries": [_read_cycle_results(read, cycle) for cycle in found if cycle is not None],
     }
+
+
+def _tables_context(read: ReadSnapshot) -> dict[str, Any]:
+    """Select every cycle, those with results first, and the latest log entries."""
+    finished = {
+        cycle for (cycle,) in read.values(milestones, "cycle", milestone={"ranking", "award"})
+    }
+    years = [
+        (cycle, read_progress_board(read, cycle.cycle) if place < _MAX_BOARDS else None)
+        for place, cycle in enumerate(all_cycles(read))
+    ]
+    years.sort(key=lambda year: year[0].cycle not in finished)
+    return {"years": years, "steps": STEPS, "latest": timeline_entries(read, most=_LATEST_ENTRIES)}
 
 
 def _cluster_from_cycle(cycle: str) -> str:

@@ -29,6 +29,8 @@ class PageUrl:
     site: str
     path: str
     query: tuple[tuple[str, str], ...]
+    is_download: bool = False
+    """Whether a table was requested. A page may then add the tables that it showed in an earlier release."""
 
     def with_query_overrides(self, **overrides: str | int) -> str:
         """Return the path and query string, with *overrides* added or replacing existing parameters."""
@@ -79,4 +81,6 @@ def request_address(request: Request) -> PageUrl:
         (name, value) for name, value in request.query_params.items() if name != TABLE_PARAMETER
     )
     site = f"{scheme}://{host}" if _HOST.fullmatch(host) else ""
-    return PageUrl(site, quote(request.scope["path"]), query)
+    return PageUrl(
+        site, quote(request.scope["path"]), query, TABLE_PARAMETER in request.query_params
+    )
