@@ -106,12 +106,22 @@ class _InvitationPages(DeskPages):
                 if other.new_kid
             ]
             is_new_authority = code in ledger.authorities() and not ledger.registry(code).clusters
+            has_other_key = any(
+                key.owner == invitation.owner
+                and key.status == "active"
+                and key.kid != invitation.new_kid
+                and key.spki != ledger.root_spki
+                for registry in registries
+                for key in registry.keys.values()
+            )
             body = {
                 **asdict(invitation),
                 "origin": ledger.log_name,
                 "root": ledger.root_spki,
                 "name": formatter.full_name(code),
                 "needs_confirmation": needs_confirmation(invitation.owner, registries),
+                # Nobody but the operator could replace this key.
+                "must_save": code in ledger.authorities() and not has_other_key,
                 "used_kids": [kid for kid in used_kids if kid.startswith(f"{code}/")],
                 "next": f"{formatter.root}{ROOT}/{code}{'/thiet-lap' if is_new_authority else ''}",
             }
@@ -162,8 +172,9 @@ class _InvitationPages(DeskPages):
         """Return the invitations for the staff of a unit or authority, for ``thidua log invite``."""
         with self.read_models.open_snapshot() as read:
             request = self.build_request_context(code, read)
-            found = find_invitations(read, request.now, owner=request.source)
-        return JSONResponse([asdict(invitation) for invitation in found], headers=_NO_STORE)
+            staff = _load_invitees(request, {request.source})[request.source]
+        kids = {"active_kids": [kid for kid, _ in staff.keys]}
+        return JSONResponse([asdict(item) | kids for item in staff.invitations], headers=_NO_STORE)
 
 
 def _sandbox_time(ledger: Ledger) -> str | None:

@@ -83,6 +83,9 @@ class User:
         self.click("Tạo khóa")
         self.effort["confirmations"] += 1
         expect(self.page.locator("#joined")).to_be_visible()
+        if self.page.locator("#must-save").is_visible():
+            self.look("first-key", audit=True)
+            self.click("Tải tệp khóa")
         self.click("Tiếp tục")
 
     def sign(self, screen):

@@ -40,6 +40,23 @@ function showOnly(id) {
   for (const name of ["ready", "join", "waiting", "joined"]) at(name).hidden = name !== id;
   at("key-file").hidden = id !== "waiting" && id !== "joined";
   at("next").hidden = id !== "joined";
+  if (id === "joined" && invitation.must_save) insistOnSaving();
+}
+
+/** Offer no way onward, and ask before the page is left, until the key file has been downloaded. */
+function insistOnSaving() {
+  const askBeforeLeaving = (event) => event.preventDefault();
+  const show = (isSaved) => {
+    at("next").hidden = !isSaved;
+    at("must-save").hidden = isSaved;
+    at("save").classList.toggle("main", !isSaved);
+  };
+  show(false);
+  addEventListener("beforeunload", askBeforeLeaving);
+  at("save").addEventListener("click", () => {
+    removeEventListener("beforeunload", askBeforeLeaving);
+    show(true);
+  });
 }
 
 /** Show the state of a key that this browser made; `passphrase` unlocks the key once it is valid. */
