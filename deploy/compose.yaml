@@ -52,8 +52,8 @@ x-environment: &environment
   THIDUA_ARCHIVE_DIR: /archive
 
 x-access: &access
-  # The file has the mode chosen at set-up, or else THIDUA_ACCESS. The variable is repeated here so that changing it
-  # restarts these containers.
+  # The file has the stored mode, which THIDUA_ACCESS can close but not open. The variable is repeated here so that
+  # changing it restarts these containers.
   THIDUA_ACCESS: ${THIDUA_ACCESS:-}
   THIDUA_ACCESS_FILE: /run/secrets/access
   THIDUA_PUBLISHER_TOKENS_FILE: /run/secrets/publisher_tokens
@@ -572,6 +572,7 @@ services:
       THIDUA_NOTIFICATIONS_DIR: /notifications
       THIDUA_BACKUP_DIR: /backups/scheduled
       THIDUA_BACKUP_BUCKET_URL_FILE: /run/secrets/backup_bucket_url
+      THIDUA_ACCESS: ${THIDUA_ACCESS:-}
       TMPDIR: /var/tmp
     secrets: [redis_url_operator, database_url, backup_bucket_url, commit_point_url, evidence_access_key, evidence_secret_key]
     configs: *authorities

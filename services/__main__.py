@@ -143,7 +143,8 @@ def provision(
     ] = None,
 ) -> None:
     """Tạo khóa và mật khẩu còn thiếu. / Create any missing keys and passwords, and write the Redis access list."""
-    from services.tools.operations.failover_settings import check_failover_settings  # noqa: PLC0415 - not needed to run a service
+    from services.access.mode import ACCESS, OPEN_UNDER_COMPOSE, parse_mode  # noqa: PLC0415 - not needed to run a service
+    from services.tools.operations.failover_settings import check_failover_settings  # noqa: PLC0415 - as above
     from services.tools.operations.provision import (  # noqa: PLC0415 - as above
         SecretsFolder,
         check_log_name,
@@ -158,14 +159,17 @@ def provision(
         stores = redis_address(redis), postgres_address(postgres)
         replicated = Hosts.parse(hosts, host_address)
         check_failover_settings(folder, replicated, stores[0], is_internal=internal)
+        secrets = SecretsFolder(folder, owned, *stores, replicated)
+        access = secrets.settle_access_mode(parse_mode(os.environ.get(ACCESS))) if mounts else None
     except (RejectError, SettingsError) as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(1) from None
-    secrets = SecretsFolder(folder, owned, *stores, replicated)
+    if access and access.reason:
+        typer.echo(access.notice(OPEN_UNDER_COMPOSE), err=True)
     for name in secrets.create_missing_secrets():
         typer.echo(name)
     if mounts:
-        secrets.populate_container_folders(origin, os.environ.get("THIDUA_ACCESS"))
+        secrets.populate_container_folders(origin)
     for path in backup_folder or ():
         try:
             prepare_application_folder(path)

@@ -2,15 +2,28 @@
 
 from __future__ import annotations
 
-from typing import Final, Literal, TypeAlias
+from pathlib import Path
+from typing import TYPE_CHECKING
 
 from pydantic import SecretStr
 
+from services.access.mode import ACCESS, Mode, parse_mode
 from services.access.publisher_tokens import TokenDigests, read_tokens
+from thidua.errors import SettingsError
 from thidua.service.settings import Settings
 
-ACCESS: Final = "THIDUA_ACCESS"
-Mode: TypeAlias = Literal["public", "members"]
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+
+def configured_mode(environment: Mapping[str, str]) -> Mode | None:
+    """Return the access mode that the processes would read from *environment*, if it states one."""
+    if file := environment.get(f"{ACCESS}_FILE"):
+        try:
+            return parse_mode(Path(file).read_text("utf-8", "replace"), f"{ACCESS}_FILE")
+        except OSError as error:
+            raise SettingsError(f"{ACCESS}_FILE", f"cannot read {file}: {error}") from error
+    return parse_mode(environment.get(ACCESS))
 
 
 class AccessSettings(Settings):

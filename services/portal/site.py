@@ -67,7 +67,7 @@ def add_site(
         members_only=access.members_only,
     )
     read_models = ReadModelProvider(engine, archive)
-    app.state.read_models = read_models
+    app.state.read_models, app.state.access = read_models, access
     boxes = BallotArchiveCache(
         lambda: archive.position, lambda after, until: archive.tile_folder().entries(after, until)
     )

@@ -13,6 +13,7 @@ import pytest
 import redis
 import redis.asyncio
 
+from services.access.mode import read_mode, store_mode
 from services.door.drafts import DraftStore, HandedOver
 from services.tools.operations.provision import (
     ACCESS_LIST,
@@ -95,6 +96,7 @@ def test_mounts_follow_edited_and_replaced_secrets_and_never_hold_the_root_key(
     tmp_path: Path,
 ) -> None:
     provision, mounts = SecretsFolder(tmp_path, owned=False), tmp_path / "mounts"
+    provision.settle_access_mode(None)
     provision.create_missing_secrets()
     provision.populate_container_folders("sandbox/thu")
     (tmp_path / "witnesses").write_text("quorum none")
@@ -110,23 +112,46 @@ def test_mounts_follow_edited_and_replaced_secrets_and_never_hold_the_root_key(
     assert not list(mounts.rglob("root.pem"))
 
 
-def test_the_access_mode_chosen_at_set_up_reaches_every_guard_and_lasts_until_changed(
+def test_the_access_mode_chosen_at_set_up_reaches_every_guard_and_no_setting_opens_it(
     tmp_path: Path,
 ) -> None:
     provision = SecretsFolder(tmp_path, owned=False)
-    provision.create_missing_secrets()
 
-    def modes_after_start(setting: str | None) -> set[str]:
-        provision.populate_container_folders(None, setting)
+    def modes_after_start(setting) -> set[str]:
+        provision.settle_access_mode(setting)
+        provision.create_missing_secrets()
+        provision.populate_container_folders("sandbox/thu")
         return {
             (tmp_path / "mounts" / name / "access").read_text()
             for name in ("web", "door", "ballots")
         }
 
     assert modes_after_start(None) == {"public"}
-    (tmp_path / "founding" / "access").write_text("members")
-    assert modes_after_start("") == {"members"}
-    assert modes_after_start("public") == {"public"}
+    store_mode(tmp_path / "founding", "members")
+    (tmp_path / "founding" / "founded.json").write_text("{}")
+    assert modes_after_start(None) == modes_after_start("public") == {"members"}
+    store_mode(tmp_path / "founding", "public")
+    assert (tmp_path / "mounts" / "web" / "access").read_text() == "public"
+    assert modes_after_start("members") == {"members"}
+
+
+@pytest.mark.parametrize(
+    ("files", "mode"),
+    [
+        (["redis_operator_password"], "public"),
+        (["redis_operator_password", "origin"], "members"),
+        ([], "members"),
+    ],
+    ids=["upgraded from 0.2.0", "the file is lost", "keys from thidua serve 0.3.0"],
+)
+def test_a_log_without_a_stored_mode_is_public_only_if_it_predates_the_modes(tmp_path, files, mode):
+    (tmp_path / "founding").mkdir()
+    for name in ("founding/founded.json", *files):
+        (tmp_path / name).touch()
+
+    decision = SecretsFolder(tmp_path, owned=False).settle_access_mode(None)
+
+    assert (read_mode(tmp_path / "founding"), bool(decision.reason)) == (mode, mode == "members")
 
 
 def test_no_password_stands_in_the_access_list(tmp_path: Path) -> None:

@@ -18,10 +18,13 @@ from thidua.sending import PublisherClient
 from thidua.uploading import EvidenceClient, NotTakenError
 from typer.testing import CliRunner
 
+from services.access.mode import read_mode
 from services.tools.operations.log_commands import app
 from services.tools.runtime.processes import System
+from services.tools.runtime.proxy import serve_proxy
 from tests.released.drafts import request_draft
-from tests.released.opened import JUDGE_VERSIONS, RELEASED, unpacked
+from tests.released.links import media_type, table_headings
+from tests.released.opened import JUDGE_VERSIONS, RELEASED, RELEASES, unpacked
 from tests.tools.backup.houses import restored
 from thidua.contracts import SERVICES
 from thidua.custody.trustee import TrusteeDesk
@@ -29,6 +32,7 @@ from thidua.custody.voter import VoterDesk
 from thidua.deciding.judge_versions import CHANGES, NEWEST
 from thidua.signing import Algorithm, SigningKey, possession_proof
 from thidua.testing.servers import own_redis, redis_binary
+from thidua.testing.waiting import wait_until
 from thidua.tlog.policy import read_policy
 from thidua.voting.election import read_election
 from thidua.voting.group import BELENIOS_2048
@@ -79,6 +83,49 @@ def test_services_start_on_its_data_folder_and_tell_the_same_outcome(system: Sys
     told = httpx.get(f"{system.url('reporting')}/v1/outcome?cycle={CYCLE}", timeout=60)
 
     assert covers(told.raise_for_status().json(), before["outcome"])
+
+
+@pytest.mark.redis
+@pytest.mark.parametrize("repeated", [False, pytest.param(True, marks=pytest.mark.long)])
+def test_every_address_that_its_pages_linked_to_still_answers(
+    release: str, system: System, repeated: bool
+) -> None:
+    """The long form has the addresses that repeat another: in English, for Excel, or from an earlier release."""
+    *earlier, linked = (
+        json.loads((RELEASES / name / "links.json").read_text(encoding="utf-8"))
+        for name in RELEASED[: RELEASED.index(release) + 1]
+    )
+
+    def is_repeated(address: str) -> bool:
+        plain = address.removeprefix("/en").replace(".xlsx", ".csv")
+        return (plain != address and plain in linked) or any(address in old for old in earlier)
+
+    addresses = [address for address in linked if is_repeated(address) == repeated]
+    # The pages come from the release's own tables until these have been replaced.
+    fingerprints = f"{system.url('reporting')}/v1/fingerprints"
+    wait_until(lambda: httpx.get(fingerprints, timeout=60).is_success, "the new tables")
+
+    with (
+        serve_proxy(0, system.upstream_url) as site,
+        httpx.Client(base_url=site, timeout=60, follow_redirects=True) as client,
+    ):
+        responses = {address: client.get(address) for address in addresses}
+
+    assert {
+        address: (response.status_code, media_type(response))
+        for address, response in responses.items()
+        if (response.status_code, media_type(response)) != (200, linked[address])
+    } == {}
+
+
+@pytest.mark.redis
+@pytest.mark.parametrize("release", RELEASED[2:], indirect=True)  # 0.3.0 renumbered some tables
+def test_each_download_address_still_gives_the_same_table(release: str, system: System) -> None:
+    before = json.loads((RELEASES / release / "tables.json").read_text(encoding="utf-8"))
+
+    today = table_headings(system.url("reporting"), before)
+
+    assert {address: today[address][: len(names)] for address, names in before.items()} == before
 
 
 @pytest.mark.redis
@@ -189,6 +236,8 @@ def test_its_backup_is_brought_back_into_an_empty_system(release: str, tmp_path:
 
     assert done.exit_code == 0, done.output
     assert json.loads(done.stdout)["evidence"] == 1
+    # The backup of 0.3.0 has no settings file, and the releases before it were always public.
+    assert read_mode(place) == ("members" if release == "0.3.0" else "public")
 
 
 def test_its_trustees_and_voters_open_what_they_kept(release: str, tmp_path: Path) -> None:

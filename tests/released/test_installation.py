@@ -1,12 +1,14 @@
 """What ``thidua serve`` stored in a release still opens: the data folder, the mail store and the commit point."""
 
 import json
+import re
 from contextlib import closing, nullcontext
 
 import httpx
 import pytest
 from sqlalchemy import select
 
+from services.access.mode import read_mode
 from services.notifications.letters import Site
 from services.notifications.outbox import Outbox
 from services.notifications.store import Store, addresses, endpoints, mails
@@ -37,10 +39,11 @@ def test_its_pending_mail_is_sent_and_its_webhook_keeps_its_place(folder):
 @pytest.mark.system
 def test_its_members_only_data_folder_is_served_to_members_only(folder):
     with Served(folder) as served:
-        served.start()
+        assert "members only" in served.start()
 
         assert httpx.get(f"{served.url}/v1/units", timeout=60).status_code == 401
         assert served.register_unit("HGI") == 12
+        assert re.search("access +chỉ thành viên", served.admin("status").stdout)
 
 
 @pytest.mark.system
@@ -53,6 +56,26 @@ def test_its_backup_brings_back_the_mail_addresses(folder, tmp_path, monkeypatch
     assert done.exit_code == 0, done.output
     with closing(Store(tmp_path / "mail")) as store:
         assert store.rows(select(addresses.c.address)) == [("lca@example.vn",)]
+
+
+@pytest.mark.system
+@pytest.mark.parametrize(
+    ("backup", "options", "mode", "has_notice"),
+    [
+        ("backup", [], "members", False),
+        ("backup-without-settings", [], "members", True),
+        ("backup", ["--access", "public"], "public", False),
+    ],
+)
+def test_only_an_option_restores_its_backup_as_public(
+    folder, tmp_path, backup, options, mode, has_notice
+):
+    options = [*options, "--keys", str(folder / "keys"), "--no-verify"]
+    with own_redis() as redis:
+        done = restored(folder / backup, tmp_path, redis.url, *options)
+
+    assert done.exit_code == 0, done.output
+    assert (read_mode(tmp_path), "--access public" in done.stdout) == (mode, has_notice)
 
 
 @pytest.mark.system
@@ -69,3 +92,7 @@ def test_its_commit_point_is_restored(folder, bucket, bucket_url, tmp_path, monk
 
     assert done.exit_code == 0, done.output
     assert json.loads(done.stdout)["position"] == 12
+    assert (read_mode(tmp_path), bool(json.loads(done.stdout)["access_notice"])) == (
+        "members",
+        True,
+    )

@@ -6,7 +6,7 @@ from operator import attrgetter, itemgetter
 from typing import TYPE_CHECKING, Annotated, Any
 from urllib.parse import urlencode
 
-from fastapi import APIRouter, Depends, FastAPI, Query
+from fastapi import APIRouter, Depends, FastAPI, Query, Request
 from fastapi.responses import PlainTextResponse, Response
 
 from services.archive.check_results import read_checks, status_indicators
@@ -41,7 +41,7 @@ from services.reporting.projections.timeline import (
     timeline_entries,
 )
 from services.reporting.projections.unit_queries import Unit, all_clusters, all_units, find_unit
-from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
+from services.reporting.snapshot import NoReadModelsError, ReadSnapshot
 from thidua.tlog.proofs import prove
 
 if TYPE_CHECKING:
@@ -210,9 +210,9 @@ def _add_outcome_routes(routes: APIRouter, read_models: ReadModelProvider) -> No
         cycle: Annotated[str, Query(pattern=given.CYCLE, examples=["BVHTTDL/BGPB/2020"])],
     ) -> dict[str, Any]:
         """Return a cycle's ranking, ballots, awards and rewards, and the next year's officers and pledge."""
+        with read_models.open_snapshot() as read:
+            require_found(find_cycle(read, cycle), cycle)
         with read_models.open_engine() as engine:
-            with read_snapshot(engine) as read:
-                require_found(find_cycle(read, cycle), cycle)
             return read_cycle_outcome(engine, cycle)
 
     @routes.get("/fingerprints", summary="Mã băm số liệu / fingerprints of the read models")
@@ -269,8 +269,8 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
         return {"lamps": lamps, "checks": history, "tables": tables}
 
     @routes.get("/archive", summary="Kho lưu / the archive")
-    def archive_now() -> dict[str, Any]:
-        """Return the number of archived log entries and whether the write gate currently allows new events."""
+    def archive_now(request: Request) -> dict[str, Any]:
+        """Return the number of archived log entries, whether the write gate allows new events, and who may read."""
         gate, checkpoint = archive.read_gate_state(), archive.checkpoint()
         return {
             "position": checkpoint.size if checkpoint else 0,
@@ -278,5 +278,6 @@ def _add_archive_routes(routes: APIRouter, archive: SealedLog) -> None:
             "checkpoint": checkpoint.note if checkpoint else None,
             "is_open": gate.is_open,
             "reason": gate.reason,
+            "access": "members" if request.app.state.access.members_only else "public",
             "problems": read_integrity_problems(archive.folder),
         }

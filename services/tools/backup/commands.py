@@ -12,6 +12,7 @@ import typer
 from pydantic import SecretStr
 from redis.exceptions import NoPermissionError, ReadOnlyError
 
+from services.access.mode import LABELS, Mode, read_mode
 from services.door.evidence.bucket import BucketStore
 from services.door.evidence.settings import EvidenceStoreSettings
 from services.reporting.database import open_engine
@@ -75,11 +76,19 @@ class BackupSettings(EvidenceStoreSettings):
     archive_dir: Path = Path("thidua-archive")
     notifications_dir: Path | None = None
     vault_url: SecretStr | None = None
+    home: Path | None = None
+    access: Mode | None = None
 
     @classmethod
     def with_overrides(cls, **overrides: object) -> BackupSettings:
         """Build the settings from *overrides*, falling back to the environment for empty values."""
         return cls.model_validate({name: value for name, value in overrides.items() if value})
+
+    @property
+    def access_mode(self) -> Mode | None:
+        """Who may read the log, if the home folder or a setting says so."""
+        stored = None if self.home is None else read_mode(self.home)
+        return "members" if stored == "members" else self.access or stored
 
     @property
     def local_evidence_folder(self) -> Path | None:
@@ -148,6 +157,7 @@ def backup(
             evidence_folder=evidence,
             database_url=database_url,
             redis_url=redis_url,
+            home=home,
         )
         trust_policy = load_trust_policy(policy, home, settings.archive_dir)
         public_files = [
@@ -213,6 +223,7 @@ async def write_backup(
             committed_evidence=None if address is None else BucketStore(address),
             has_commit_point=await log.has_commit_point(),
             fills_evidence_gaps=fills_evidence_gaps,
+            access=settings.access_mode,
         )
         return await create_backup(
             sources, folder, WallClock().now(), _print_waiting_message, disk_use
@@ -295,6 +306,8 @@ def _format_contents(manifest: Manifest) -> Iterator[str]:
     yield f"gốc / root                  {log.root}"
     if not log.final:
         yield "  ! chưa đủ nhân chứng / no quorum of witnesses has cosigned it"
+    if manifest.access is not None:
+        yield f"quyền xem / access          {LABELS[manifest.access]}"
     yield f"chờ xét / waiting           {manifest.waiting}"
     if figures is not None:
         yield f"số liệu / read models       {len(figures.fingerprints)} @ {figures.position}"

@@ -15,7 +15,7 @@ from services.door.evidence.store import FolderStore, StoreDamagedError, copy_up
 from services.tools.backup.commands import ArchiveDir, BackupSettings, DatabaseUrl, EvidenceDir
 from services.tools.backup.discarding import StillRunningError
 from services.tools.backup.evidence_copy import evidence_recorded_as_stored
-from services.tools.backup.restore import AcceptLoss, KeysFolder, Reason, run_restore
+from services.tools.backup.restore import AcceptLoss, Access, KeysFolder, Reason, run_restore
 from services.tools.backup.restore_files import chown_to_folder_owner
 from services.tools.operations.committed_log import (
     configured_commit_point,
@@ -99,6 +99,7 @@ def restore(
     keys: KeysFolder = None,
     accept_loss: AcceptLoss = False,
     reason: Reason = "",
+    access: Access = None,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
     database_url: DatabaseUrl = None,
@@ -127,6 +128,7 @@ def restore(
             reason=reason,
             verify=False,
             accept_loss=accept_loss,
+            access=access,
             keys=keys,
             policy=policy,
             home=home,

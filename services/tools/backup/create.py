@@ -67,6 +67,7 @@ if TYPE_CHECKING:
 
     from sqlalchemy import Engine
 
+    from services.access.mode import Mode
     from services.door.evidence.bucket import BucketStore
     from thidua.log.redis_log import RedisLog
     from thidua.tlog.notes import Checkpoint
@@ -139,6 +140,7 @@ class BackupSources:
     - ``fills_evidence_gaps``: whether to take lost evidence files from the previous backup, or else note them.
     - ``notifications``: the folder of the notification service's store, which holds the mail addresses.
     - ``configuration``: the configuration files, which must contain no secrets.
+    - ``access``: who may read the log, if that is known.
     """
 
     log: RedisLog
@@ -153,6 +155,7 @@ class BackupSources:
     committed_evidence: BucketStore | None = None
     has_commit_point: bool = False
     fills_evidence_gaps: bool = False
+    access: Mode | None = None
 
 
 async def create_backup(
@@ -245,6 +248,7 @@ def _write_backup(
         waiting=beyond.pending_event_count,
         # With an evidence bucket, the backup has only the files that have not been moved there yet.
         evidence=None if sources.bucket else evidence.count,
+        access=sources.access,
         absent=[*_describe_omissions(sources, figures), *evidence.omissions],
         files=draft.files,
     )

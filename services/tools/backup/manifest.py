@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Final, Literal
 
 from pydantic import BaseModel, ConfigDict, Field, ValidationError
 
+from services.access.mode import Mode
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 from thidua.tlog.tiles import read_inside
 
@@ -92,7 +93,7 @@ class Manifest(_StrictModel):
     The description of a backup: its log, creation time, software release, contents and omissions.
 
     ``waiting`` counts events not yet judged. ``evidence`` counts evidence files, and is ``None`` if they are
-    stored elsewhere.
+    stored elsewhere. ``access`` is ``None`` if the mode was not known.
     """
 
     v: Literal[1] = 1
@@ -103,6 +104,7 @@ class Manifest(_StrictModel):
     figures: ManifestFingerprints | None
     waiting: Annotated[int, Field(ge=0)]
     evidence: Annotated[int, Field(ge=0)] | None
+    access: Mode | None = None
     absent: list[str]
     files: list[ManifestFile]
 

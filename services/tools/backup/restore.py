@@ -17,6 +17,7 @@ from typing import TYPE_CHECKING, Annotated, Any
 
 import typer
 
+from services.access.mode import LABELS, OPEN_UNDER_COMPOSE, Mode, ModeDecision, store_mode
 from services.reporting.database import open_engine
 from services.tools.backup.checking import verify_backup
 from services.tools.backup.commands import (
@@ -49,6 +50,7 @@ from services.tools.backup.restore_files import (
     restore_keys,
     restore_subscriptions,
 )
+from services.tools.backup.restored_access import restored_mode
 from services.tools.backup.witnesses import (
     EntriesLostError,
     WitnessesUnreachableError,
@@ -111,6 +113,11 @@ KeysFolder = Annotated[
     Path | None,
     typer.Option(help="The folder from backup --keys or backups copy-keys, to copy to HOME."),
 ]
+Access = Annotated[
+    Mode | None,
+    typer.Option(help="Who may read the log. Default: as in the backup, or else members only."),
+]
+_OPEN = f"thidua serve --access public; Compose: {OPEN_UNDER_COMPOSE}"
 _NO_SNAPSHOT = RedisSnapshot(
     entries=[], waiting={}, incoming={}, receipts={}, answers=[], said={}, clock={}
 )
@@ -127,6 +134,7 @@ def restore(
         ),
     ] = True,
     accept_loss: AcceptLoss = False,
+    access: Access = None,
     keys: KeysFolder = None,
     archive: ArchiveDir = None,
     evidence: EvidenceDir = None,
@@ -156,6 +164,7 @@ def restore(
             reason=reason,
             verify=verify,
             accept_loss=accept_loss,
+            access=access,
             keys=keys,
             policy=policy,
             home=home,
@@ -170,6 +179,7 @@ def run_restore(
     reason: str,
     verify: bool,
     accept_loss: bool,
+    access: Mode | None,
     keys: Path | None,
     policy: Path | None,
     home: Path,
@@ -219,6 +229,11 @@ def run_restore(
             archive_commit_point(commit_point, restoration, backup, Path(draft), signer)
             snapshot = without_logged_events(snapshot, restoration, position)
         missing = check_keys(genesis_folder / "keys", restoration, trust_policy)
+        decision = (
+            ModeDecision(access)
+            if access
+            else restored_mode(backup, restoration.kept.position, home, genesis_folder)
+        )
         plan = _RestorePlan(
             backup,
             commit_point,
@@ -234,6 +249,7 @@ def run_restore(
             verify,
             is_closed,
             missing_evidence,
+            decision.mode,
         )
         # Keep the services' log output out of the command's result.
         with redirect_stdout(sys.stderr):
@@ -244,6 +260,8 @@ def run_restore(
         "origin": trust_policy.log.name,
         "verified": verify,
         "missing_keys": missing,
+        "access": decision.mode,
+        "access_notice": decision.notice(_OPEN) if decision.reason else None,
         **result,
     }
     show(document, _format_report(document), as_json=as_json)
@@ -275,6 +293,7 @@ class _RestorePlan:
     verify: bool
     is_closed: bool
     missing_evidence: tuple[str, ...]
+    access: Mode
 
     async def run(self) -> dict[str, Any]:
         client = new_client(self.settings.redis_url.get_secret_value())
@@ -294,6 +313,8 @@ class _RestorePlan:
             answers, is_confirmed = await self._check_witnesses()
             if self.keys is not None:
                 restore_keys(self.keys, self.home)
+            # Before the log is written, so that an interrupted restore cannot leave it open.
+            store_mode(self.home, self.access)
             now_ms = WallClock().now_ms()
             may_have_lost = self.commit_point is None or self.is_closed or not is_confirmed
             if may_have_lost:
@@ -377,6 +398,9 @@ def _format_report(result: dict[str, Any]) -> Iterator[str]:
     yield f"tệp kiểm chứng / evidence   {result['evidence']}"
     equal = "khớp / equal" if result["verified"] else "không so / not compared"
     yield f"số liệu / read models       {len(result['equal'])} {equal}"
+    yield f"quyền xem / access          {LABELS[result['access']]}"
+    if result["access_notice"]:
+        yield f"  ! {result['access_notice']}"
     answers = result["witnesses"]
     for label, names in (
         ("nhân chứng xác nhận / witnesses vouch", answers["vouching"]),

@@ -118,6 +118,7 @@ def upgrade(
             evidence_folder=evidence,
             database_url=database_url,
             redis_url=redis_url,
+            home=home,
         )
         engine = settings.open_database()
         if engine is None:

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import asdict, dataclass, field
 from typing import Any, Final, Literal
 
+from services.access.mode import Mode
 from services.tools.operations.backup_marker import BackupMarker
 from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.problems import Kind, Problem
@@ -187,6 +188,7 @@ class HealthReport:
     lag: Mapping[str, int]
     waiting: Mapping[str, int]
     sealed: int | None
+    access: Mode | None
     recorded: int | None
     refused: int | None
     counts_need_sign_in: bool
@@ -266,6 +268,7 @@ def assess_health(
         lag=lag,
         waiting=waiting,
         sealed=archive.get("position"),
+        access=archive.get("access"),
         recorded=None if counts is None else counts["recorded"],
         refused=None if counts is None else counts["refused"] + counts["said"],
         counts_need_sign_in=now.counts_need_sign_in,
@@ -539,6 +542,11 @@ def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) 
     has_replicas = any(_values(snapshot, "thidua_redis_replicas"))
     if has_replicas and commit_point == CommitPointStatus("off"):
         yield REPLICAS_WARNING
+    for office in (snapshot.archive or {}).get("problems", {}).get("doubted_by", ()):
+        yield (
+            f"{office} nêu một mã xác nhận không thuộc sổ (V11); đề nghị {office} kiểm tra phần mềm gửi / "
+            f"{office} named a checkpoint that is not part of the log (V11); ask {office} to check its client"
+        )
     if (caretaker := snapshot.caretaker) is None:
         yield (
             "không thấy caretaker nên chưa biết có sao lưu và cảnh báo không / "

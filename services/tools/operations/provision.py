@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Final
 from urllib.parse import urlsplit
 
+from services.access.mode import ACCESS_FILE, Mode, ModeDecision, decide_mode, read_mode, store_mode
 from services.archive.subscribers import SUBSCRIBER
 from services.tools.operations.founding_record import (
     GenesisRecord,
@@ -38,7 +39,6 @@ from services.tools.operations.replication import (
     render_server_files,
 )
 from services.tools.operations.secret_mounts import (
-    ACCESS_FILE,
     COMMIT_POINT_FILE,
     EVIDENCE_KEY_FILES,
     MOUNTS,
@@ -361,12 +361,27 @@ class SecretsFolder:
         after = self._read_all_files()
         return sorted(name for name, content in after.items() if before.get(name) != content)
 
-    def populate_container_folders(self, origin: str | None, access: str | None = None) -> None:
-        """
-        Store the log's name and the access mode, and give each container a folder with the secrets that it needs.
+    def settle_access_mode(self, stated: Mode | None) -> ModeDecision:
+        """Store and return the access mode, given the one that a setting has *stated*. Call this before creating any secret."""
+        home = self.folder / FOUNDING
+        if (home / RECORD).exists():
+            # Releases 0.1.0 and 0.2.0 were always public, and wrote passwords but no file with the log's name.
+            predates_modes = (self.folder / "redis_operator_password").exists() and not (
+                self.folder / ORIGIN_FILE
+            ).exists()
+            decision = decide_mode(read_mode(home), stated, "public" if predates_modes else None)
+        else:
+            decision = ModeDecision(stated or read_mode(home) or "public")
+        if read_mode(home) != decision.mode:
+            store_mode(home, decision.mode)
+        self._chown(home / ACCESS_FILE, APPLICATION_UID)
+        return decision
 
-        The name is *origin* if given, or else the existing log's name, or else a random one. If *access* is
-        omitted, the stored mode is kept.
+    def populate_container_folders(self, origin: str | None) -> None:
+        """
+        Store the log's name, and give each container a folder with the secrets that it needs.
+
+        The name is *origin* if given, or else the existing log's name, or else a random one.
         """
         home, stored = self.folder / FOUNDING, self.folder / ORIGIN_FILE
         if not origin and (home / RECORD).exists():
@@ -376,9 +391,6 @@ class SecretsFolder:
             earlier = stored.read_text(encoding="utf-8")
             origin = None if earlier.startswith("sandbox/") else earlier
         self._write_if_changed(ORIGIN_FILE, APPLICATION_UID, origin or generate_log_name())
-        access_file = f"{FOUNDING}/{ACCESS_FILE}"
-        stored_access = self._read_or_create(access_file, APPLICATION_UID, lambda: "public")
-        self._write_if_changed(access_file, APPLICATION_UID, access or stored_access)
         link_mounts(self.folder)
 
     def _redis_address(self, discovery_password: str) -> StoreAddress:

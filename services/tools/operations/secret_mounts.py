@@ -10,13 +10,13 @@ from __future__ import annotations
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING, Final
 
+from services.access.mode import ACCESS_FILE
+
 if TYPE_CHECKING:
     from pathlib import Path
 
 MOUNTS: Final = "mounts"
 ORIGIN_FILE: Final = "origin"
-ACCESS_FILE: Final = "access"
-"""The access mode. It is kept in the log's home folder, because the set-up form can write only there."""
 _COMMON: Final = (ORIGIN_FILE, "store_authorities.pem")
 COMMIT_POINT_FILE: Final = "commit_point_url"
 EVIDENCE_KEY_FILES: Final = ("evidence_access_key", "evidence_secret_key")

@@ -17,6 +17,7 @@ from prometheus_client.parser import text_string_to_metric_families
 from pydantic import TypeAdapter
 from pydantic_settings import BaseSettings, SettingsConfigDict
 
+from services.access.mode import LABELS
 from services.tools.operations.backup_marker import read_marker
 from services.tools.operations.entry_points import entry_point_urls, probe_entry_point
 from services.tools.operations.health import (
@@ -212,6 +213,7 @@ def format_report(report: HealthReport) -> Iterator[str]:
     yield ""
     gate = {"open": "mở / open", "closed": "đóng / closed"}.get(report.gate or "", "?")
     reason = f": {report.gate_reason}" if report.gate_reason else ""
+    yield f"quyền xem / access            {LABELS[report.access] if report.access else '?'}"
     yield f"sự kiện cuối / last event     {report.last_event or '?'}"
     yield f"vị trí / position             {_format_optional(report.position)}"
     yield f"cổng ghi / gate               {gate}{reason}"

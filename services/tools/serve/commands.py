@@ -13,14 +13,14 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Final
 
 import typer
-from dotenv import set_key
 
-from services.access.settings import ACCESS, Mode
+from services.access.mode import ACCESS, LABELS, Mode
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.runtime.forking import FORK_SERVER
 from services.tools.runtime.processes import NOTIFICATIONS
 from services.tools.runtime.proxy import serve_proxy
+from services.tools.serve.access import choose_mode, settle_mode
 from services.tools.serve.data_folder import DataFolder, FolderError, FolderInUseError
 from services.tools.serve.deployment import deployment
 from services.tools.serve.genesis import ensure_log
@@ -112,7 +112,7 @@ def serve(
         _print_status(f"Đang khởi động / starting: {folder.path}")
         FORK_SERVER.fork_from_this_process()
         if access is not None:
-            set_key(folder.settings_file, ACCESS, access)
+            choose_mode(folder, access)
         address = site_address(read_settings(folder) | network, port)
         system = stack.enter_context(deployment(folder, _print_status))
         subject_header = (os.environ | read_settings(folder)).get("THIDUA_CLIENT_SUBJECT_HEADER")
@@ -130,7 +130,9 @@ def serve(
             return ask_in_browser(pages, link, given, lambda: typer.echo(message))
 
         link = ensure_log(folder, system.redis_url, identity, ask_for_identity)
+        mode = access or settle_mode(folder, os.environ, _print_status)
         system.environment = service_environment(folder) | {PUBLIC_URL: site}
+        system.environment |= {ACCESS: mode, f"{ACCESS}_FILE": ""}
         if has_notifications(os.environ | system.environment):
             system.ports[NOTIFICATIONS] = free_port()
         system.ports[CARETAKER] = free_port()
@@ -139,7 +141,7 @@ def serve(
         write_whole(folder.addresses_file, json.dumps(_process_urls(system)).encode())
         stack.callback(folder.addresses_file.unlink, missing_ok=True)
         Supervisor(system, _print_status).run(
-            lambda: typer.echo("\n".join(_welcome_lines(folder, site, link)))
+            lambda: typer.echo("\n".join(_welcome_lines(folder, site, mode, link)))
         )
     _print_status("Đã dừng / stopped")
 
@@ -218,12 +220,15 @@ def _without_none(settings: Mapping[str, str | None]) -> dict[str, str]:
     return {name: value for name, value in settings.items() if value is not None}
 
 
-def _welcome_lines(folder: DataFolder, site: str, link: InvitationLink | None) -> Iterator[str]:
+def _welcome_lines(
+    folder: DataFolder, site: str, mode: Mode, link: InvitationLink | None
+) -> Iterator[str]:
     record = GenesisRecord.read(folder.keys_dir)
     command = f"thidua admin --data {shlex.quote(str(folder.path))}"
     yield f"Đang chạy / running: {site}/"
     yield f"  sổ / log:                 {record.origin}"
     yield f"  cơ quan / authority:      {record.authority}"
+    yield f"  quyền xem / access:       {LABELS[mode]}"
     yield f"  kiểm tra / check:         {command} status"
     yield f"  sao lưu / backups:        {command} backups list"
     yield f"  sao khóa / copy the keys: {command} backups copy-keys KEYS"

@@ -8,7 +8,7 @@ from unicodedata import normalize
 
 from dotenv import set_key
 
-from services.access.settings import ACCESS
+from services.access.mode import ACCESS
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.init import (
     LogLostError,

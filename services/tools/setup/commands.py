@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import re
+import sys
 from contextlib import closing
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, Final
@@ -11,7 +12,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 import httpx
 import typer
 
-from services.access.settings import ACCESS
+from services.access.mode import ACCESS, parse_mode, store_mode
 from services.tools.operations.init import (
     RECORD,
     check_commit_point_unused,
@@ -20,8 +21,6 @@ from services.tools.operations.init import (
 )
 from services.tools.operations.judge_version import publisher_with_root_key
 from services.tools.operations.policy_file import prepare_paper_record
-from services.tools.operations.provision import write_private_file
-from services.tools.operations.secret_mounts import ACCESS_FILE
 from services.tools.setup.first_entries import initialise_log
 from services.tools.setup.identity import (
     AUTHORITY,
@@ -39,7 +38,7 @@ from thidua.client.door_client import DoorClient
 from thidua.client.identity import DEFAULT_URL
 from thidua.client.key_request import KeyRequest
 from thidua.clock import parse_instant
-from thidua.contracts.units import InvitationRevoked, KeyRegisteredV2
+from thidua.contracts.units import InvitationRevoked, KeyRegisteredV2, KeyRevoked
 from thidua.errors import RejectError, RetryError
 from thidua.service.embedded_redis import LOOPBACK
 from thidua.service.settings import Settings
@@ -51,6 +50,7 @@ if TYPE_CHECKING:
     from thidua.contracts import EventData
 
 DEFAULT_SITE: Final = f"http://{LOOPBACK}:8080"
+_REPLACED: Final = "Khóa bị mất, đã thay bằng khóa mới"
 Home = Annotated[
     Path,
     typer.Option(
@@ -140,8 +140,7 @@ def set_up(
     link = InvitationLink()
     message = "\n".join(setup_link_lines(public_url, link))
     identity = ask_in_browser((host, port), link, given, lambda: typer.echo(message))
-    home.mkdir(parents=True, exist_ok=True)
-    write_private_file(home / ACCESS_FILE, identity[ACCESS])
+    store_mode(home, parse_mode(identity[ACCESS]) or "members")
     initialise_log(home, redis_url, given | identity, link)
     typer.echo(f"{settings.origin}: đã khởi tạo / initialised")
     typer.echo("\n".join(prepare_paper_record(home)))
@@ -152,6 +151,12 @@ def invite(
     confirm: Annotated[
         str | None,
         typer.Option(help="Instead, confirm the key whose check code the invitee read to you."),
+    ] = None,
+    revoke: Annotated[
+        list[str] | None,
+        typer.Option(
+            metavar="KEY", help="Instead, revoke this lost key of the authority. May be repeated."
+        ),
     ] = None,
     home: Home = Path("thidua-home"),
     root_key: Annotated[
@@ -169,7 +174,8 @@ def invite(
     In đường dẫn mới để người của cơ quan chủ trì tạo khóa. / Print a new link with which one of the authority's staff makes a key.
 
     The operator's earlier links stop working. If the authority already has a key, the new one needs
-    confirmation: by that key's holder in the browser, or with --confirm.
+    confirmation: by that key's holder in the browser, or with --confirm, which then offers to revoke the
+    older keys.
     """
     publisher = publisher_with_root_key(home, root_key)
     authority = publisher.source.rpartition("/")[2]
@@ -180,9 +186,14 @@ def invite(
         door.sign_in(publisher)
         publisher.heads["units"] = door.head(publisher.kid, "units")
         if confirm is not None:
-            key = _key_with_check_code(invitations, publisher.origin, confirm)
+            key, older = _key_with_check_code(invitations, publisher.origin, confirm)
             _publish(door, publisher, key)
             typer.echo(f"{key.kid}: đã có hiệu lực / is now valid")
+            revoke = revoke or [kid for kid in older if _offer_to_revoke(kid)]
+        for kid in revoke or ():
+            _publish(door, publisher, KeyRevoked(kid=kid, reason=_REPLACED))
+            typer.echo(f"{kid}: đã thu hồi / is revoked")
+        if confirm is not None or revoke:
             return
         for invitation in invitations:
             if (invitation["status"], invitation["issued_with"]) == ("open", publisher.kid):
@@ -191,6 +202,18 @@ def invite(
         _publish(door, publisher, link.to_invitation_event(publisher.origin, authority))
     note("Dùng một lần, trong 7 ngày. / It works once, within 7 days.")
     typer.echo(link.url(public_url))
+
+
+def _offer_to_revoke(kid: str) -> bool:
+    """Ask at a terminal whether to revoke an older key. Elsewhere, name the option that does."""
+    warning = f"{kid}: khóa cũ vẫn ký được / this older key can still sign"
+    if sys.stdin.isatty():
+        return typer.confirm(f"{warning}. Đã mất, thu hồi ngay? / If it is lost, revoke it now?")
+    typer.echo(
+        f"{warning}. Nếu đã mất, chạy lại lệnh, thay --confirm bằng / "
+        f"if it is lost, run this command again with, instead of --confirm: --revoke {kid}"
+    )
+    return False
 
 
 def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
@@ -205,14 +228,15 @@ def _read_invitations(url: str, publisher: Publisher) -> list[dict[str, Any]]:
 
 def _key_with_check_code(
     invitations: list[dict[str, Any]], origin: str, code: str
-) -> KeyRegisteredV2:
+) -> tuple[KeyRegisteredV2, list[str]]:
+    """Return the waiting key that has this check code, and the ids of its owner's other active keys."""
     letters = re.sub(r"[^A-Z]", "", code.upper())
     for invitation in invitations:
         if invitation["status"] == "pending":
             terms = {name: invitation[name] for name in ("owner", "use")}
             key = KeyRegisteredV2(kid=invitation["new_kid"], **terms, **invitation["request"])
             if KeyRequest(origin, key).check_code.replace("-", "") == letters:
-                return key
+                return key, invitation["active_kids"]
     message = (
         f"{code}: không có khóa nào chờ xác nhận với mã này / no waiting key has this check code"
     )

@@ -17,7 +17,7 @@ from starlette.applications import Starlette
 from starlette.responses import HTMLResponse, JSONResponse, RedirectResponse, Response
 from starlette.routing import Route
 
-from services.access.settings import ACCESS, Mode
+from services.access.mode import ACCESS, Mode
 from services.portal import rendering
 from services.tools.setup.identity import AUTHORITY, NAME, InvalidIdentityError, complete_identity
 from services.tools.setup.link import JOIN_PATH, SETUP_PATH

@@ -1,5 +1,6 @@
 """The guided set-up of an empty ``thidua serve``, over HTTPS, and the operator's reissued link."""
 
+import re
 import ssl
 import subprocess
 
@@ -53,6 +54,11 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
         page.get_by_role("button", name="Tiếp tục").click()
         make_key(page)
         expect(page.locator("#joined")).to_be_visible()
+        expect(page.locator("#next")).to_be_hidden()
+        with page.expect_download() as download:
+            page.get_by_role("link", name="Tải tệp khóa").click()
+        assert "ENCRYPTED PRIVATE KEY" in download.value.path().read_text()
+        expect(page.locator("#next")).to_be_visible()
         expect(page.locator("#next")).to_have_attribute("href", "/ban-lam-viec/SNVLC/thiet-lap")
         fingerprint = page.locator("#key-file code").inner_text()
         wait_until(lambda: f"key fingerprint: {fingerprint}" in served.output(), "the fingerprint")
@@ -71,9 +77,12 @@ def test_the_console_link_leads_to_the_first_key_and_the_operator_replaces_a_los
         make_key(next_day)
         expect(next_day.locator("#waiting")).to_be_visible()
         assert served.admin("log", "invite", "--confirm", "ABCD-EFGH-JKLM").returncode == 1
-        succeeded(
-            served.admin("log", "invite", "--confirm", next_day.locator("#check-code").inner_text())
-        )
+        code = next_day.locator("#check-code").inner_text()
+        offer = succeeded(served.admin("log", "invite", "--confirm", code))
         expect(next_day.locator("#joined")).to_be_visible()
+        [option] = re.findall(r"--revoke \S+", offer)
+        assert option == "--revoke SNVLC/van-thu"
+        assert "is revoked" in succeeded(served.admin("log", "invite", *option.split()))
+        assert served.admin("log", "invite", *option.split()).returncode == 1
         succeeded(served.admin("backup", tmp_path / "backup", "--keys", tmp_path / "keys"))
         succeeded(served.admin("backup", tmp_path / "backup", "--check"))

@@ -1,0 +1,41 @@
+"""``thidua log access`` shows or changes who may read the log."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Annotated
+
+import typer
+
+from services.access.mode import ACCESS, LABELS, Mode, read_mode, store_mode
+from services.tools.operations.founding_record import GenesisRecord
+from services.tools.setup.commands import Home
+from thidua.cli.answers import note
+from thidua.errors import SettingsError
+
+
+def access(
+    mode: Annotated[
+        Mode | None, typer.Argument(help="The new mode. Without it, the stored one is shown.")
+    ] = None,
+    *,
+    home: Home = Path("thidua-home"),
+    configured: Annotated[str, typer.Option(hidden=True, envvar=ACCESS)] = "",
+) -> None:
+    """Xem hoặc đổi quyền xem sổ. / Show or change who may read the log: anybody, or members only."""
+    # A mode in a folder that holds no log would protect nothing.
+    GenesisRecord.read(home)
+    if mode == "public" and configured == "members":
+        raise SettingsError(
+            ACCESS,
+            "đang là members nên sổ sẽ đóng lại; hãy để trống trước, hoặc chạy thidua serve --access public / "
+            "is members, which would close the log again; empty it first, or run thidua serve --access public",
+        )
+    if mode is not None:
+        store_mode(home, mode)
+        note(
+            "Khởi động lại các tiến trình để áp dụng, rồi sao lưu và sao lại khóa. / "
+            "Restart the processes to apply it, then make a backup and copy the keys again."
+        )
+    stored = read_mode(home)
+    typer.echo(LABELS[stored] if stored else "chưa lưu / not stored")
