@@ -33,6 +33,7 @@ from services.tools.serve.settings import (
 )
 from services.tools.serve.site_address import CERTIFICATE, KEY, LISTEN, PUBLIC_URL, site_address
 from services.tools.serve.supervisor import Supervisor
+from services.tools.serve.systemd import advice_lines, unit_for_this_user
 from services.tools.setup.commands import setup_link_lines
 from services.tools.setup.form import ask_in_browser
 from services.tools.setup.identity import AUTHORITY, NAME, ORIGIN
@@ -96,6 +97,13 @@ def serve(
             help="With a certificate: the IPv4 address to listen on. Default: all.", envvar=LISTEN
         ),
     ] = None,
+    systemd_unit: Annotated[
+        bool,
+        typer.Option(
+            "--systemd-unit",
+            help="Do not start: print a systemd unit that runs this command at boot.",
+        ),
+    ] = False,
 ) -> None:
     """
     Chạy cả hệ thống trên một máy, có lưu dữ liệu. / Run the whole system on this machine and keep its data.
@@ -107,6 +115,9 @@ def serve(
     network = _without_none(
         {PUBLIC_URL: public_url, CERTIFICATE: certificate, KEY: key, LISTEN: listen}
     )
+    if systemd_unit:
+        _print_unit(folder, port, identity | network, access)
+        return
     _interrupt_on_signals()
     with suppress(KeyboardInterrupt), folder.lock_exclusively(), ExitStack() as stack:
         _print_status(f"Đang khởi động / starting: {folder.path}")
@@ -184,6 +195,24 @@ def _run_operator_command(
             )
             addresses = _process_urls(stack.enter_context(deployment(folder, _print_status)))
         raise typer.Exit(_run_thidua_command(command, operator_environment(folder, addresses)))
+
+
+def _print_unit(
+    folder: DataFolder, port: int | None, options: Mapping[str, str], access: Mode | None
+) -> None:
+    if access is not None:
+        # In a unit, the option would undo a later change of the mode at every boot.
+        raise typer.BadParameter(
+            "hãy chạy thidua serve --access một lần, không có --systemd-unit; lựa chọn đó được lưu / "
+            "run thidua serve --access once without --systemd-unit; the choice is saved",
+            param_hint="--access",
+        )
+    folder.check_is_usable()
+    typer.echo(
+        unit_for_this_user(_THIDUA, folder.path, port, options, read_settings(folder)), nl=False
+    )
+    for line in advice_lines(os.environ.keys() - options.keys(), folder.settings_file):
+        note(line)
 
 
 def _run_thidua_command(command: list[str], environment: Mapping[str, str]) -> int:

@@ -129,7 +129,7 @@ class DataFolder:
         """Create the folder if necessary and lock it; raise :class:`FolderError` or :class:`FolderInUseError`."""
         with ExitStack() as stack:
             try:
-                self._check_folder_is_usable()
+                self.check_is_usable()
                 self.path.mkdir(mode=PRIVATE, parents=True, exist_ok=True)
                 stack.enter_context(locked(self.lock_file, wait=False))
                 self.path.chmod(PRIVATE)
@@ -153,7 +153,7 @@ class DataFolder:
                 raise FolderError(self.path, reason) from error
             yield
 
-    def _check_folder_is_usable(self) -> None:
+    def check_is_usable(self) -> None:
         """Raise an error if the folder belongs to another user or contains unrelated files."""
         if not self.path.exists():
             return
