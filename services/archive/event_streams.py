@@ -131,7 +131,8 @@ class StreamPublisher:
     async def _append_batch(self, stream: str, epoch: int, after: str) -> Batch:
         batch = await asyncio.to_thread(self._source.read, after, limit=_BATCH_SIZE)
         if batch.events:
-            async with self._client.pipeline(transaction=False) as pipe:
+            # All or nothing: an event that a full Redis refuses cannot be added once a later one is there.
+            async with self._client.pipeline(transaction=True) as pipe:
                 for event in batch.events:
                     entry_id = f"{epoch}-{event.position}"
                     pipe.xadd(stream, {BODY_FIELD: event.json}, entry_id, nomkstream=True)

@@ -4,6 +4,7 @@ import json
 
 import pytest
 from redis.asyncio import Redis
+from redis.asyncio.client import Pipeline
 
 from services.archive.event_source import CursorAheadError
 from services.archive.event_streams import BODY_FIELD, StreamPublisher
@@ -44,6 +45,20 @@ async def test_a_restarted_publisher_neither_skips_nor_repeats(log, redis):
     await publisher(log, redis).publish()
     await publisher(log, redis).publish()
     assert await unread(redis) == list(GapFiller(log.source).catch_up())
+
+
+async def test_an_event_that_redis_refuses_is_not_overtaken_by_the_next(log, redis, monkeypatch):
+    def refuse_once(pipe, *_, **__):
+        monkeypatch.undo()
+        # Redis refuses this as it refuses a write when it is full: before running anything.
+        pipe.execute_command("XADD")
+
+    streams = publisher(log, redis)
+    monkeypatch.setattr(Pipeline, "xadd", refuse_once)
+    await streams.task.run_once()
+    assert streams.task.failures == 1
+    await streams.task.run_once()
+    assert [event.position for event in await unread(redis)] == log.accepted
 
 
 async def test_a_stream_is_continued_without_being_inspected_again(log, redis):

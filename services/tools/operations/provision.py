@@ -134,7 +134,7 @@ def redis_write_permissions(role: str) -> Grants:
                 ("+set", (n.open,)),
                 ("+xtrim", (n.log,)),
                 ("+xadd +xtrim +xdel", (n.events("*"),)),
-                ("+acl|users", ()),
+                ("+acl|users +multi +exec", ()),
             )
         case "notifications":
             return subscriber_grants(role)
