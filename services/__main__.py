@@ -72,6 +72,7 @@ def run(
     import uvicorn  # noqa: PLC0415 - imported after tuning the garbage collector, for a faster start
     from uvicorn.config import STARTUP_FAILURE  # noqa: PLC0415 - as above
 
+    from thidua.service._optional_settings import create_without_invalid_features  # noqa: PLC0415 - as above
     from thidua.service.http_heads import HeadsInTime  # noqa: PLC0415 - as above
     from thidua.service.http_server import REQUESTS_SECONDS, Server  # noqa: PLC0415 - as above
     from thidua.service.logs import set_up  # noqa: PLC0415 - as above
@@ -79,7 +80,7 @@ def run(
     set_up(name, level=os.environ.get("THIDUA_LOG_LEVEL", "info"))
     try:
         module, _, factory = FACTORIES[name].partition(":")
-        asgi = getattr(import_module(module), factory)()
+        asgi = create_without_invalid_features(getattr(import_module(module), factory), os.environ)
     except SettingsError as error:
         typer.echo(f"{error}\n{error.diagnostics()}", err=True)
         raise typer.Exit(2) from None

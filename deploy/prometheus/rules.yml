@@ -30,6 +30,19 @@ groups:
         annotations:
           summary: "{{ $labels.follower }} đã tự dừng / has halted"
 
+      - alert: TaskFailing
+        expr: thidua_task_failing == 1 or thidua_task_overdue == 1
+        for: 5m
+        labels: {urgency: today}
+        annotations:
+          summary: "{{ $labels.process }}: tác vụ {{ $labels.task }} không chạy được / a background task does not succeed"
+
+      - alert: SettingRejected
+        expr: max by (setting) (thidua_setting_rejected) == 1
+        labels: {urgency: today}
+        annotations:
+          summary: "{{ $labels.setting }} sai nên một chức năng đã tắt / is invalid, so a feature is turned off"
+
       - alert: SelfCheckFails
         expr: max(thidua_self_check_failures) > 0
         for: 1m
