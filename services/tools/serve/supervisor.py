@@ -21,7 +21,8 @@ if TYPE_CHECKING:
     from services.tools.runtime.processes import System
 
 FIRST_DELAY: Final = 0.5
-LONGEST_DELAY: Final = 30.0
+LONGEST_DELAY: Final = 10.0
+"""Short enough for writing to resume within half a minute once a full disk has space again."""
 STABLE_SECONDS: Final = 60.0
 """A process that ran for this long is restarted after the first delay again."""
 SLOW_SECONDS: Final = 30.0

@@ -154,7 +154,7 @@ def test_the_restart_delay_doubles_up_to_a_limit_and_is_reset_by_a_stable_run():
     delays = [0.0]
     for _ in range(8):
         delays.append(restart_delay(delays[-1], uptime=1))
-    assert delays[1:] == [0.5, 1, 2, 4, 8, 16, 30, 30]
+    assert delays[1:] == [0.5, 1, 2, 4, 8, 10, 10, 10]
     assert restart_delay(30, uptime=60) == 0.5
 
 
