@@ -309,3 +309,13 @@ def test_counts_that_only_members_may_read_are_not_shown_as_unknown(code: int, s
 
     poller = HealthPoller({"web": "http://web"}, transport=httpx.MockTransport(answer))
     assert f"recorded             {shown}" in screen(poller.take_snapshot())
+
+
+def test_a_failing_or_overdue_task_is_a_problem_unless_an_outage_explains_it() -> None:
+    tasks = {("thidua_task_failing", "clock"): 1.0, ("thidua_task_overdue", "receipt-index"): 1.0}
+    tasks["thidua_task_failing", "evidence-events"] = 0.0
+    failing, overdue = needs(replace(WELL, figures={"door": tasks}))
+    assert "the clock task keeps failing" in failing
+    assert "the receipt-index task has missed its run" in overdue
+    [need] = needs(replace(WELL, figures={"door": {**tasks, ("thidua_redis_up", ""): 0.0}}))
+    assert "Redis does not answer" in need

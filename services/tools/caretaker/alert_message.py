@@ -6,6 +6,7 @@ import json
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
+from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.clock import LOCAL, format_instant
 
 if TYPE_CHECKING:
@@ -31,6 +32,7 @@ class AlertMessage:
     origin: str
     host: str
     at: datetime
+    installation: Installation = DIRECT
 
     @property
     def subject(self) -> str:
@@ -68,7 +70,10 @@ class AlertMessage:
             yield "\nViệc cần làm / what to do:"
             remedies = dict.fromkeys(incident.remedy for incident in self.alert.open.values())
             yield from (f"- {remedy}" for remedy in remedies)
-            yield "\nXem chi tiết trên máy đó / for details, run on that host: `make status` (Docker), `thidua admin --data DIR status` (thidua serve)"
+            yield with_commands(
+                "\nXem chi tiết trên máy đó / for details, run on that host:",
+                self.installation.command(Suggestion.STATUS),
+            )
             yield "Hướng dẫn / manual: docs/vi/van-hanh.md, docs/operations.md"
         if self.alert.ended:
             yield "\nKhông còn ghi nhận / no longer reported:"

@@ -24,6 +24,7 @@ from services.tools.caretaker.alert_rules import (
     next_alert,
     track_incidents,
 )
+from services.tools.operations.suggestions import DIRECT, Installation
 from thidua.tlog.writing import write_whole
 
 if TYPE_CHECKING:
@@ -59,8 +60,14 @@ class Alerter:
     """A tracker of problems that reports each change to every recipient, and to the process's log."""
 
     def __init__(
-        self, origin: str, configuration: AlertFile, recipients: Sequence[Recipient], folder: Path
+        self,
+        origin: str,
+        configuration: AlertFile,
+        recipients: Sequence[Recipient],
+        folder: Path,
+        installation: Installation = DIRECT,
     ) -> None:
+        self._installation = installation
         self._origin, self._configuration = origin, configuration
         self._recipients, self._path = recipients, folder / STATE_FILE
         self._stored = _read_state(self._path)
@@ -102,7 +109,7 @@ class Alerter:
             return
         host = self._configuration.host
         message_id = _message_id(f"{self._origin} {host} {recipient.id}", state, alert)
-        message = AlertMessage(message_id, alert, self._origin, host, now)
+        message = AlertMessage(message_id, alert, self._origin, host, now, self._installation)
         if (reason := await delivery_error(recipient.send(message))) is not None:
             self._failures[recipient.id] = _Failure(failure.count + 1 if failure else 1, now)
             log.error("alert_not_delivered", recipient=recipient.name, reason=reason)

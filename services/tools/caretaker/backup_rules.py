@@ -6,10 +6,12 @@ from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
 from services.tools.operations.backup_report import BackupReport
+from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.clock import LOCAL
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable
+    from pathlib import Path
 
     from services.tools.backup.retention import BackupName
     from services.tools.caretaker.backup_state import (
@@ -75,8 +77,11 @@ def assess_backups(
     interval: timedelta,
     now: datetime,
     gaps: EvidenceGaps | None = None,
+    *,
+    folder: Path | None = None,
+    installation: Installation = DIRECT,
 ) -> BackupReport:
-    """Return the report on the tasks in *schedule*. It has none if scheduled backups are off."""
+    """Return the report on the tasks in *schedule*, which has none if the backups to *folder* are off."""
     problems: dict[str, str] = {}
     warnings: dict[str, str] = {}
     if latest is not None and latest.proof == "fails":
@@ -109,7 +114,13 @@ def assess_backups(
             )
     if not schedule.tasks:
         warnings["backups-off"] = "sao lưu tự động đang tắt / scheduled backups are turned off"
-    warnings.update(_copy_warnings(schedule, copies, key_digests, now))
+    sound = None
+    if folder is not None and latest is not None and latest.proof != "fails":
+        sound = folder / latest.folder
+    if warning := _backup_copy_warning(schedule, copies, now, sound, installation):
+        warnings["backup-not-copied"] = warning
+    if warning := _keys_copy_warning(copies, key_digests, installation):
+        warnings["keys-not-copied"] = warning
     saved = schedule.tasks["backup"].saved if schedule.tasks else None
     hours = None if saved is None else max(0.0, (now - saved) / HOUR)
     return BackupReport(latest=latest, hours=hours, problems=problems, warnings=warnings)
@@ -124,38 +135,53 @@ def _is_overdue(state: TaskState, interval: timedelta, now: datetime) -> bool:
     return now > (state.since if state.saved is None else state.saved + interval) + GRACE
 
 
-def _copy_warnings(
-    schedule: Schedule, copies: Copies, key_digests: set[str], now: datetime
-) -> Iterator[tuple[str, str]]:
-    confirm = "thidua backups confirm-copy FOLDER --place …"
+def _backup_copy_warning(
+    schedule: Schedule,
+    copies: Copies,
+    now: datetime,
+    backup: Path | None,
+    installation: Installation,
+) -> str | None:
+    """Return the warning if no recent backup is stored off the machine. *backup* is the one to copy, if any."""
+    bucket = schedule.tasks.get("bucket")
+    days = None if copies.backup is None else (now - copies.backup.made).days
     # A bucket copy that falls behind is reported as overdue.
-    if "bucket" not in schedule.tasks or schedule.tasks["bucket"].saved is None:
-        days = None if copies.backup is None else (now - copies.backup.made).days
-        if "bucket" in schedule.tasks and (days is None or days >= CONFIRMED_COPY_DAYS):
-            yield (
-                "backup-not-copied",
-                "đang chờ tải bản sao lưu đầu tiên lên kho S3 / the first upload to the backup bucket is pending (làm ngay / to do it now: thidua backups run)",
-            )
-        elif days is None:
-            yield (
-                "backup-not-copied",
-                f"chưa có bản sao lưu nào ở ngoài máy này / no backup is stored off this machine (THIDUA_BACKUP_BUCKET_URL; {confirm})",
-            )
-        elif days >= CONFIRMED_COPY_DAYS:
-            yield (
-                "backup-not-copied",
-                f"bản sao lưu ở ngoài máy này đã {days} ngày / the backup off this machine is {days} days old ({confirm})",
-            )
-    remedy = f"thidua backups copy-keys FOLDER; {confirm}"
-    if copies.keys is None:
-        yield (
-            "keys-not-copied",
-            f"chưa có bản sao khóa ở ngoài máy này / the keys are not stored off this machine ({remedy})",
+    if (bucket and bucket.saved) or (days is not None and days < CONFIRMED_COPY_DAYS):
+        return None
+    run = installation.command(Suggestion.RUN_BACKUPS)
+    if bucket is not None:
+        return with_commands(
+            "đang chờ tải bản sao lưu đầu tiên lên kho S3; làm ngay / the first upload to the backup bucket is pending; to do it now:",
+            run,
         )
+    text = (
+        "chưa có bản sao lưu nào ở ngoài máy này / no backup is stored off this machine (THIDUA_BACKUP_BUCKET_URL)"
+        if days is None
+        else f"bản sao lưu ở ngoài máy này đã {days} ngày / the backup off this machine is {days} days old"
+    )
+    if backup is not None:
+        return with_commands(
+            f"{text}; chép thư mục này ra ngoài rồi ghi nhận / copy this folder elsewhere, then record where:",
+            installation.command(Suggestion.CONFIRM_BACKUP, str(backup)),
+        )
+    return with_commands(f"{text}; sao lưu trước / back up first:", run) if schedule.tasks else text
+
+
+def _keys_copy_warning(
+    copies: Copies, key_digests: set[str], installation: Installation
+) -> str | None:
+    if copies.keys is None:
+        text = "chưa có bản sao khóa ở ngoài máy này / the keys are not stored off this machine"
     elif not key_digests <= copies.keys.digests or copies.keys.names_former_commit_point(
         key_digests
     ):
-        yield (
-            "keys-not-copied",
-            f"khóa đã thay đổi sau lần sao gần nhất / the keys have changed since they were copied ({remedy})",
+        text = (
+            "khóa đã thay đổi sau lần sao gần nhất / the keys have changed since they were copied"
         )
+    else:
+        return None
+    return with_commands(
+        f"{text}; sao ra thư mục mới FOLDER, cất đi rồi ghi nhận / copy them to a new FOLDER, store it, then record where:",
+        installation.command(Suggestion.COPY_KEYS),
+        installation.command(Suggestion.CONFIRM_KEYS),
+    )

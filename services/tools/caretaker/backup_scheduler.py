@@ -42,6 +42,7 @@ from services.tools.caretaker.backup_state import (
 from services.tools.operations.backup_marker import FILE as MARKER_FILE
 from services.tools.operations.backup_marker import read_marker
 from services.tools.operations.backup_report import BackupReport
+from services.tools.operations.suggestions import Installation
 from thidua.errors import RetryError, ThiduaError
 
 if TYPE_CHECKING:
@@ -98,6 +99,7 @@ class BackupScheduler:
         now: Callable[[], datetime],
     ) -> None:
         self._settings = settings.checked()
+        self._installation = Installation.from_environment(environment)
         self._environment = environment
         self._now = now
         self._interval = timedelta(hours=settings.backup_hours)
@@ -125,6 +127,8 @@ class BackupScheduler:
             self._interval,
             now,
             read_record(EvidenceGaps, folder / EVIDENCE_FILE, schedule.log) if folder else None,
+            folder=folder,
+            installation=self._installation,
         )
 
     def schedule(self, now: datetime) -> Schedule | None:

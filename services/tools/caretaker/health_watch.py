@@ -16,14 +16,13 @@ from services.tools.caretaker.alert_channels import (
     delivery_error,
 )
 from services.tools.caretaker.alerter import Alerter
-from services.tools.operations.entry_points import entry_point_urls
 from services.tools.operations.health import (
     CARETAKER,
     REPLICAS_WARNING,
     CaretakerStatus,
     assess_health,
 )
-from services.tools.operations.status import HealthPoller, parse_metrics, select_processes
+from services.tools.operations.status import HealthPoller, create_poller, parse_metrics
 from thidua.errors import SettingsError
 
 if TYPE_CHECKING:
@@ -58,11 +57,15 @@ class HealthWatch:
         configuration = settings.alert_file()
         self._backups, self._own_metrics, self._now = backups, own_metrics, now
         self._reaches_somebody = configuration.reaches_somebody
+        self._poller = _create_poller(settings)
         self._alerter = Alerter(
-            settings.origin, configuration, configured_recipients(settings), settings.alerts_dir
+            settings.origin,
+            configuration,
+            configured_recipients(settings),
+            settings.alerts_dir,
+            self._poller.installation,
         )
         self._heartbeat = configured_heartbeat(settings)
-        self._poller = _create_poller(settings)
         if self._reaches_somebody and not self._poller.addresses:
             fault = "cần địa chỉ của các tiến trình để theo dõi / alerts need the addresses of the processes to watch"
             raise SettingsError("THIDUA_PROCESS_URLS", fault)
@@ -114,12 +117,13 @@ class HealthWatch:
 def _create_poller(settings: AlertSettings) -> HealthPoller:
     """Return a poller for the configured processes only: a default port may belong to another installation."""
     try:
-        urls, expected = select_processes(
-            settings.process_urls.split(), inside=settings.inside_compose, published=frozenset()
+        poller, expected = create_poller(
+            settings.process_urls.split(),
+            inside=settings.inside_compose,
+            profiles=settings.compose_profiles,
+            published=frozenset(),
         )
     except typer.BadParameter as error:
         raise SettingsError("THIDUA_PROCESS_URLS", error.message) from None
-    ways = entry_point_urls(settings.compose_profiles) if settings.inside_compose else {}
-    return HealthPoller(
-        {name: urls[name] for name in urls if name in expected - {CARETAKER}}, ways=ways
-    )
+    others = {name: url for name, url in poller.addresses.items() if name in expected - {CARETAKER}}
+    return replace(poller, addresses=others)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from services.tools.operations.health import assess_health
-from services.tools.operations.status import HealthPoller, format_report, select_processes
+from services.tools.operations.status import create_poller, format_report
 from thidua.cli.answers import SCHEMA_VERSION, note
 from thidua.errors import RejectError
 
@@ -113,14 +113,15 @@ def doctor(
             envvar="THIDUA_PROCESS_URLS",
         ),
     ] = None,
+    profiles: Annotated[str, typer.Option(envvar="COMPOSE_PROFILES", hidden=True)] = "",
 ) -> None:
     """
     Gói thông tin cho người hỗ trợ, không có bí mật. / Write a support bundle that contains no keys, passwords or event data.
 
     The contents are listed before the file is written.
     """
-    urls, expected = select_processes(at or (), inside=inside)
-    members = build_support_bundle(HealthPoller(urls).take_snapshot(), expected)
+    poller, expected = create_poller(at or (), inside=inside, profiles=profiles)
+    members = build_support_bundle(poller.take_snapshot(), expected)
     for name, text in sorted(members.items()):
         note(f"{len(text.encode()):>8}  {name}")
     if not dry_run:

@@ -16,7 +16,8 @@ from thidua.clock import WallClock
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-SITE: Final = {"site": "http://site:8080"}
+SITE_NAME: Final = "site"
+SITE: Final = {SITE_NAME: "http://site:8080"}
 PROXY: Final = {"proxy": "https://proxy:8443"}
 SECONDS: Final = 5.0
 DAY: Final = 86_400.0

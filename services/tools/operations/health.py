@@ -16,6 +16,7 @@ from services.access.mode import Mode
 from services.tools.operations.backup_marker import BackupMarker
 from services.tools.operations.backup_report import BackupReport
 from services.tools.operations.problems import Kind, Problem
+from services.tools.operations.suggestions import DIRECT, Installation, Suggestion, with_commands
 from thidua.service._optional_settings import FEATURES
 
 DECIDING: Final = ("units", "ballots", "pledges")
@@ -110,6 +111,7 @@ class HealthSnapshot:
     ways: tuple[EntryPointStatus, ...] = ()
     caretaker: CaretakerStatus | None = None
     counts_need_sign_in: bool = False
+    installation: Installation = DIRECT
 
 
 @dataclass(frozen=True, slots=True)
@@ -252,9 +254,9 @@ def assess_health(
         # Most tasks fail while a store is down, which would only bury the cause.
         *_task_problems(now, only=CARETAKER if outages else None),
         *_setting_problems(now),
-        *_skipped_entry_problems(now.parked),
+        *_skipped_entry_problems(now),
         *_store_problems(now, memory),
-        *_delivery_problems(now.figures.get(NOTIFICATIONS, {})),
+        *_delivery_problems(now),
         *_scheduled_backup_problems(now.caretaker),
         *_backup_problems(now),
     )
@@ -433,12 +435,16 @@ def _integrity_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
         count = len(named.get(name, ())) if named else max(_values(snapshot, metric), default=0)
         if count:
             names = ", ".join(map(str, named.get(name, "?")))
-            yield Problem(kind, message.format(names), f"{count:.0f}")
+            show = snapshot.installation.command(Suggestion.SHOW_FINDING)
+            commands = (show,) if "V11" in names else ()
+            yield Problem(kind, message.format(names), f"{count:.0f}", commands=commands)
 
 
-def _skipped_entry_problems(parked: int | None) -> Iterator[Problem]:
-    if parked:
-        yield Problem("parked", f"{parked} mục để riêng / entries parked: `thidua parked list`")
+def _skipped_entry_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
+    if snapshot.parked:
+        command = snapshot.installation.command(Suggestion.LIST_PARKED)
+        summary = f"{snapshot.parked} mục để riêng / entries parked"
+        yield Problem("parked", summary, commands=(command,))
 
 
 def _disk_usage(snapshot: HealthSnapshot) -> tuple[Disk, ...]:
@@ -494,13 +500,13 @@ def _store_problems(snapshot: HealthSnapshot, memory: float | None) -> Iterator[
         yield Problem(
             "clock",
             f"đồng hồ nhảy {jump:.0f} giây, cổng tạm giữ mọi sự kiện đến / the clock jumped by {jump:.0f} s, "
-            "arrivals are held: `date -u`, `timedatectl`",
+            "arrivals are held",
         )
     elif offset > CLOCK_SECONDS or last > snapshot.now + CLOCK_SECONDS:
-        yield Problem("clock", "đồng hồ sai / a clock is wrong: `date -u`, `timedatectl`")
+        yield Problem("clock", "đồng hồ sai / a clock is wrong")
 
 
-def _delivery_problems(figures: Figures) -> Iterator[Problem]:
+def _delivery_problems(snapshot: HealthSnapshot) -> Iterator[Problem]:
     limits = {
         "thidua_smtp_failures": DELIVERY_FAILURES,
         "thidua_webhook_failures": DELIVERY_FAILURES,
@@ -508,12 +514,13 @@ def _delivery_problems(figures: Figures) -> Iterator[Problem]:
     }
     failing = {
         f"webhook {endpoint}" if endpoint else "SMTP"
-        for (name, endpoint), value in figures.items()
+        for (name, endpoint), value in snapshot.figures.get(NOTIFICATIONS, {}).items()
         if name in limits and value >= limits[name]
     }
+    commands = (snapshot.installation.command(Suggestion.SHOW_DELIVERIES),)
     for target in sorted(failing):
-        summary = f"{target}: không gửi được / deliveries fail: `thidua notifications status`"
-        yield Problem("delivery", summary, target)
+        summary = f"{target}: không gửi được / deliveries fail"
+        yield Problem("delivery", summary, target, commands=commands)
 
 
 def _scheduled_backup_problems(caretaker: CaretakerStatus | None) -> Iterator[Problem]:
@@ -557,4 +564,7 @@ def _warnings(snapshot: HealthSnapshot, commit_point: CommitPointStatus | None) 
     if not caretaker.alerts_reach_somebody:
         yield "có sự cố sẽ không ai được báo / nobody would be alerted: secrets/alerts.toml"
     for name in caretaker.failing_recipients:
-        yield f"{name}: không gửi được cảnh báo / alerts cannot be delivered: `thidua alerts test`"
+        yield with_commands(
+            f"{name}: không gửi được cảnh báo / alerts cannot be delivered",
+            snapshot.installation.command(Suggestion.TEST_ALERTS),
+        )

@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final, Literal
 
+from services.tools.operations.suggestions import with_commands
+
 Kind = Literal[
     "backup",
     "certificate",
@@ -78,8 +80,7 @@ REMEDIES: Final[dict[Kind, str]] = {
     ),
     "restore": "Báo cho cơ quan chủ trì. / Contact the authority.",
     "self-check": (
-        "Giữ một bản sao dữ liệu rồi tìm nguyên nhân; riêng V11, xem `thidua alerts acknowledge`. / "
-        "Keep a copy of the data and find the cause; for V11, see `thidua alerts acknowledge`."
+        "Giữ một bản sao dữ liệu rồi tìm nguyên nhân. / Keep a copy of the data and find the cause."
     ),
     "setting": (
         "Sửa thiết lập đó rồi khởi động lại hệ thống. / Correct that setting, then restart the system."
@@ -110,12 +111,14 @@ class Problem:
 
     ``subject`` distinguishes problems of one kind, and stays the same while figures in ``summary`` change.
     ``detail`` is text from another process. It may quote an event or an address, so alerts never include it.
+    ``commands`` help with the remedy.
     """
 
     kind: Kind
     summary: str
     subject: str = ""
     detail: str = ""
+    commands: tuple[str, ...] = ()
 
     @property
     def key(self) -> str:
@@ -124,7 +127,8 @@ class Problem:
 
     @property
     def remedy(self) -> str:
-        return REMEDIES[self.kind]
+        return with_commands(REMEDIES[self.kind], *self.commands)
 
     def __str__(self) -> str:
-        return f"{self.summary}: {self.detail}" if self.detail else self.summary
+        text = f"{self.summary}: {self.detail}" if self.detail else self.summary
+        return with_commands(text, *self.commands)

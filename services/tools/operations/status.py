@@ -1,12 +1,13 @@
-"""``thidua status`` and ``thidua parked``: daily health checks for operators, which use only HTTP."""
+"""``thidua status`` and ``thidua parked``: daily health checks for operators. The status uses only HTTP."""
 
 from __future__ import annotations
 
 import json
+import os
 import time
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Any, Final
@@ -19,7 +20,7 @@ from pydantic_settings import BaseSettings, SettingsConfigDict
 
 from services.access.mode import LABELS
 from services.tools.operations.backup_marker import read_marker
-from services.tools.operations.entry_points import entry_point_urls, probe_entry_point
+from services.tools.operations.entry_points import SITE_NAME, entry_point_urls, probe_entry_point
 from services.tools.operations.health import (
     CARETAKER,
     COMBINED_REPORTING,
@@ -33,9 +34,10 @@ from services.tools.operations.health import (
     HealthSnapshot,
     assess_health,
 )
-from thidua.cli.answers import AsJson, Exit, identity, note, show
+from services.tools.operations.parked import fetch_parked_entries, read_parked_entries
+from services.tools.operations.suggestions import DIRECT, Installation
+from thidua.cli.answers import AsJson, Exit, note, show
 from thidua.clock import WallClock, parse_instant, to_ms
-from thidua.errors import RetryError
 from thidua.service.embedded_redis import LOOPBACK
 
 if TYPE_CHECKING:
@@ -62,13 +64,6 @@ TIMEOUT: Final = 5.0
 HOUR: Final = 3600.0
 CARETAKER_STATUS_PATH: Final = "/health/status"
 CARETAKER_STATUS: Final = TypeAdapter(CaretakerStatus)
-
-
-class ReportingUnavailableError(RetryError):
-    """The reporting service did not return a valid response."""
-
-    def __init__(self, url: str, reason: str) -> None:
-        super().__init__(f"{url} không trả lời / does not answer: {reason}")
 
 
 class _ComposeHosts(BaseSettings):
@@ -100,12 +95,15 @@ class HealthPoller:
     marker: Path | None = None
     transport: httpx.BaseTransport | None = None
     ways: Mapping[str, str] = field(default_factory=dict)
+    installation: Installation = DIRECT
 
     def take_snapshot(self, *, count_entries: bool = True) -> HealthSnapshot:
         """Query every process and return a snapshot of the responses. Counting the entries is slow on a large log."""
+        # An explicit transport ignores the proxy variables: an office's proxy cannot reach our processes.
+        transport = self.transport or httpx.HTTPTransport()
         # Query concurrently, so that the timeouts of unresponsive processes overlap.
         with (
-            httpx.Client(timeout=TIMEOUT, transport=self.transport) as http,
+            httpx.Client(timeout=TIMEOUT, transport=transport) as http,
             ThreadPoolExecutor(2 * len(PROCESSES)) as pool,
         ):
             ways = pool.map(probe_entry_point, self.ways.keys(), self.ways.values())
@@ -159,6 +157,7 @@ class HealthPoller:
             backup_asked=self.marker is not None,
             backup=Backup.from_marker(last),
             ways=tuple(ways),
+            installation=replace(self.installation, pages_url=pages),
             caretaker=CARETAKER_STATUS.validate_json(json.dumps(caretaker_page))
             if caretaker_page
             else None,
@@ -240,7 +239,7 @@ def status(
     at: Annotated[
         list[str] | None,
         typer.Option(
-            help="The address of a process, as NAME=URL. May be repeated.",
+            help="The address of a process or of the site, as NAME=URL. May be repeated.",
             metavar="NAME=URL",
             envvar="THIDUA_PROCESS_URLS",
         ),
@@ -267,8 +266,8 @@ def status(
 
     With `thidua serve`, run `thidua admin --data DIR status`, which supplies the address of every process.
     """
-    urls, expected = select_processes(at or (), inside=inside)
-    watch = HealthPoller(urls, backup_marker, ways=entry_point_urls(profiles) if inside else {})
+    watch, expected = create_poller(at or (), inside=inside, profiles=profiles)
+    watch = replace(watch, marker=backup_marker)
     before = watch.take_snapshot()
     report = assess_health(before, before, expected)
     if any((*report.lag.values(), *report.waiting.values())):
@@ -277,11 +276,30 @@ def status(
     show(report.to_json_dict(), format_report(report), as_json=as_json)
     if not (inside or at) and not before.ready:
         note(
-            "Đã bật TLS hay đổi cổng thì từ đây không thấy gì: dùng `make status`. / "
-            "With TLS on, or on other ports, nothing is seen from here: use `make status`.\n"
-            "Với thidua serve / for thidua serve: thidua admin --data DIR status"
+            "Từ đây không thấy tiến trình nào. / No process is seen from here.\n"
+            "Với Docker / with Docker: make status\n"
+            "Với thidua serve: dùng lệnh kiểm tra in ra khi khởi động / with thidua serve: use the check command that it prints when it starts"
         )
     raise typer.Exit(Exit.FAILED if report.needs else Exit.GOOD)
+
+
+def create_poller(
+    at: Sequence[str], *, inside: bool, profiles: str, published: frozenset[str] = PUBLISHED
+) -> tuple[HealthPoller, frozenset[str]]:
+    """
+    Return the poller for the ``NAME=URL`` options, and the processes that must respond.
+
+    The status, the support bundle and the alerts all use it, so that they run the same checks.
+    """
+    urls, expected = select_processes(at, inside=inside, published=published)
+    sites = {name: url for name, url in map(parse_process_url, at) if name == SITE_NAME}
+    installation = Installation.from_environment(os.environ)  # noqa: TID251 - describes this process
+    poller = HealthPoller(
+        urls,
+        ways={**(entry_point_urls(profiles) if inside else {}), **sites},
+        installation=replace(installation, is_compose=inside),
+    )
+    return poller, expected
 
 
 def select_processes(
@@ -321,8 +339,8 @@ def parse_process_url(text: str) -> tuple[str, str]:
     """Parse a ``NAME=URL`` option; raise ``typer.BadParameter`` if it is invalid."""
     name, _, url = text.partition("=")
     name = PAGES if name == COMBINED_REPORTING else name
-    if name not in PROCESSES or not url.startswith(("http://", "https://")):
-        known = ", ".join(PROCESSES)
+    if name not in (*PROCESSES, SITE_NAME) or not url.startswith(("http://", "https://")):
+        known = ", ".join((*PROCESSES, SITE_NAME))
         raise typer.BadParameter(
             f"{text!r}: cần TÊN=địa chỉ, tên là một trong / expected NAME=URL, NAME one of: {known}"
         )
@@ -346,18 +364,20 @@ def parked_list(
     reporting: Annotated[
         str, typer.Option(help="Address of the pages.", envvar="THIDUA_PAGES_URL")
     ] = f"http://{LOOPBACK}:{PORTS[PAGES]}",
+    *,
+    from_database: Annotated[
+        bool,
+        typer.Option(
+            "--from-database", help="Read THIDUA_DATABASE_URL instead, which needs no sign-in."
+        ),
+    ] = False,
 ) -> None:
     """
     Những mục để riêng và lý do; mã thoát 1 khi có. / List parked entries and the reasons; exit 1 if there are any.
 
     Parked entries remain in the log. A release that can read them rebuilds the read models and includes them.
     """
-    url = f"{reporting.rstrip('/')}/v1/parked"
-    try:
-        answer = httpx.get(url, timeout=TIMEOUT, auth=identity().proof().auth).raise_for_status()
-        entries: list[dict[str, Any]] = answer.json()["data"]
-    except (httpx.HTTPError, ValueError, KeyError, TypeError) as error:
-        raise ReportingUnavailableError(url, type(error).__name__) from None
+    entries = read_parked_entries() if from_database else fetch_parked_entries(reporting, TIMEOUT)
     lines = [f"{entry['position']}\t{entry['reason']}" for entry in entries]
     show({"parked": entries}, lines or ["không có / none"], as_json=as_json)
     raise typer.Exit(Exit.FAILED if entries else Exit.GOOD)

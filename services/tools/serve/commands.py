@@ -15,6 +15,7 @@ from typing import TYPE_CHECKING, Annotated, Final
 import typer
 
 from services.access.mode import ACCESS, LABELS, Mode
+from services.tools.operations.entry_points import SITE_NAME
 from services.tools.operations.founding_record import GenesisRecord
 from services.tools.operations.policy_file import prepare_paper_record
 from services.tools.runtime.forking import FORK_SERVER
@@ -147,9 +148,10 @@ def serve(
         if has_notifications(os.environ | system.environment):
             system.ports[NOTIFICATIONS] = free_port()
         system.ports[CARETAKER] = free_port()
-        system.environment["THIDUA_PROCESS_URLS"] = format_process_urls(_process_urls(system))
+        addresses = _process_urls(system) | {SITE_NAME: local_url}
+        system.environment["THIDUA_PROCESS_URLS"] = format_process_urls(addresses)
         write_whole(folder.public_url_file, site.encode())
-        write_whole(folder.addresses_file, json.dumps(_process_urls(system)).encode())
+        write_whole(folder.addresses_file, json.dumps(addresses).encode())
         stack.callback(folder.addresses_file.unlink, missing_ok=True)
         Supervisor(system, _print_status).run(
             lambda: typer.echo("\n".join(_welcome_lines(folder, site, mode, link)))

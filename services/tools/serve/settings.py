@@ -56,6 +56,7 @@ def service_environment(folder: DataFolder) -> dict[str, str]:
     }
     defaults = {name: value for name, value in DEFAULTS.items() if name not in os.environ}
     fixed = {
+        "THIDUA_DATA": str(folder.path),
         "THIDUA_DATABASE_URL": _sqlite_url(folder, "reporting.sqlite3"),
         "THIDUA_VAULT_URL": _sqlite_url(folder, "vault.sqlite3"),
         "THIDUA_ARCHIVE_DIR": str(folder.archive_dir),

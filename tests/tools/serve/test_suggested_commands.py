@@ -1,0 +1,159 @@
+"""Every command that the status or an alert suggests is run as printed, on a members-only installation."""
+
+import json
+import os
+import shlex
+import subprocess
+import threading
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from pathlib import Path
+
+import pytest
+import yaml
+
+from services.tools.operations.suggestions import Installation, Suggestion
+from services.tools.serve.data_folder import DataFolder
+from services.tools.serve.settings import operator_environment
+from tests.tools.serve.running import IDENTITY, THIDUA, Served, succeeded, thidua
+from thidua.service.embedded_redis import LOOPBACK
+from thidua.testing.waiting import PATIENCE
+
+pytestmark = pytest.mark.system
+
+COMPOSE = yaml.safe_load((Path(__file__).parents[3] / "deploy/compose.yaml").read_bytes())
+EXPECTED = {
+    Suggestion.STATUS: (0, "gate"),
+    Suggestion.RUN_BACKUPS: (0, "done"),
+    Suggestion.COPY_KEYS: (0, "files"),
+    Suggestion.CONFIRM_KEYS: (0, "RECORDED"),
+    Suggestion.CONFIRM_BACKUP: (0, "RECORDED"),
+    Suggestion.LIST_PARKED: (0, "none"),
+    Suggestion.SHOW_DELIVERIES: (0, "office"),
+    Suggestion.TEST_ALERTS: (0, "heartbeat: đã gửi"),
+    Suggestion.SHOW_FINDING: (1, "V11 did not fail"),
+}
+
+
+class Receiver(BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.server.paths.append(self.path)
+        self.send_response(204)
+        self.end_headers()
+
+    do_POST = do_GET  # noqa: N815 - the base class looks for this name
+
+    def log_message(self, *_):
+        pass
+
+
+@pytest.fixture(scope="module")
+def receiver():
+    with ThreadingHTTPServer((LOOPBACK, 0), Receiver) as server:
+        server.url, server.paths = f"http://{LOOPBACK}:{server.server_port}", []
+        threading.Thread(target=server.serve_forever).start()
+        yield server
+        server.shutdown()
+
+
+@pytest.fixture(scope="module")
+def served(tmp_path_factory, receiver):
+    with Served(tmp_path_factory.mktemp("advice"), "sổ của 'Sở' $HOME") as system:
+        secrets = system.data / "secrets"
+        secrets.mkdir(parents=True)
+        (secrets / "alerts.toml").write_text(f'heartbeat = "{receiver.url}/beat"')
+        (secrets / "webhooks.toml").write_text(
+            f'[endpoints.office]\nurl = "{receiver.url}/hook"\nsecrets = ["whsec_{"A" * 44}"]'
+        )
+        (system.data / "settings.env").write_text("THIDUA_BACKUP_RESERVE=0")
+        system.start(*IDENTITY, "--access", "members")
+        yield system
+
+
+def paste(command, served):
+    """Run a line in a shell that knows nothing of the installation."""
+    return subprocess.run(
+        ["/bin/sh", "-c", command],
+        cwd=served.folder,
+        env={"PATH": os.defpath},
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=PATIENCE,
+    )
+
+
+def run_as_container(command, served):
+    """
+    Run a Compose command without Docker, with only the settings and folders that its container has.
+
+    The data folder of ``thidua serve`` supplies their contents.
+    """
+    match shlex.split(command.removeprefix("docker compose -f deploy/compose.yaml ")):
+        case ["run", "--rm", "--no-deps", name, *arguments]:
+            assert COMPOSE["services"][name]["entrypoint"] == ["thidua"]
+        case ["exec", name, "thidua", *arguments]:
+            assert "profiles" not in COMPOSE["services"][name], "it may not be running"
+        case _:
+            pytest.fail(command)
+    service = COMPOSE["services"][name]
+    folders = {
+        "secrets": served.data / "secrets",
+        "backups": served.data,
+        "keys": served.folder / "keys",
+    }
+    folders["keys"].mkdir(exist_ok=True)
+
+    def on_this_machine(word):
+        if not word.startswith("/"):
+            return word
+        _, mount, *rest = word.replace("/scheduled/", "/backups/").split("/")
+        assert any(volume.endswith(f":/{mount}") for volume in service["volumes"]), word
+        return folders[mount].joinpath(*rest)
+
+    folder = DataFolder(served.data)
+    everything = operator_environment(folder, json.loads(folder.addresses_file.read_bytes()))
+    # The addresses stand in for Compose's host names.
+    names = {name.removesuffix("_FILE") for name in service["environment"]} | {
+        "THIDUA_PROCESS_URLS"
+    }
+    settings = {
+        key: value for key, value in everything.items() if key.removesuffix("_FILE") in names
+    }
+    return thidua(*map(on_this_machine, arguments), **settings)
+
+
+def check(suggestion, result):
+    code, words = EXPECTED[suggestion]
+    output = result.stdout + result.stderr
+    assert (result.returncode, words in output) == (code, True), f"{result.args}\n{output}"
+
+
+def test_every_suggestion_works_under_serve_and_those_of_the_status_end_its_warnings(served):
+    installation, pasted = Installation(data=str(served.data), program=THIDUA), []
+    # The second report can name the backup that the first one asked for.
+    for _ in range(2):
+        for line in succeeded(served.admin("status")).splitlines():
+            if line.startswith("      "):
+                succeeded(paste(line, served))
+                pasted.append(line.strip())
+    assert "warning" not in succeeded(served.admin("status"))
+    assert any("/backups/2" in command for command in pasted)
+    for suggestion in Suggestion:
+        if (command := installation.command(suggestion)) not in pasted:
+            check(suggestion, paste(command, served))
+
+
+def test_every_suggestion_works_with_what_its_container_has(served):
+    for suggestion in Suggestion:
+        folder = "khóa mới"
+        if suggestion is Suggestion.CONFIRM_BACKUP:
+            folder = f"/backups/scheduled/{max((served.data / 'backups').glob('2*')).name}"
+        command = Installation(is_compose=True).command(suggestion, folder)
+        check(suggestion, run_as_container(command, served))
+
+
+def test_the_status_does_not_use_a_proxy(served, receiver):
+    proxies = dict.fromkeys(("http_proxy", "HTTP_PROXY", "ALL_PROXY"), receiver.url)
+    for command in (["status"], ["parked", "list"]):
+        thidua("admin", "--data", served.data, *command, **proxies, no_proxy="", NO_PROXY="")
+    assert [path for path in receiver.paths if path.startswith("http")] == []
