@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import os
 import time
 from datetime import UTC, date, datetime
 
@@ -19,6 +20,7 @@ from tests.reporting.entries import AUTHORITY, CYCLE, MINISTRY, unit
 from thidua.client.evidence import RequestStatement, say
 from thidua.contracts import recording as r
 from thidua.contracts import units as u
+from thidua.service._optional_settings import create_without_invalid_features
 from thidua.signing import Algorithm, SigningKey
 
 ORIGIN = "sandbox/test/p0"
@@ -184,3 +186,16 @@ async def test_a_reminder_goes_out_once_a_day_and_its_link_unsubscribes(service,
     assert await state_after("POST", action="resume") == ["active"]
     assert await state_after("POST", action="erase") == []
     assert (await site.client.get(mail.unsubscribe_url)).status_code == 404
+
+
+async def test_no_event_is_passed_over_while_a_mail_setting_is_invalid(log, service, monkeypatch):
+    environment = {"THIDUA_ORIGIN": ORIGIN, "THIDUA_MAIL_FROM": "no address"}
+    monkeypatch.setattr(os, "environ", environment)
+    monkeypatch.setattr("services.notifications.app.Store", lambda _: service.store)
+    monkeypatch.setattr("services.notifications.app.engine_from_settings", lambda _: log.engine)
+    transport = httpx.ASGITransport(create_without_invalid_features(create_app, environment))
+    async with httpx.AsyncClient(transport=transport, base_url=SITE) as client:
+        assert (await client.get("/health/ready")).is_success
+        metrics = (await client.get("/metrics")).text
+    assert 'setting="THIDUA_MAIL_FROM"' in metrics
+    assert 'task="' not in metrics, "a task would advance the cursor without queueing mail"

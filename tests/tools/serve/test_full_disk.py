@@ -2,11 +2,13 @@
 
 import json
 import subprocess
+import sys
 import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
 from itertools import count
+from pathlib import Path
 
 import httpx
 import pytest
@@ -20,17 +22,16 @@ pytestmark = pytest.mark.system
 
 REGISTERED = "thidua.units.unit-registered.v1"
 RESUME_SECONDS = 30
-
-
-@pytest.fixture
-def disk(tmp_path):
-    folder = tmp_path / "disk"
-    folder.mkdir()
-    mount = ["mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", folder]
-    if (result := subprocess.run(mount, capture_output=True, text=True, check=False)).returncode:
-        pytest.skip(f"cannot mount a small disk: {result.stderr}")
-    yield folder
-    subprocess.run(["umount", "--lazy", folder], check=True)
+UNSHARE = (
+    "unshare",
+    "--map-root-user",
+    "--mount",
+    "--pid",
+    "--mount-proc",
+    "--fork",
+    "--kill-child",
+)
+"""In namespaces of its own the test needs no root, and leaves neither a mount nor a process behind."""
 
 
 class Office:
@@ -84,8 +85,11 @@ def fill(disk, logs):
                 pass
 
 
-def test_writing_resumes_after_a_full_disk_and_nothing_acknowledged_is_lost(tmp_path, disk):
-    with Served(tmp_path, "disk/data") as served:
+def fill_and_free(folder):
+    disk = folder / "disk"
+    disk.mkdir()
+    subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", disk], check=True)
+    with Served(folder, "disk/data") as served:
         served.start(*IDENTITY)
         office = Office(served)
         with office.publishing():
@@ -99,7 +103,7 @@ def test_writing_resumes_after_a_full_disk_and_nothing_acknowledged_is_lost(tmp_
             wait_until(is_blocked, "the door to turn events away")
             status, before = served.admin("status"), office.recorded
             assert status.returncode == 1, status.stderr
-            assert "is full, nothing can be written" in status.stdout
+            assert "is full, nothing can be written" in status.stdout, status.stdout
 
             (disk / "filler").unlink()
             freed = time.monotonic()
@@ -109,8 +113,24 @@ def test_writing_resumes_after_a_full_disk_and_nothing_acknowledged_is_lost(tmp_
         with closing(DoorClient(served.url)) as door:
             wait_until(lambda: door.status()["quiet"], "every process to catch up")
             outcomes = {door.receipt(event).outcome for event in office.acknowledged}
-        assert outcomes == {"recorded"}
+        assert outcomes == {"recorded"}, outcomes
         wait_until(lambda: served.admin("status").returncode == 0, "a good status")
         archive = served.data / "archive"
         wait_until((archive / "checks.json").exists, "the self-check")
         assert json.loads((archive / "checks.json").read_bytes())[0]["verdict"] == "holds"
+
+
+def test_writing_resumes_after_a_full_disk_and_nothing_acknowledged_is_lost(tmp_path):
+    result = subprocess.run(
+        [*UNSHARE, sys.executable, "-m", "tests.tools.serve.test_full_disk", tmp_path],
+        cwd=Path(__file__).parents[3],
+        capture_output=True,
+        text=True,
+        check=False,
+        timeout=3 * PATIENCE,
+    )
+    assert result.returncode == 0, result.stdout + result.stderr
+
+
+if __name__ == "__main__":
+    fill_and_free(Path(sys.argv[1]))
