@@ -13,6 +13,7 @@ from tests.seeds import seeds
 from tests.tools.scenarios.going_by import is_it
 from tests.units import year_2020 as year
 from thidua.contracts import Scope, service_of, upcast
+from thidua.contracts.units import CrossCheckPlanned
 from thidua.deciding.offers import Offer, offers, said
 
 if TYPE_CHECKING:
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
     from thidua.deciding import Refused
 
 YEARS: Final = 6
+MERGERS_DURING_THE_CROSS_CHECK: Final = (53, 619)
 LOOKED_AT: Final = 0.15
 """How many of the events are held to what was offered before."""
 
@@ -32,7 +34,8 @@ class Asked(Cluster):
         super().__init__(chance, often)
 
     def publish(self, source: str, data: EventData) -> Refused | None:
-        found = self.offered(source, data) if self.looks.random() < LOOKED_AT else None
+        is_looked_at = self.looks.random() < LOOKED_AT or isinstance(data, CrossCheckPlanned)
+        found = self.offered(source, data) if is_looked_at else None
         refused = super().publish(source, data)
         if found is not None and refused is None:
             subject = year.CYCLE if data.SCOPE is Scope.CYCLE else year.AUTHORITY
@@ -62,7 +65,7 @@ class Asked(Cluster):
 @pytest.mark.search
 def test_whatever_happens_to_its_units_who_may_go_on_is_offered_it() -> None:
     held = 0
-    for seed in seeds(YEARS):
+    for seed in (*seeds(YEARS), *MERGERS_DURING_THE_CROSS_CHECK):
         cluster = Asked(random.Random(seed), often=0.05)
         for stage in STAGES:
             stage(cluster)

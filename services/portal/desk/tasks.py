@@ -8,11 +8,10 @@ from datetime import timedelta
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.replanning import with_cross_check_replanning_actions
 from services.portal.desk.secret_drafts import split_by_question
 from services.units import queries as units
 from thidua.clock import local_day
-from thidua.contracts.units import ClusterOrganised, CrossCheckPlanned
+from thidua.contracts.units import ClusterOrganised
 from thidua.deciding import duties
 from thidua.deciding.offers import offers
 
@@ -125,12 +124,10 @@ def available_tasks(
     hundreds of cycles. If *event* gives the short name of an event type, tasks of other types may be left
     out.
     """
-    # Replanning is offered beside the cycle's other actions, so they are needed to find it.
-    wanted = None if event == CrossCheckPlanned.word() else event
 
     def is_wanted(offer: Offer) -> bool:
         word = offer.data.word()
-        return word not in NON_TASK_EVENTS and wanted in {None, word}
+        return word not in NON_TASK_EVENTS and event in {None, word}
 
     folds = ledger.folds.values()
     scopes = [scope] if scope else duties.subjects_of(next(iter(folds)), source, local_day(at))
@@ -143,9 +140,7 @@ def available_tasks(
         for fold, judge in judges
         for offer in offers(judge, fold.view(), subject, source, at)
     ]
-    return _actions_to_tasks(
-        ledger, source, with_cross_check_replanning_actions(ledger, source, actions, at)
-    )
+    return _actions_to_tasks(ledger, source, actions)
 
 
 def _actions_to_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> tuple[Task, ...]:

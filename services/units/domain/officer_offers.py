@@ -12,6 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.classes import available_class_actions
 from services.units.domain.member_offers import available_signed_document_actions
+from services.units.domain.replanning import is_plan_stuck, revised_plan
 from services.units.domain.reviews import available_approval_actions
 from services.units.domain.scoring_table import ZERO
 from thidua.contracts import units as u
@@ -138,8 +139,8 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
     """
     Yield the actions that plan which teams verify which units' scores.
 
-    One is prefilled with the current plan, if there is one. The default plan has two teams that check each
-    other's units.
+    One is prefilled with the current plan, if there is one, and one with that plan adjusted to the current
+    members. The default plan has two teams that check each other's units.
     """
     plan, members, input_fields = (
         context.cycle.plan,
@@ -147,7 +148,10 @@ def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer
         frozenset(u.CrossCheckPlanned.model_fields),
     )
     if plan is not None:
-        yield Offer(plan, context.shared_cycle_state.subject, input_fields)
+        subject, is_stuck = context.shared_cycle_state.subject, is_plan_stuck(plan, context)
+        if not is_stuck:
+            yield Offer(plan, subject, input_fields)
+        yield Offer(revised_plan(plan, context), subject, input_fields, owed=is_stuck)
     half = len(members) // 2
     first, second = members[:half], members[half:]
     teams = tuple(

@@ -1,0 +1,67 @@
+"""The cross-check plan that is suggested after the members have changed. A checked unit keeps its team."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from thidua.deciding.registry import heirs
+
+if TYPE_CHECKING:
+    from services.units.domain.event_context import CycleContext
+    from thidua.contracts import units as u
+
+
+def is_plan_stuck(plan: u.CrossCheckPlanned, context: CycleContext) -> bool:
+    """Return whether a team that still has a unit to check has lost all of its members."""
+    present = _present_members(context)
+    return any(
+        not any(unit in present for unit in team.members)
+        and any(unit in present and unit not in context.cycle.checks for unit in team.checks)
+        for team in plan.teams
+    )
+
+
+def revised_plan(plan: u.CrossCheckPlanned, context: CycleContext) -> u.CrossCheckPlanned:
+    """
+    Return the plan adjusted to the current members.
+
+    Current members stay in their teams, and a successor joins its predecessor's team. Each unit is checked by
+    the same team as before, or as its predecessor, if possible.
+    """
+    present, checked = _present_members(context), context.cycle.checks
+
+    def successors(units: tuple[str, ...]) -> list[str]:
+        found = (heirs(context.registry, unit, context.day) for unit in units)
+        return [heir for each in found for heir in each if heir in present]
+
+    crews = {team.team: [unit for unit in team.members if unit in present] for team in plan.teams}
+    for team in plan.teams:
+        # A team that has checked a unit must remain, so it takes any free member if it has no other.
+        for unit in (*successors(team.members), *present):
+            is_wanted = unit in successors(team.members) or not crews[team.team]
+            is_checked_by_it = unit in checked and checked[unit].team == team.team
+            if is_wanted and not is_checked_by_it and all(unit not in c for c in crews.values()):
+                crews[team.team].append(unit)
+    checks: dict[str, list[str]] = {team.team: [] for team in plan.teams}
+    for unit in context.scored_members:
+        before = [team.team for team in plan.teams if unit in successors(team.checks)]
+        eligible = [name for name in (*before, *crews) if crews[name] and unit not in crews[name]]
+        if (name := checked[unit].team if unit in checked else next(iter(eligible), "")) in checks:
+            checks[name].append(unit)
+    teams = tuple(
+        team.model_copy(
+            update={
+                "lead": team.lead if team.lead in crew else crew[0],
+                "members": tuple(crew),
+                "checks": tuple(checks[team.team]),
+            }
+        )
+        for team in plan.teams
+        if (crew := crews[team.team]) and checks[team.team]
+    )
+    return plan.model_copy(update={"teams": teams or plan.teams})
+
+
+def _present_members(context: CycleContext) -> tuple[str, ...]:
+    units = context.registry.units
+    return tuple(unit for unit in context.members if units[unit].exists(context.day))
