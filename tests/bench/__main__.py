@@ -38,6 +38,7 @@ from tests.bench.page_costs import pages_measured
 from tests.bench.parsers import uploads_parsed
 from tests.bench.peers import peers_compared
 from tests.bench.sealing import WAYS, sealed
+from tests.bench.serving import measure_serve
 from tests.bench.starting import started
 from tests.bench.sustained import load_held
 from tests.bench.voting import voted
@@ -47,7 +48,7 @@ from thidua.testing.servers import postgres_server
 
 T = TypeVar("T")
 
-PARTS: Final = ("start", "excel", "door", "log", "votes", "desk")
+PARTS: Final = ("start", "serve", "excel", "door", "log", "votes", "desk")
 LONG: Final = ("peers", "years", "archive", "pages", "import", "parsers", "feed", "commit-point")
 """The benchmarks that run only when selected with ``--only``."""
 FULL: Final = (3, 20_000, 100_000, 20.0)
@@ -137,6 +138,8 @@ def _run_parts(
     runs, events, many, seconds = SHORT if short else FULL
     if "start" in parts:
         _with_progress("start", started(report, folder / "started", runs))
+    if "serve" in parts:
+        _with_progress("serve", measure_serve(report, folder / "served", runs, seconds))
     if "excel" in parts:
         _with_progress("excel", workbook_read(report, runs))
     if "parsers" in parts:

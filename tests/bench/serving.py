@@ -1,0 +1,119 @@
+"""What ``thidua serve`` costs with one small cluster, beside release 0.3.0: CPU to start, memory, and CPU when idle."""
+
+from __future__ import annotations
+
+import shutil
+import subprocess
+import sys
+import time
+from contextlib import contextmanager, suppress
+from statistics import median
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+import psutil
+
+from tests.bench.baseline import Baseline, start_interpreter
+from tests.bench.starting import THIDUA
+from thidua.testing.waiting import wait_until
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+    from pathlib import Path
+
+    from tests.bench.figures import Report
+
+RELEASE: Final = "0.3.0"
+SETTLE_SECONDS: Final = 5
+_PLAY: Final = """
+import sys
+from pathlib import Path
+from services.tools.scenarios.demo import SEED
+from services.tools.scenarios.format import read_scenario
+from services.tools.scenarios.sandbox import sandbox
+
+with sandbox(read_scenario(SEED), Path(sys.argv[1])) as box:
+    box.play()
+"""
+"""A script for the release's own code, because later releases open the data of earlier ones."""
+
+
+class Cost(NamedTuple):
+    start: float
+    memory: float
+    idle: float
+
+
+FIGURES: Final = (("CPU to start", "s"), ("memory, PSS", "MB"), ("CPU when idle", "% of a core"))
+
+
+def measure_serve(report: Report, folder: Path, runs: int, idle_seconds: float) -> None:
+    """Start both versions in turn on copies of the example year, and report each figure and its ratio."""
+    baseline = Baseline(folder / "baseline", RELEASE)
+    year = _prepare_data_folder(baseline, folder / "year")
+    versions = {RELEASE: baseline.spawn, "now": start_interpreter}
+    costs: dict[str, list[Cost]] = {version: [] for version in versions}
+    for version, spawn in versions.items():
+        year = shutil.copytree(year, folder / version)
+        # A first start compiles the source, builds the read models and verifies the archive.
+        with _serving(spawn, year):
+            log = year / "logs" / "reporting.log"
+            wait_until(lambda log=log: b"self_checked" in log.read_bytes(), "the archive's check")
+    for run in range(runs):
+        # Reversing the order cancels a steady change in the machine's speed.
+        for version in reversed(versions) if run % 2 else versions:
+            with _serving(versions[version], folder / version) as root:
+                costs[version].append(_measure(root, idle_seconds))
+    for index, (name, unit) in enumerate(FIGURES):
+        then, now = ([cost[index] for cost in costs[version]] for version in versions)
+        report.add(f"serve, {name}", unit, now)
+        report.add(f"… of {RELEASE}", unit, then)
+        report.add("… ratio", "×", [median(now) / median(then)], at_most=0.5)
+
+
+def _prepare_data_folder(baseline: Baseline, data: Path) -> Path:
+    """Play the example year, and arrange its files as a data folder."""
+    played = data / "secrets" / "founding"
+    played.mkdir(parents=True)
+    script = baseline.spawn("play", [sys.executable, "-c", _PLAY, str(played)])
+    if script.wait():
+        raise subprocess.CalledProcessError(script.returncode, "the example year")
+    for old, new in (("valkey", "redis"), ("archive", "archive"), ("evidence", "evidence")):
+        (played / old).rename(data / new)
+    (data / "run").mkdir()
+    (data / "run" / "thidua.lock").touch()
+    return data
+
+
+@contextmanager
+def _serving(spawn: Callable[..., subprocess.Popen[bytes]], data: Path) -> Iterator[psutil.Process]:
+    output = data.with_name(f"{data.name}.out")
+    with output.open("wb") as file:
+        serve = spawn("serve", [*THIDUA, "serve", "--data", str(data), "--port", "0"], stdout=file)
+    try:
+        wait_until(lambda: b"Ctrl-C" in output.read_bytes() or serve.poll(), output.read_text)
+        assert serve.poll() is None, output.read_text()
+        yield psutil.Process(serve.pid)
+    finally:
+        serve.terminate()
+        serve.wait()
+
+
+def _measure(root: psutil.Process, idle_seconds: float) -> Cost:
+    time.sleep(SETTLE_SECONDS)
+    start, began = _tree_cpu_seconds(root), time.monotonic()
+    time.sleep(idle_seconds)
+    idle = (_tree_cpu_seconds(root) - start) / (time.monotonic() - began)
+    return Cost(start, _total(root, lambda each: each.memory_full_info().pss) / 1e6, 100 * idle)
+
+
+def _tree_cpu_seconds(root: psutil.Process) -> float:
+    """Return the CPU time of a process and its descendants, including those that have ended."""
+    return _total(root, lambda each: sum(each.cpu_times()[:4]))
+
+
+def _total(root: psutil.Process, figure: Callable[[psutil.Process], float]) -> float:
+    total = 0.0
+    for process in (root, *root.children(recursive=True)):
+        with suppress(psutil.NoSuchProcess):
+            total += figure(process)
+    return total
