@@ -1,10 +1,15 @@
 """An invalid optional setting turns its feature off and is reported; any other stops the process."""
 
 import os
+import subprocess
+import sys
+from contextlib import suppress
 
+import httpx
 import pytest
 
 from services.archive.settings import ReportingSettings
+from services.door.app import create_app as create_door
 from services.door.settings import DoorSettings
 from services.tools.caretaker.alert_settings import AlertSettings
 from services.tools.caretaker.backup_settings import BackupScheduleSettings
@@ -12,7 +17,10 @@ from services.tools.operations.health import HealthSnapshot, assess_health
 from services.tools.operations.status import parse_metrics
 from thidua.errors import SettingsError
 from thidua.service._optional_settings import FEATURES, create_without_invalid_features
+from thidua.service.embedded_redis import LOOPBACK, free_port
 from thidua.service.metrics import Figures
+from thidua.signing import Algorithm, SigningKey
+from thidua.testing.waiting import wait_until
 
 CLASSES = (ReportingSettings, DoorSettings, AlertSettings, BackupScheduleSettings)
 
@@ -90,3 +98,39 @@ def test_a_feature_is_turned_off_rather_than_run_with_a_default(start):
 def test_a_setting_that_protects_the_log_stops_the_process(start, name):
     with pytest.raises(SettingsError, match=name):
         start(BACKUP_HOURS="48", **{name: "wrong!"})
+
+
+def test_a_door_whose_scanner_is_invalid_accepts_events_but_no_files(monkeypatch, tmp_path):
+    environment = {
+        "THIDUA_ORIGIN": "thidua.test/p0",
+        "THIDUA_SIGNING_KEY": SigningKey.generate(Algorithm.EDDSA).to_pem().decode(),
+        "THIDUA_EVIDENCE_FOLDER": str(tmp_path),
+    }
+    monkeypatch.setattr(os, "environ", environment)
+
+    def paths():
+        return create_without_invalid_features(create_door, environment).openapi()["paths"].keys()
+
+    assert {"/v1/events", "/v1/evidence"} <= paths()
+    environment["THIDUA_EVIDENCE_SCAN"] = "tcp://"
+    assert {"/v1/events", "/v1/evidence"} & paths() == {"/v1/events"}
+
+
+@pytest.mark.system
+def test_a_process_starts_with_an_invalid_log_level_and_reports_it(tmp_path):
+    port = free_port()
+    settings = {"ORIGIN": "thidua.test/p0", "LOG_LEVEL": "loud", "HOME": str(tmp_path)}
+
+    def metrics():
+        assert process.poll() is None
+        with suppress(httpx.TransportError):
+            return httpx.get(f"http://{LOOPBACK}:{port}/metrics", trust_env=False).text
+
+    with subprocess.Popen(
+        [sys.executable, "-m", "services", "run", "caretaker", "--port", str(port)],
+        env=os.environ | {f"THIDUA_{name}": value for name, value in settings.items()},
+    ) as process:
+        try:
+            assert 'setting="THIDUA_LOG_LEVEL"' in wait_until(metrics, "the caretaker")
+        finally:
+            process.terminate()
