@@ -99,11 +99,17 @@ def _serving(spawn: Callable[..., subprocess.Popen[bytes]], data: Path) -> Itera
 
 
 def _measure(root: psutil.Process, idle_seconds: float) -> Cost:
-    time.sleep(SETTLE_SECONDS)
+    _let_run(root, SETTLE_SECONDS)
     start, began = _tree_cpu_seconds(root), time.monotonic()
-    time.sleep(idle_seconds)
+    _let_run(root, idle_seconds)
     idle = (_tree_cpu_seconds(root) - start) / (time.monotonic() - began)
     return Cost(start, _total(root, lambda each: each.memory_full_info().pss) / 1e6, 100 * idle)
+
+
+def _let_run(root: psutil.Process, seconds: float) -> None:
+    with suppress(psutil.TimeoutExpired):
+        code = root.wait(seconds)
+        raise ChildProcessError(f"thidua serve ended with code {code} while it was measured")
 
 
 def _tree_cpu_seconds(root: psutil.Process) -> float:
