@@ -51,7 +51,7 @@ def modules() -> list[str]:
 
 
 def _public(path: str) -> list[str]:
-    """Return a module's ``__all__``, or else the public names it defines or, for a package, imports from its submodules."""
+    """Return a module's ``__all__``, or else the public names it defines, exports with ``as`` or, for a package, imports from its submodules."""
     module = import_module(path)
     exported = getattr(module, "__all__", None)
     if exported is not None:
@@ -75,6 +75,8 @@ def _assigned(module: ModuleType) -> Iterator[str]:
     for node in ast.parse(Path(str(module.__file__)).read_text(encoding="utf-8")).body:
         targets = node.targets if isinstance(node, ast.Assign) else [getattr(node, "target", None)]
         yield from (one.id for one in targets if isinstance(one, ast.Name))
+        if isinstance(node, ast.ImportFrom):
+            yield from (one.name for one in node.names if one.asname == one.name)
 
 
 def _describe(value: Any, members: Iterable[str] | None) -> Json:

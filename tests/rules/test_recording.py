@@ -132,7 +132,8 @@ def test_the_roles_are_those_of_the_represented_unit(log):
 
 def test_keys_secret_ballots_votes_and_responses_are_never_recorded(log):
     newest = {event_of(name) for name in CONTRACTS}
-    secret = [kind for kind in newest if kind.__module__ == s.__name__]
+    secret = [kind for kind in newest if kind.__module__.endswith(".secret_ballots")]
+    assert s.SecretVoteCast in secret
     keys = (u.KeyRegisteredV2, u.KeyRotated, u.KeyRevoked, u.DelegateAppointed)
     personal = (b.VoteCast, b.VoteCorrected, r.RecordConfirmed, r.RecordDisputed, r.RecordingEnded)
     events = [kind.model_construct() for kind in (*secret, *keys, *personal)]

@@ -350,6 +350,12 @@ def _added_defaults(kind: type[EventData], former: type[EventData]) -> dict[str,
     }
 
 
+class RegistryEvent(EventData):
+    """Base class for registry events, whose subject is the authority's code."""
+
+    SCOPE: ClassVar[Scope] = Scope.REGISTRY
+
+
 class OwnEvent(EventData):
     """Base class for derived events, which only a deciding service publishes; they are refused from anyone else."""
 

@@ -9,275 +9,31 @@ or a private key.
 
 from __future__ import annotations
 
-from typing import Annotated, ClassVar, Literal
-
-from pydantic import Field, StringConstraints
-
-from thidua.contracts.base import (
-    Code,
-    Count,
-    EventData,
-    OwnEvent,
-    Reason,
-    Role,
-    Sha256,
-    Slug,
-    Value,
-    Year,
-)
-
-Record = Annotated[str, StringConstraints(min_length=2, max_length=47_000)]
-"""The exact text of an election archive record: compact JSON that must be preserved byte for byte."""
-Element = Annotated[str, StringConstraints(pattern=r"^[1-9][0-9]{0,616}$")]
-"""An element of the cryptographic group, as a decimal string."""
-Scalar = Annotated[str, StringConstraints(pattern=r"^(0|[1-9][0-9]{0,77})$")]
-"""An integer modulo the order of the cryptographic group, as a decimal string."""
-Digest = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9+/]{43}$")]
-"""A SHA-256 hash in standard base64 without padding, used for election fingerprints and vote trackers."""
-Uuid = Annotated[str, StringConstraints(pattern=r"^[1-9A-HJ-NP-Za-km-z]{14}$")]
-"""An election's identifier: 14 random Base58 characters."""
-Owner = Annotated[int, Field(ge=1, le=100)]
-"""A trustee's number, counted from 1 across all groups in the order of the election draft."""
-
-
-class Proof(Value):
-    """A zero-knowledge proof of knowledge, as a challenge and a response."""
-
-    challenge: Scalar
-    response: Scalar
-
-
-class Holder(Value):
-    """
-    A trustee that holds one share of the decryption key; *source* publishes its events.
-
-    *office* distinguishes trustees of the same source, whose shares are kept in separate places.
-    """
-
-    source: Annotated[
-        str, StringConstraints(pattern=r"^/(units|authorities)/[A-Z0-9][A-Z0-9-]{1,15}$")
-    ]
-    office: Slug
-
-
-class TrusteeGroup(Value):
-    """
-    A group of trustees, who each hold a share of a secret ballot's decryption key.
-
-    The field *threshold* is the number of the group's trustees needed to decrypt. Every group must take part.
-    """
-
-    threshold: Annotated[int, Field(ge=1, le=100)]
-    holders: Annotated[tuple[Holder, ...], Field(min_length=1, max_length=100)]
-
-
-class ElectionDrafted(EventData):
-    """
-    The draft of a secret ballot: its question, its nominees and the trustees who can decrypt the tally.
-
-    Voting is not possible yet; the ballot is opened like any other and must match the draft. *form* ``each``
-    asks for agree, disagree or no opinion on every nominee; ``list`` asks voters to mark names. With
-    *keys_of*, the trustees reuse their keys from that earlier ballot of the cycle. Nothing is decrypted if
-    there are fewer than *min_ballots* votes. A tally that is not decrypted within *decrypt_hours* of closing
-    is void. Key shares are destroyed no earlier than *complaint_days* days after the minutes are issued.
-    """
-
-    TYPE: ClassVar[str] = "thidua.ballots.election-drafted.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING, Role.CHAIR, Role.DEPUTY)
-    ballot: Slug
-    conference: Slug | None = None
-    about: Slug
-    nominees: Annotated[tuple[Code, ...], Field(min_length=1)]
-    for_year: Year | None = None
-    previous: Slug | None = None
-    uuid: Uuid
-    form: Literal["each", "list"]
-    trustees: Annotated[tuple[TrusteeGroup, ...], Field(min_length=1, max_length=10)]
-    keys_of: Slug | None = None
-    min_ballots: Annotated[int, Field(ge=3, le=1000)]
-    decrypt_hours: Annotated[int, Field(ge=1, le=8760)]
-    complaint_days: Annotated[int, Field(ge=0, le=3660)]
-
-
-class TrusteeCommitted(EventData):
-    """Key generation, round 1: a trustee commits to the hashes of its values before any trustee reveals them."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.trustee-committed.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
-    ballot: Slug
-    owner: Owner
-    certificate: Sha256
-    coefexps: Sha256
-
-
-class TrusteePublished(EventData):
-    """Key generation, round 2: a trustee reveals its certificate and coefficients once all trustees have committed."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.trustee-published.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
-    ballot: Slug
-    owner: Owner
-    certificate: Record
-    coefexps: Record
-
-
-class SealedShare(Value):
-    """
-    A share of the decryption key, encrypted for one trustee (key holder).
-
-    Only the private encryption key that belongs to that trustee's certificate can decrypt it.
-    """
-
-    ephemeral: Element
-    box: Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9+/]{64}$")]
-
-
-class TrusteeSharesSealed(EventData):
-    """
-    Key generation, round 3: a trustee approves its group's certificates and sends each trustee an encrypted share.
-
-    *shares* has one item per trustee of the group, in order, including the sender.
-    """
-
-    TYPE: ClassVar[str] = "thidua.ballots.trustee-shares-sealed.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
-    ballot: Slug
-    owner: Owner
-    approval: Proof
-    shares: Annotated[tuple[SealedShare, ...], Field(min_length=1, max_length=100)]
-
-
-class TrusteeKeyConfirmed(EventData):
-    """
-    Key generation, last round: a trustee publishes its share's public key, with a proof and a signature.
-
-    The signature is checked with the trustee's verification key.
-    """
-
-    TYPE: ClassVar[str] = "thidua.ballots.trustee-key-confirmed.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
-    ballot: Slug
-    owner: Owner
-    public_key: Element
-    proof: Proof
-    signature: Proof
-
-
-class ElectionFixed(OwnEvent):
-    """
-    The final election definition and its fingerprint, published when key generation is complete.
-
-    Every vote and proof is bound to the fingerprint. *election* contains the questions, the rule, the voter
-    roll, the trustees and the draft's hash. *trustees* is the hash of the trustees' record.
-    """
-
-    TYPE: ClassVar[str] = "thidua.ballots.election-fixed.v1"
-    ballot: Slug
-    uuid: Uuid
-    fingerprint: Digest
-    election: Record
-    trustees: Sha256
-
-
-class TrusteeDrillPassed(EventData):
-    """A trustee passes a decryption rehearsal on test data and confirms the election fingerprint that it computed."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.trustee-drill-passed.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
-    ballot: Slug
-    owner: Owner
-    fingerprint: Digest
-    factor: Element
-    proof: Proof
-
-
-class CredentialRegistered(EventData):
-    """
-    A member registers the public part of the voting credential that its own client generated.
-
-    Registering another credential before the ballot opens replaces it; after that, the voter roll is fixed.
-    """
-
-    TYPE: ClassVar[str] = "thidua.ballots.credential-registered.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
-    ballot: Slug
-    credential: Element
-    proof: Proof
-
-
-class ElectionOpened(OwnEvent):
-    """
-    A secret ballot opens for voting.
-
-    *registered* is the number of credentials on the roll, *credentials* the hash of their record, and
-    *timestamp* the archive's time in seconds.
-    """
-
-    TYPE: ClassVar[str] = "thidua.ballots.election-opened.v1"
-    ballot: Slug
-    fingerprint: Digest
-    credentials: Sha256
-    registered: Count
-    timestamp: Annotated[int, Field(ge=0, le=8_589_934_591)]
-
-
-class SecretVoteCast(EventData):
-    """A member's encrypted vote; *sequence* numbers the member's votes in this ballot, starting at 1."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.secret-vote-cast.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
-    ballot: Slug
-    vote: Record
-    tracker: Digest
-    sequence: Annotated[int, Field(ge=1, le=1000)]
-
-
-class TrackerChecked(EventData):
-    """A member confirms that its own client found and verified its vote in the log; the event reveals nothing else."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.tracker-checked.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
-    ballot: Slug
-    tracker: Digest
-
-
-class TallyEncrypted(OwnEvent):
-    """The encrypted sum of the counted votes, which is the only ciphertext that the trustees decrypt."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.tally-encrypted.v1"
-    ballot: Slug
-    counted: Count
-    tally: Record
-
-
-class PartiallyDecrypted(EventData):
-    """A trustee's partial decryption of the encrypted tally, with proofs; each trustee publishes at most one."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.partially-decrypted.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
-    ballot: Slug
-    owner: Owner
-    decryption: Record
-
-
-class ResultPublished(OwnEvent):
-    """The decrypted result: for each question, one count per answer, starting with "no opinion" where it is allowed."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.result-published.v1"
-    ballot: Slug
-    counted: Count
-    result: Annotated[tuple[tuple[Count, ...], ...], Field(min_length=1)]
-
-
-class KeyShareDestroyed(EventData):
-    """A trustee declares that it has destroyed its key share, so that no individual vote can be decrypted later."""
-
-    TYPE: ClassVar[str] = "thidua.ballots.key-share-destroyed.v1"
-    ROLES: ClassVar[tuple[Role, ...]] = (Role.TRUSTEE,)
-    ballot: Slug
-    owner: Owner
-    statement: Reason
-
+from thidua.contracts._topics.secret_ballots import CredentialRegistered as CredentialRegistered
+from thidua.contracts._topics.secret_ballots import Digest as Digest
+from thidua.contracts._topics.secret_ballots import ElectionDrafted as ElectionDrafted
+from thidua.contracts._topics.secret_ballots import ElectionFixed as ElectionFixed
+from thidua.contracts._topics.secret_ballots import ElectionOpened as ElectionOpened
+from thidua.contracts._topics.secret_ballots import Element as Element
+from thidua.contracts._topics.secret_ballots import Holder as Holder
+from thidua.contracts._topics.secret_ballots import KeyShareDestroyed as KeyShareDestroyed
+from thidua.contracts._topics.secret_ballots import Owner as Owner
+from thidua.contracts._topics.secret_ballots import PartiallyDecrypted as PartiallyDecrypted
+from thidua.contracts._topics.secret_ballots import Proof as Proof
+from thidua.contracts._topics.secret_ballots import Record as Record
+from thidua.contracts._topics.secret_ballots import ResultPublished as ResultPublished
+from thidua.contracts._topics.secret_ballots import Scalar as Scalar
+from thidua.contracts._topics.secret_ballots import SealedShare as SealedShare
+from thidua.contracts._topics.secret_ballots import SecretVoteCast as SecretVoteCast
+from thidua.contracts._topics.secret_ballots import TallyEncrypted as TallyEncrypted
+from thidua.contracts._topics.secret_ballots import TrackerChecked as TrackerChecked
+from thidua.contracts._topics.secret_ballots import TrusteeCommitted as TrusteeCommitted
+from thidua.contracts._topics.secret_ballots import TrusteeDrillPassed as TrusteeDrillPassed
+from thidua.contracts._topics.secret_ballots import TrusteeGroup as TrusteeGroup
+from thidua.contracts._topics.secret_ballots import TrusteeKeyConfirmed as TrusteeKeyConfirmed
+from thidua.contracts._topics.secret_ballots import TrusteePublished as TrusteePublished
+from thidua.contracts._topics.secret_ballots import TrusteeSharesSealed as TrusteeSharesSealed
+from thidua.contracts._topics.secret_ballots import Uuid as Uuid
 
 TrusteeEvent = (
     TrusteeCommitted
@@ -288,6 +44,8 @@ TrusteeEvent = (
     | PartiallyDecrypted
     | KeyShareDestroyed
 )
+
+
 SecretBallotsEvent = (
     ElectionDrafted
     | TrusteeEvent

@@ -73,7 +73,7 @@ def is_recordable(data: EventData) -> bool:
         remedy = REMEDIES.get(kind)
         is_decision = isinstance(remedy, Remedy) and (remedy.correctable or "basis" in dict(data))
         return is_decision and not {"kid", "commitment"} & kind.model_fields.keys()
-    is_secret = kind.__module__ == s.__name__ or (
+    is_secret = isinstance(data, s.SecretBallotsEvent) or (
         isinstance(data, b.BallotOpened) and data.mode == "secret"
     )
     return not is_secret and kind not in _PERSONAL_ACTS

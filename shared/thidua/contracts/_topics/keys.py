@@ -1,0 +1,192 @@
+"""Events about signing keys, invitations, read tokens and direct access."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Annotated, ClassVar, Literal
+
+from pydantic import Field
+
+from thidua.contracts.base import (
+    Code,
+    Kid,
+    LegalBasis,
+    Name,
+    Reason,
+    RegistryEvent,
+    Role,
+    Slug,
+    Source,
+    Value,
+)
+
+Algorithm = Literal["ES256", "EdDSA", "RS256", "PS256"]
+Spki = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{40,1200}$")]
+Proof = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{60,1200}$")]
+KeyUse = Literal["sign", "prepare"]
+"""A key's purpose: signing events, or preparing drafts for another key to sign."""
+_TokenDigest = Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{43}$")]
+
+
+class KeyRegistered(RegistryEvent):
+    """A public key of a unit, an authority or a service, with the new key's proof of possession."""
+
+    TYPE: ClassVar[str] = "thidua.units.key-registered.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    kid: Kid
+    owner: Source
+    alg: Algorithm
+    spki: Spki
+    proof: Proof
+
+
+class KeyRegisteredV2(KeyRegistered):
+    """
+    A public key of a unit, an authority or a service, with proof of possession; use one key per person or system.
+
+    The authority can register a key for any owner, such as a unit's first key. An owner that has a key can
+    register further keys, with ids that start with its code (``LCA/van-thu``), so that a lost key can be
+    revoked with another. A ``prepare`` key uploads files and submits drafts; the only event that it can sign
+    is its own rotation.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.key-registered.v2"
+    SINCE: ClassVar[int] = 2
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+    use: KeyUse = "sign"
+
+
+class KeyHead(Value):
+    """The sequence number and hash of the last event that a key has signed for one service."""
+
+    service: Slug
+    seq: Annotated[int, Field(ge=0)]
+    hash: Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{43}$")]
+
+
+class KeyRotated(RegistryEvent):
+    """The owner replaces a key; the old key signs the event, and the new key provides the proof of possession."""
+
+    TYPE: ClassVar[str] = "thidua.units.key-rotated.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.OWNER,)
+    kid: Kid
+    new_kid: Kid
+    alg: Algorithm
+    spki: Spki
+    proof: Proof
+    heads: tuple[KeyHead, ...] = ()
+
+
+class KeyRevoked(RegistryEvent):
+    """
+    A signing key is revoked.
+
+    The entries that it signed from the date *suspect_from* are flagged for review, but none is removed.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.key-revoked.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+    kid: Kid
+    reason: Reason
+    suspect_from: date | None = None
+    heads: tuple[KeyHead, ...] = ()
+
+
+class InvitationIssued(RegistryEvent):
+    """
+    An invitation to register one key for *owner*: the public half of a one-time key, with proof of possession.
+
+    The private half travels in a link and can sign only ``invitation-accepted``. It expires *days* after this
+    event arrives, or when the key that signed this event is revoked. *use* is the purpose of the key to be
+    registered. The authority invites any of its units; an owner invites its own staff.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.invitation-issued.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+    kid: Kid
+    owner: Source
+    alg: Algorithm
+    spki: Spki
+    proof: Proof
+    use: KeyUse = "sign"
+    days: Annotated[int, Field(ge=1, le=7)] = 7
+
+
+class InvitationAccepted(RegistryEvent):
+    """
+    The invitee's own key, with proof of possession; the one-time key *invitation* signs this event and is used up.
+
+    An owner's first key takes effect at once. If the owner already has a key, *pending* must be true: the new
+    key then takes effect only when the inviter has compared its check code and published ``key-registered``.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.invitation-accepted.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.OWNER,)
+    invitation: Kid
+    kid: Kid
+    alg: Algorithm
+    spki: Spki
+    proof: Proof
+    use: KeyUse = "sign"
+    pending: bool = False
+
+
+class InvitationRevoked(RegistryEvent):
+    """An unused invitation is revoked, or the key that awaits confirmation under it is declined."""
+
+    TYPE: ClassVar[str] = "thidua.units.invitation-revoked.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+    invitation: Kid
+
+
+class ReadTokenIssued(RegistryEvent):
+    """
+    An auditor or a program may read a members-only installation, until the end of *valid_to* if that is given.
+
+    *digest* is the base64url SHA-256 digest of a secret token, which is handed over outside the log. A read
+    token can neither publish nor open evidence files. One with the purpose ``calendar`` reads only the units'
+    calendars.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.read-token-issued.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    digest: _TokenDigest
+    name: Name
+    purpose: Literal["auditor", "program", "calendar"]
+    valid_to: date | None = None
+
+
+class ReadTokenRevoked(RegistryEvent):
+    """A read token is revoked for good."""
+
+    TYPE: ClassVar[str] = "thidua.units.read-token-revoked.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    digest: _TokenDigest
+
+
+class AccessGranted(RegistryEvent):
+    """
+    A unit's system may publish directly to Redis, on the unit's own stream ``in:<unit>``.
+
+    The operator enables the access with ``thidua access grant``; the door (ingestion gateway) reads the
+    stream from this entry on.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.access-granted.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    unit: Code
+    basis: LegalBasis
+
+
+class AccessRevoked(RegistryEvent):
+    """A unit's direct Redis stream is no longer read; the unit can still publish through the door (ingestion gateway)."""
+
+    TYPE: ClassVar[str] = "thidua.units.access-revoked.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    unit: Code
+    reason: Reason

@@ -1,0 +1,84 @@
+"""Events that nominate units and state who is eligible."""
+
+from __future__ import annotations
+
+from typing import ClassVar
+
+from thidua.contracts._topics.conference import Version
+from thidua.contracts.base import (
+    Code,
+    EventData,
+    LegalBasis,
+    Name,
+    OwnEvent,
+    Reason,
+    Role,
+    Slug,
+    Value,
+    Year,
+)
+from thidua.contracts.rulebook import Rule
+
+
+class NominationSubmitted(EventData):
+    """A member or the chair nominates a unit for a title, or for an office in the year *for_year*."""
+
+    TYPE: ClassVar[str] = "thidua.ballots.nomination-submitted.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY, Role.PRESIDING)
+    about: Slug
+    nominee: Code
+    for_year: Year | None = None
+    reason: Reason | None = None
+
+
+class Finding(Value):
+    """The result of one eligibility rule for one unit: whether it passes, the supporting fact, and the source event's hash."""
+
+    rule: Rule
+    holds: bool
+    fact: Name
+    event: str | None = None
+
+
+class Eligibility(Value):
+    """A unit's eligibility for a title, with the result of every rule that was checked."""
+
+    unit: Code
+    title: Slug
+    eligible: bool
+    findings: tuple[Finding, ...]
+
+
+class EligibilityDetermined(OwnEvent):
+    """The eligibility of each unit for each title, derived from the ranking, registrations, pledge and suspensions."""
+
+    TYPE: ClassVar[str] = "thidua.ballots.eligibility-determined.v1"
+    version: Version
+    ranking: Version
+    rows: tuple[Eligibility, ...]
+
+
+class EligibilityDeterminedV2(EligibilityDetermined):
+    """
+    The eligibility of each unit for one *title*; each title has its own event, all with the same *version*.
+
+    Version 1 of this event type covered all titles at once. A higher *version* replaces all earlier results.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.eligibility-determined.v2"
+    SINCE: ClassVar[int] = 2
+    title: Slug | None = None
+
+
+class StateTitleProposed(EventData):
+    """
+    A unit's province proposes it for a national (State-level) title.
+
+    The unit becomes ineligible for the titles that cannot be combined with that one.
+    """
+
+    TYPE: ClassVar[str] = "thidua.ballots.state-title-proposed.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY, Role.AUTHORITY)
+    unit: Code
+    title: Slug
+    basis: LegalBasis

@@ -1,0 +1,248 @@
+"""Events that set the rules of a year: calendar, regulation, rulebook and deadlines."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Annotated, ClassVar, Literal, TypeVar, cast
+
+from pydantic import Field, SerializeAsAny
+
+from thidua.contracts.base import (
+    Code,
+    EventData,
+    LegalBasis,
+    Name,
+    Reason,
+    RegistryEvent,
+    Role,
+    Slug,
+    Value,
+    Year,
+)
+from thidua.contracts.rulebook import (
+    Council,
+    CriterionV2,
+    CriterionV3,
+    DeadlineName,
+    Deadlines,
+    Requirements,
+    ScoringTable,
+    ScoringTableV2,
+    ScoringTableV3,
+    TieRule,
+    TieRuleV2,
+    TieRuleV3,
+    Title,
+    TitleV2,
+    TitleV3,
+    VotingRules,
+    WorkingDays,
+)
+
+Salary = Annotated[int, Field(ge=1, le=10**10)]
+
+
+class CalendarPublished(RegistryEvent):
+    """The public holidays of one year; every other day from Monday to Friday is a working day."""
+
+    TYPE: ClassVar[str] = "thidua.units.calendar-published.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    year: Year
+    holidays: tuple[date, ...]
+    basis: LegalBasis | None = None
+
+
+class CalendarPublishedV2(CalendarPublished):
+    """
+    The public holidays of one year, and the weekend days worked to make up for days off (*làm bù*).
+
+    A bridge day between holidays is listed in ``holidays``. The Saturday or Sunday that makes up for it is
+    listed in ``worked`` and may lie in an adjacent year.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.calendar-published.v2"
+    SINCE: ClassVar[int] = 2
+    worked: tuple[date, ...] = ()
+
+
+class BaseSalarySet(RegistryEvent):
+    """The statutory base salary (*lương cơ sở*) in đồng, valid from a given date."""
+
+    TYPE: ClassVar[str] = "thidua.units.base-salary-set.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    amount: Salary
+    valid_from: date
+    basis: LegalBasis
+
+
+class RegulationIssued(RegistryEvent):
+    """
+    The authority's rules for one year, issued in advance: deadlines, titles, processing time limits and the council.
+
+    ``acting`` selects who acts as chair between election and recognition: the ``elected`` unit or the
+    previous year's chair (``outgoing``). Rewards are rounded up to a multiple of ``reward_step``.
+    ``suspended`` sets whether a unit under inspection is ``not-considered`` (NĐ 152/2025 Art 4) or
+    ``considered`` for titles.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.regulation-issued.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    year: Year
+    basis: LegalBasis
+    deadlines: Deadlines
+    titles: Annotated[tuple[Title, ...], Field(min_length=1)]
+    working_days: WorkingDays
+    council: Council
+    acting: Literal["elected", "outgoing"]
+    suspended: Literal["not-considered", "considered"]
+    reward_step: Annotated[int, Field(ge=1, le=10**7)]
+
+
+class RegulationIssuedV2(RegulationIssued):
+    """The authority's rules for one year; each title may also state its kind and the authority that confers it."""
+
+    TYPE: ClassVar[str] = "thidua.units.regulation-issued.v2"
+    SINCE: ClassVar[int] = 2
+    titles: Annotated[tuple[TitleV2, ...], Field(min_length=1)]
+
+    @classmethod
+    def from_former(cls, data: EventData) -> EventData:
+        """Convert a version 1 regulation, including its titles, to this version."""
+        return cls._with_newer(data, "titles", TitleV2)
+
+
+class RegulationIssuedV3(RegulationIssuedV2):
+    """
+    The authority's rules for one year, for all its clusters or for a group of them.
+
+    ``late`` selects whether a submission after its deadline is refused or recorded and marked as late. A
+    regulation that lists ``clusters`` applies to them instead of the general one, and ``group`` is the name
+    under which it is amended or withdrawn. Each title may state who can hold it and whether the council votes.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.regulation-issued.v3"
+    SINCE: ClassVar[int] = 3
+    titles: Annotated[tuple[TitleV3, ...], Field(min_length=1)]
+    late: Literal["refuse", "record"] = "refuse"
+    group: Slug | None = None
+    clusters: tuple[Code, ...] = ()
+
+    @classmethod
+    def from_former(cls, data: EventData) -> EventData:
+        """Convert an earlier regulation, including its titles, to this version."""
+        return cls._with_newer(data, "titles", TitleV3)
+
+
+class RequiredPaper(Value):
+    """A document that dossiers must contain for *titles* (all titles if empty); dossiers refer to it by *kind*."""
+
+    kind: Slug
+    name_vi: Name
+    titles: tuple[Slug, ...] = ()
+
+
+class DossierRequirementsSet(RegistryEvent):
+    """
+    The documents that the authority requires in one year's dossiers; a later list replaces an earlier one.
+
+    The law lists the documents for each title (Luật 06/2022/QH15 Điều 84); each authority specifies the forms
+    and copies.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.dossier-requirements-set.v1"
+    SINCE: ClassVar[int] = 2
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    year: Year
+    basis: LegalBasis
+    papers: Annotated[tuple[RequiredPaper, ...], Field(min_length=1)]
+
+
+class RulebookAdopted(EventData):
+    """
+    The cluster's rules and scoring table for the year, adopted by the members.
+
+    A later version replaces an earlier one until a score sheet is submitted. A ballot that is already open
+    keeps the version under which it was opened.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    version: Annotated[int, Field(ge=1)]
+    adopted_on: date
+    basis: LegalBasis
+    scoring: ScoringTable
+    ties: tuple[TieRule, ...]
+    voting: VotingRules
+    requirements: Requirements
+
+
+class RulebookAdoptedV2(RulebookAdopted):
+    """
+    The cluster's rules and scoring table for the year; criterion codes may look like ``2.1a``.
+
+    *by_hands* lists the questions on which a conference may vote by a show of hands.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v2"
+    SINCE: ClassVar[int] = 2
+    scoring: SerializeAsAny[ScoringTableV2]
+    ties: tuple[SerializeAsAny[TieRuleV2], ...]
+    by_hands: tuple[Slug, ...] = ()
+
+
+class DeadlineExtended(EventData):
+    """
+    The authority extends one deadline of the regulation for this cycle only; *last_day* is still on time.
+
+    A later extension replaces an earlier one. Naming the regulation's own last day cancels the extension.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.deadline-extended.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    deadline: DeadlineName
+    last_day: date
+    reason: Reason
+    basis: LegalBasis | None = None
+
+
+class RulebookAdoptedV3(RulebookAdoptedV2):
+    """
+    The cluster's rules and scoring table for the year, with the further options of a version 3 table.
+
+    After the first score sheet, a later version must keep the scoring table; only a correction changes it.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.rulebook-adopted.v3"
+    SINCE: ClassVar[int] = 3
+    scoring: SerializeAsAny[ScoringTableV3]
+    ties: tuple[SerializeAsAny[TieRuleV3], ...]
+
+    @classmethod
+    def from_former(cls, data: EventData) -> EventData:
+        """Convert an earlier rulebook, including its scoring table, to this version."""
+        scoring = _convert_scoring_table(dict(data)["scoring"], ScoringTableV3, CriterionV3)
+        return super().from_former(data).model_copy(update={"scoring": scoring})
+
+    def to_former(self, kind: type[EventData]) -> EventData:
+        """Convert this rulebook, including its scoring table, to the earlier version *kind*."""
+        values = {name: getattr(self, name) for name in kind.model_fields}
+        scoring = _convert_scoring_table(self.scoring, ScoringTableV2, CriterionV2)
+        ties = tuple(_convert_model_version(rule, TieRuleV2) for rule in self.ties)
+        return kind.model_validate({**values, "scoring": scoring, "ties": ties})
+
+
+_V = TypeVar("_V", bound=Value)
+
+
+def _convert_model_version(value: Value, kind: type[_V]) -> _V:
+    """Convert the model *value* to another version of its class, without validation; missing fields get their defaults."""
+    shared = {
+        name: getattr(value, name) for name in kind.model_fields if name in type(value).model_fields
+    }
+    return cast("_V", kind.model_construct(value.model_fields_set & shared.keys(), **shared))
+
+
+def _convert_scoring_table(table: ScoringTable, kind: type[_V], line_kind: type[Value]) -> _V:
+    criteria = tuple(_convert_model_version(criterion, line_kind) for criterion in table.criteria)
+    return _convert_model_version(table, kind).model_copy(update={"criteria": criteria})

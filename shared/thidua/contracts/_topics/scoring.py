@@ -1,0 +1,372 @@
+"""Events about scores: self-scoring, cross-checks, adjustments, protests and the ranking."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import Annotated, ClassVar, Literal
+
+from pydantic import Field, SerializeAsAny
+
+from thidua.contracts.base import (
+    Code,
+    CriterionCode,
+    CriterionLabel,
+    CriterionNumber,
+    EventData,
+    Figure,
+    LegalBasis,
+    Name,
+    OwnEvent,
+    Points,
+    Reason,
+    Role,
+    Sha256,
+    Slug,
+    Text,
+    Value,
+)
+from thidua.contracts.rulebook import (
+    TieStepV2,
+)
+
+
+class Mark(Value):
+    """
+    A unit's self-assessed score on one criterion.
+
+    If the points depend on the range in which a measured value lies, the field *value* holds that value.
+    """
+
+    criterion: CriterionCode
+    points: Points
+    value: Points | None = None
+    note: Text | None = None
+    evidence: tuple[Sha256, ...] = ()
+
+
+class ScoreSheetSubmitted(EventData):
+    """A unit's self-score on every criterion of the table."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-sheet-submitted.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
+    unit: Code
+    rulebook: Annotated[int, Field(ge=1)]
+    marks: Annotated[tuple[Mark, ...], Field(min_length=1)]
+
+
+class MarkV2(Mark):
+    """A unit's self-assessed score on one criterion; the criterion code may look like ``2.1a``."""
+
+    criterion: CriterionNumber
+
+
+class ScoreSheetSubmittedV2(ScoreSheetSubmitted):
+    """A unit's self-assessed score on every criterion; criterion codes may look like ``2.1a``."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-sheet-submitted.v2"
+    SINCE: ClassVar[int] = 2
+    marks: Annotated[tuple[SerializeAsAny[MarkV2], ...], Field(min_length=1)]
+
+
+class MarkV3(MarkV2):
+    """
+    A unit's self-assessed score on one criterion.
+
+    If the points are calculated from a measured value, by ranges or against a target, the field *value* holds
+    that value.
+    """
+
+    criterion: CriterionLabel
+    value: Figure | None = None
+
+
+class ScoreSheetSubmittedV3(ScoreSheetSubmittedV2):
+    """
+    A unit's self-assessed score on every criterion that applies to it.
+
+    Criterion codes may contain the Vietnamese letter *đ*.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.score-sheet-submitted.v3"
+    SINCE: ClassVar[int] = 3
+    marks: Annotated[tuple[SerializeAsAny[MarkV3], ...], Field(min_length=1)]
+
+
+class Team(Value):
+    """A cross-check team: its lead, its member units and the other units whose scores it verifies."""
+
+    team: Slug
+    lead: Code
+    members: Annotated[tuple[Code, ...], Field(min_length=1)]
+    checks: Annotated[tuple[Code, ...], Field(min_length=1)]
+
+
+class CrossCheckPlanned(EventData):
+    """The cross-check plan: which team verifies which units, where and when; no unit checks itself."""
+
+    TYPE: ClassVar[str] = "thidua.units.cross-check-planned.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    teams: Annotated[tuple[Team, ...], Field(min_length=1)]
+    starts: date
+    ends: date
+    place: Name | None = None
+
+
+class Finding(Value):
+    """Verified points on one criterion; a reason is required if they differ from the self-score."""
+
+    criterion: CriterionCode
+    points: Points
+    value: Points | None = None
+    reason: Reason | None = None
+
+
+class CrossCheckRecorded(EventData):
+    """
+    A team's verified points for one unit, published by a member of that team.
+
+    Criteria that are not listed keep the self-score.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.TEAM,)
+    unit: Code
+    team: Slug
+    findings: tuple[Finding, ...]
+
+
+class FindingV2(Finding):
+    """The points that a checking team verified for one criterion; the criterion code may look like ``2.1a``."""
+
+    criterion: CriterionNumber
+
+
+class CrossCheckRecordedV2(CrossCheckRecorded):
+    """The points that a checking team verified for one unit; criterion codes may look like ``2.1a``."""
+
+    TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v2"
+    SINCE: ClassVar[int] = 2
+    findings: tuple[SerializeAsAny[FindingV2], ...]
+
+
+class FindingV3(FindingV2):
+    """
+    The points that a checking team verified for one criterion.
+
+    The criterion code may contain the Vietnamese letter *đ*, and the measured *value* has up to 15 digits.
+    """
+
+    criterion: CriterionLabel
+    value: Figure | None = None
+
+
+class CrossCheckRecordedV3(CrossCheckRecordedV2):
+    """The points that a checking team verified for one unit; criterion codes may contain the Vietnamese letter *đ*."""
+
+    TYPE: ClassVar[str] = "thidua.units.cross-check-recorded.v3"
+    SINCE: ClassVar[int] = 3
+    findings: tuple[SerializeAsAny[FindingV3], ...]
+
+
+class PointsAdjusted(EventData):
+    """The cluster's secretariat gives a unit bonus or penalty points, with the reason."""
+
+    TYPE: ClassVar[str] = "thidua.units.points-adjusted.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    unit: Code
+    adjustment: Slug
+    kind: Literal["bonus", "minus"]
+    points: Points
+    reason: Reason
+    evidence: tuple[Sha256, ...] = ()
+
+
+class ScoreProtested(EventData):
+    """A unit protests against its verified points on one criterion."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-protested.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
+    unit: Code
+    protest: Slug
+    criterion: CriterionCode
+    claimed: Points
+    reason: Reason
+
+
+class ScoreProtestedV2(ScoreProtested):
+    """A unit protests against its verified points on one criterion; the criterion code may look like ``2.1a``."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-protested.v2"
+    SINCE: ClassVar[int] = 2
+    criterion: CriterionNumber
+
+
+class ScoreProtestedV3(ScoreProtestedV2):
+    """A unit protests against its verified points on one criterion; *evidence* lists supporting files."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-protested.v3"
+    SINCE: ClassVar[int] = 3
+    criterion: CriterionLabel
+    evidence: tuple[Sha256, ...] = ()
+
+
+class ProtestResolved(EventData):
+    """The decision on a protest; an upheld protest sets the criterion's *points*."""
+
+    TYPE: ClassVar[str] = "thidua.units.protest-resolved.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    unit: Code
+    protest: Slug
+    outcome: Literal["upheld", "rejected"]
+    points: Points | None = None
+    reason: Reason
+
+
+class ScoringClosed(EventData):
+    """The cluster's secretariat closes scoring, and the service computes the ranking from the recorded scores."""
+
+    TYPE: ClassVar[str] = "thidua.units.scoring-closed.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    note: Text | None = None
+
+
+class Standing(Value):
+    """
+    One unit's row in the ranking: total = base + bonus - minus.
+
+    ``rank`` applies every tie-break rule, so units share a rank only if no rule separates them. ``tie`` names
+    the rule that separated the unit from the previous one.
+    """
+
+    unit: Code
+    self_score: Points
+    base: Points
+    bonus: Points
+    minus: Points
+    total: Points
+    rank: Annotated[int, Field(ge=1)]
+    groups: dict[CriterionCode, Points]
+    tie: (
+        Literal["base", "group", "minus", "women-share", "report-date", "conference", "equal"]
+        | None
+    ) = None
+
+
+class RankingConsolidated(OwnEvent):
+    """The ranking, computed by the units service; each score correction produces a new version."""
+
+    TYPE: ClassVar[str] = "thidua.units.ranking-consolidated.v1"
+    version: Annotated[int, Field(ge=1)]
+    rulebook: Annotated[int, Field(ge=1)]
+    rows: tuple[Standing, ...]
+    left_out: tuple[Code, ...] = ()
+
+
+class StandingV2(Standing):
+    """One unit's row in the ranking; the criterion code of each group of criteria may look like ``2.1a``."""
+
+    groups: dict[CriterionNumber, Points]
+    tie: TieStepV2 | Literal["equal"] | None = None  # type: ignore[assignment]  # a later version knows more steps
+
+
+class RankingConsolidatedV2(RankingConsolidated):
+    """The ranking, computed by the units service; the criterion code of each group of criteria may look like ``2.1a``."""
+
+    TYPE: ClassVar[str] = "thidua.units.ranking-consolidated.v2"
+    SINCE: ClassVar[int] = 2
+    rows: tuple[SerializeAsAny[StandingV2], ...]
+
+
+class ScoreCorrected(EventData):
+    """A unit's verified points on one criterion are corrected after the ranking, with a reason and a reference."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-corrected.v1"
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
+    unit: Code
+    criterion: CriterionCode
+    points: Points
+    reason: Reason
+    reference: LegalBasis
+
+
+class ScoreCorrectedV2(ScoreCorrected):
+    """A unit's verified points on one criterion are corrected after the ranking; the criterion code may look like ``2.1a``."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-corrected.v2"
+    SINCE: ClassVar[int] = 2
+    criterion: CriterionNumber
+
+
+class ScoreCorrectedV3(ScoreCorrectedV2):
+    """A unit's verified points on one criterion are corrected after the authority has reopened scoring."""
+
+    TYPE: ClassVar[str] = "thidua.units.score-corrected.v3"
+    SINCE: ClassVar[int] = 3
+    criterion: CriterionLabel
+
+
+class AdjustmentProtested(EventData):
+    """
+    A unit protests against bonus or penalty points that it was given; ``protest-resolved`` answers it.
+
+    *claimed* is the number of points that the unit considers right, which may be zero.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.adjustment-protested.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
+    unit: Code
+    protest: Slug
+    adjustment: Slug
+    claimed: Points
+    reason: Reason
+    evidence: tuple[Sha256, ...] = ()
+
+
+class BonusApproved(EventData):
+    """
+    Another officer or the authority approves a bonus that an officer gave its own unit.
+
+    *points* repeats the bonus, so that the approval cannot apply to a value that was changed in the meantime.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.bonus-approved.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY, Role.AUTHORITY)
+    unit: Code
+    adjustment: Slug
+    points: Points
+
+
+class ScoreReviewed(EventData):
+    """
+    The authority reviews a cross-checked unit's points on one criterion and sets them; the cluster cannot change them.
+
+    If scoring is closed, the next version of the ranking follows at once.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.score-reviewed.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    unit: Code
+    criterion: CriterionLabel
+    points: Points
+    reason: Reason
+    basis: LegalBasis
+
+
+class PointsDeducted(EventData):
+    """
+    The authority deducts points from a unit's total; they count as minus points.
+
+    If scoring is closed, the next version of the ranking follows at once.
+    """
+
+    TYPE: ClassVar[str] = "thidua.units.points-deducted.v1"
+    SINCE: ClassVar[int] = 3
+    ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
+    unit: Code
+    deduction: Slug
+    points: Points
+    reason: Reason
+    basis: LegalBasis
