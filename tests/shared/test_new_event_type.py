@@ -46,7 +46,7 @@ def test_every_event_type_is_judged(service: str) -> None:
 def test_every_event_type_that_people_publish_has_a_remedy_or_a_reason_for_having_none() -> None:
     published = {kind for kind in map(event_of, CONTRACTS) if not issubclass(kind, OwnEvent)}
     mismatched = published.symmetric_difference(REMEDIES)
-    assert [f"shared/thidua/contracts/remedies/: {kind.__name__}" for kind in mismatched] == []
+    assert [f"{kind.__module__}: {kind.__name__}._about" for kind in mismatched] == []
 
 
 def test_every_remedy_has_a_way_a_key_of_real_fields_and_texts_in_both_languages() -> None:
@@ -73,8 +73,7 @@ def test_every_event_type_has_its_golden_example() -> None:
 
 
 def test_every_event_type_has_its_words_made_of_its_own_members() -> None:
-    missing = CONTRACTS.keys() - EVENTS.keys()
-    assert [f"shared/thidua/words/events.py: {wire_type}" for wire_type in missing] == []
+    assert EVENTS.keys() == CONTRACTS.keys()
     for wire_type, words in EVENTS.items():
         assert all(map(str.strip, words)), wire_type
         assert set(words.facts) <= CONTRACTS[wire_type].data.model_fields.keys(), wire_type

@@ -28,6 +28,7 @@ from services.reporting.projections.timeline import (
 )
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
+from thidua.contracts._declared import ABOUT, NEWEST
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, ProtestResolved, ScoreProtestedV3
 from thidua.deciding.registry import regulation_in_force
@@ -47,19 +48,6 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 _PLEDGE_EVENTS: Final = frozenset({"pledge-signed", "pledge-declined"})
-NEW_CODE_FIELDS: Final = {
-    "conference-convened": "conference",
-    "ballot-opened": "ballot",
-    "election-drafted": "ballot",
-    "score-protested": "protest",
-    "adjustment-protested": "protest",
-    "points-deducted": "deduction",
-    "points-adjusted": "adjustment",
-    "example-reported": "example",
-    "inspection-planned": "inspection",
-    "commendation-proposed": "commendation",
-}
-"""The event types that create an object, mapped to the field that holds the new object's code."""
 _DISTINGUISHING_FIELDS: Final = (
     "kind", "period", "about", "mode", "title", "award", "criterion", "adjustment", "target", "example", "inspection", "commendation", "ballot", "office", "unit",
     "year", "for_year", "event", "recorder",
@@ -298,7 +286,8 @@ class DisplayNames:
         if event == "paper-attached":
             known[data["event"]] = self.describe_event(data["event"])
         display_names = {text: known[text] for text in _collect_strings(data) if text in known}
-        new_code = str(data.get(NEW_CODE_FIELDS.get(event, ""), ""))
+        creates = ABOUT[NEWEST[event].TYPE].creates if event else None
+        new_code = str(data.get(creates or "", ""))
         return (
             {new_code: self._formatter.t("mới", "new"), **display_names}
             if new_code
@@ -457,7 +446,7 @@ def _title_text_for_field(task: Task, names: DisplayNames, member: str) -> str |
         return names.ballots.get(code)
     display_name = names.options("about").get(code) or names.options(member).get(code)
     # A new object has no name yet, and its code would mean nothing to the user.
-    return display_name or (None if member == NEW_CODE_FIELDS.get(task.event_name) else code)
+    return display_name or (None if member == ABOUT[task.offer.data.TYPE].creates else code)
 
 
 def _collect_strings(value: Any) -> set[str]:

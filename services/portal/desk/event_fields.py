@@ -10,6 +10,7 @@ from services.portal.desk.field_specs import COMMITMENTS
 from services.portal.desk.thresholds import format_proportion
 from services.reporting.projections.pledge_queries import target_names
 from services.reporting.projections.rules import find_rulebook
+from thidua.contracts._declared import ABOUT
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import field_words
@@ -32,19 +33,6 @@ _IDENTIFIERS: Final = frozenset(
     }
 )  # fmt: skip
 """The fields that hold generated identifiers, which mean nothing to a reader."""
-_DOCUMENT_KINDS: Final = {
-    "participation-registered": ("Bản đăng ký thi đua", "Registration"),
-    "score-sheet-submitted": ("Bảng tự chấm điểm", "Self-score sheet"),
-    "cross-check-recorded": ("Kết quả chấm chéo", "Cross-check findings"),
-    "score-protested": ("Kiến nghị về điểm", "Protest"),
-    "adjustment-protested": ("Kiến nghị về điểm thưởng, điểm trừ", "Protest"),
-    "dossier-submitted": ("Hồ sơ đề nghị khen thưởng", "Award dossier"),
-    "dossier-completed": ("Hồ sơ bổ sung", "Addition to the dossier"),
-    "minutes-issued": ("Biên bản hội nghị", "Conference minutes"),
-    "cluster-report-submitted": ("Báo cáo tổng kết", "Cluster report"),
-    "paper-attached": ("Bản đã ký", "Signed paper"),
-}
-"""The names of the documents that events stand for; other events are named after their action."""
 
 
 class CitedFile(NamedTuple):
@@ -78,7 +66,8 @@ def document_kind(event_type: str, data: Mapping[str, Any], formatter: Formatter
         kind = f"{formatter.t('Báo cáo', 'Report')} {formatter.terms.period(data['period'])}"
     else:
         action = (event_name(event_type, "vi"), event_name(event_type, "en"))
-        kind = formatter.t(*_DOCUMENT_KINDS.get(event, action))
+        about = ABOUT.get(event_type)
+        kind = formatter.t(*(about.document if about and about.document else action))
     return kind[:1].upper() + kind[1:]
 
 

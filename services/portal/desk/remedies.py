@@ -12,9 +12,10 @@ from typing import TYPE_CHECKING, Final
 from services.portal.desk.dry_run import try_event
 from services.portal.desk.field_specs import field_specs
 from services.portal.desk.represented_tasks import tasks_on_behalf_of_unit
-from services.portal.desk.tasks import NON_TASK_EVENTS, OriginalEvent, Task
+from services.portal.desk.tasks import OriginalEvent, Task
 from services.reporting.projections.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Role, service_of
+from thidua.contracts._declared import ABOUT
 from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, identifying_fields
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
@@ -191,7 +192,7 @@ def _correction_and_withdrawal_tasks(
     remedy = REMEDIES.get(kind)
     if (
         not isinstance(remedy, Remedy)
-        or data.word() in NON_TASK_EVENTS
+        or not ABOUT[data.TYPE].is_task
         or not supports_corrections(desk_request.ledger, kind)
     ):
         return

@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.desk.secret_drafts import split_by_question
 from services.units import queries as units
 from thidua.clock import local_day
+from thidua.contracts._declared import ABOUT
 from thidua.contracts.units import ClusterOrganised
 from thidua.deciding import duties
 from thidua.deciding.offers import offers
@@ -26,16 +27,6 @@ if TYPE_CHECKING:
 
 URGENT_WITHIN: Final = timedelta(days=7)
 """A required task is urgent if it is due within this period."""
-NON_TASK_EVENTS: Final = frozenset(
-    {
-        "key-registered", "key-rotated", "key-revoked", "delegate-appointed", "personal-data-erased",
-        "credential-registered", "secret-vote-cast", "tracker-checked", "trustee-committed", "trustee-published",
-        "trustee-shares-sealed", "trustee-key-confirmed", "trustee-drill-passed", "partially-decrypted",
-        "key-share-destroyed", "judge-activated", "log-restored", "clock-corrected",
-        "invitation-issued", "invitation-accepted", "invitation-revoked", "read-token-issued", "read-token-revoked",
-    }
-)  # fmt: skip
-"""Event types that are not listed as tasks: keys and secret votes have their own pages, the rest are operator commands."""
 
 _SCOPE_BY_NAME: Final[dict[str, str]] = {}
 """The scopes of the tasks listed so far. A task's name is a hash of its subject, so an entry never becomes stale."""
@@ -126,8 +117,7 @@ def available_tasks(
     """
 
     def is_wanted(offer: Offer) -> bool:
-        word = offer.data.word()
-        return word not in NON_TASK_EVENTS and event in {None, word}
+        return ABOUT[offer.data.TYPE].is_task and event in {None, offer.data.word()}
 
     folds = ledger.folds.values()
     scopes = [scope] if scope else duties.subjects_of(next(iter(folds)), source, local_day(at))
@@ -147,7 +137,7 @@ def _actions_to_tasks(ledger: Ledger, source: str, actions: Iterable[Offer]) -> 
     found = sort_by_urgency(
         Task(_task_name(variant), source, variant, duties.over_at(variant.due))
         for offer in actions
-        if offer.data.word() not in NON_TASK_EVENTS
+        if ABOUT[offer.data.TYPE].is_task
         for variant in split_by_question(ledger, offer)
     )
     if len(_SCOPE_BY_NAME) > _MAX_REMEMBERED_SCOPES:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import ClassVar
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import Bilingual, NoRemedy
 from thidua.contracts._topics.awards import AwardDecided as AwardDecided
 from thidua.contracts._topics.awards import AwardDowngraded as AwardDowngraded
 from thidua.contracts._topics.awards import AwardRefused as AwardRefused
@@ -75,9 +77,7 @@ from thidua.contracts._topics.voting import VoteCast as VoteCast
 from thidua.contracts._topics.voting import VoteCorrected as VoteCorrected
 from thidua.contracts._topics.voting import VoteRecorded as VoteRecorded
 from thidua.contracts._topics.voting import WrittenOpinionReceived as WrittenOpinionReceived
-from thidua.contracts.base import (
-    Role,
-)
+from thidua.contracts.base import Role
 from thidua.contracts.commendations import CommendationsEvent
 from thidua.contracts.secret_ballots import SecretBallotsEvent
 from thidua.contracts.withdrawal import Withdrawal
@@ -100,6 +100,20 @@ class BallotEventWithdrawn(Withdrawal):
         Role.BOARD,
         Role.MEMBER,
     )
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="rút lại sự kiện về hội nghị, bình xét, khen thưởng",
+            vi="{who} rút lại sự kiện “{event}”: {reason}",
+            en="{who} withdrew the event “{event}”: {reason}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Rút lại nhầm thì gửi lại sự kiện gốc; cuộc bỏ phiếu đã hủy thì phải bỏ phiếu lại.",
+                    "After a mistaken withdrawal, publish the original event again; an annulled ballot must be held again.",
+                )
+            ),
+        )
 
 
 BallotsEvent = (

@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from enum import StrEnum
 from functools import cache, lru_cache
-from typing import Annotated, Any, ClassVar, Literal
+from typing import TYPE_CHECKING, Annotated, Any, ClassVar, Literal
 
 from pydantic import (
     AfterValidator,
@@ -22,6 +22,9 @@ from pydantic import (
     WithJsonSchema,
 )
 from pydantic_core import PydanticCustomError, core_schema
+
+if TYPE_CHECKING:
+    from thidua.contracts._about import About
 
 
 class Role(StrEnum):
@@ -296,6 +299,11 @@ class EventData(Value):
             cls.__doc__ = (
                 f"{inspect.cleandoc(cls.__doc__ or '')}\n\nPublished by: {', '.join(cls.ROLES)}."
             )
+
+    @classmethod
+    def _about(cls) -> About | None:
+        """Return the type's words, remedy and form hints. As a method, it can name classes that are defined later."""
+        return None
 
     @classmethod
     def word(cls) -> str:

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import ClassVar
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import Bilingual, NoRemedy
 from thidua.contracts._topics.inspections import InspectionPlanned as InspectionPlanned
 from thidua.contracts._topics.inspections import InspectionRecorded as InspectionRecorded
 from thidua.contracts._topics.inspections import Shortcoming as Shortcoming
@@ -28,9 +30,7 @@ from thidua.contracts._topics.pledge import TargetResultReportedV2 as TargetResu
 from thidua.contracts._topics.pledge import TargetRevised as TargetRevised
 from thidua.contracts._topics.pledge import TargetRevisedV2 as TargetRevisedV2
 from thidua.contracts._topics.pledge import TargetV2 as TargetV2
-from thidua.contracts.base import (
-    Role,
-)
+from thidua.contracts.base import Role
 from thidua.contracts.withdrawal import Withdrawal
 
 
@@ -44,6 +44,20 @@ class PledgeEventWithdrawn(Withdrawal):
 
     TYPE: ClassVar[str] = "thidua.pledges.pledge-event-withdrawn.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY, Role.AUTHORITY)
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="rút lại nội dung về giao ước, phong trào",
+            vi="{who} rút lại “{event}”: {reason}",
+            en="{who} withdrew “{event}”: {reason}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Nếu rút nhầm, gửi lại nội dung gốc thành sự kiện mới.",
+                    "To undo a withdrawal, publish the original again as a new event.",
+                )
+            ),
+        )
 
 
 PledgesCycleEvent = (

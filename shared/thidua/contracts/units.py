@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import ClassVar
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import Bilingual, NoRemedy
 from thidua.contracts._topics.evidence import EvidenceChecked as EvidenceChecked
 from thidua.contracts._topics.evidence import EvidenceDeleted as EvidenceDeleted
 from thidua.contracts._topics.evidence import EvidenceStored as EvidenceStored
@@ -111,9 +113,7 @@ from thidua.contracts._topics.year import ParticipationRegistered as Participati
 from thidua.contracts._topics.year import SuspensionLifted as SuspensionLifted
 from thidua.contracts._topics.year import UnitSuspended as UnitSuspended
 from thidua.contracts.base import RegistryEvent as RegistryEvent
-from thidua.contracts.base import (
-    Role,
-)
+from thidua.contracts.base import Role
 from thidua.contracts.classes import ClassesEvent
 from thidua.contracts.recording import RecordingEvent
 from thidua.contracts.scoring import ScoringEvent
@@ -130,6 +130,20 @@ class RegistryEventWithdrawn(Withdrawal, RegistryEvent):
 
     TYPE: ClassVar[str] = "thidua.units.registry-event-withdrawn.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="rút lại nội dung trong danh mục",
+            vi="{who} rút lại “{event}”: {reason}",
+            en="{who} withdrew “{event}”: {reason}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Nếu rút nhầm, gửi lại nội dung gốc thành sự kiện mới.",
+                    "To undo a withdrawal, publish the original again as a new event.",
+                )
+            ),
+        )
 
 
 class CycleEventWithdrawn(Withdrawal):
@@ -148,6 +162,20 @@ class CycleEventWithdrawn(Withdrawal):
         Role.DEPUTY,
         Role.AUTHORITY,
     )
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="rút lại sự kiện của năm thi đua",
+            vi="{who} rút lại “{event}”: {reason}",
+            en="{who} withdrew “{event}”: {reason}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Nếu rút nhầm, hãy gửi lại sự kiện đã rút.",
+                    "To undo a withdrawal, publish the withdrawn event again.",
+                )
+            ),
+        )
 
 
 UnitsRegistryEvent = (

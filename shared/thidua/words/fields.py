@@ -2,50 +2,13 @@
 
 from __future__ import annotations
 
-from typing import Final, Literal, NamedTuple
+from typing import Final
 
+from thidua.contracts._declared import ABOUT, NEWEST
+from thidua.words._field_words import KIND_NAME
+from thidua.words._field_words import FieldWords as FieldWords
+from thidua.words._field_words import Known as Known
 from thidua.words.codes import Word
-
-Known = Literal[
-    "",
-    "unit",
-    "cluster",
-    "authority",
-    "tied",
-    "title",
-    "award",
-    "about",
-    "criterion",
-    "target",
-    "example",
-    "document",
-    "class",
-    "holder",
-    "recorder",
-]
-"""The kinds of object in a cycle that a form offers by name, so that users do not have to type codes."""
-
-
-class FieldWords(NamedTuple):
-    """
-    The label, help text and input options of one form field.
-
-    - ``known``: the kind of object whose names are offered as choices.
-    - ``codes``: the kind of code that the field contains.
-    - ``given``: marks a prefilled, read-only field of a table row, such as the criterion in a score sheet.
-    - ``made``: the prefix of the identifier that the form generates for each new table row. If ``known`` is
-      also set, the choices are the rows of the same table.
-    """
-
-    vi: str
-    en: str
-    help_vi: str = ""
-    help_en: str = ""
-    known: Known = ""
-    codes: str = ""
-    given: bool = False
-    made: str = ""
-
 
 _REASON: Final = FieldWords(
     "Lý do",
@@ -60,7 +23,6 @@ _BASIS: Final = FieldWords(
     "Number and date of the document, such as QĐ 34/QĐ-BVHTTDL 07/01/2021.",
 )
 _UNIT: Final = FieldWords("Đơn vị", "Unit", known="unit")
-_RECORD: Final = FieldWords("Nội dung nhập thay", "Record")
 _LIMIT: Final = FieldWords("Nghĩa là", "Meaning", codes="limit kind")
 _DECISION: Final = FieldWords(
     "Số quyết định",
@@ -68,16 +30,10 @@ _DECISION: Final = FieldWords(
     "Ví dụ QĐ 34/QĐ-BVHTTDL.",
     "Such as QĐ 34/QĐ-BVHTTDL.",
 )
-_KIND: Final = FieldWords(
-    "Tên loại",
-    "Name of the kind",
-    "Ví dụ Trường tiểu học, Kỷ niệm chương. Để trống nếu không cần nói rõ hơn.",
-    "Use your own term; leave it empty if no more detail is needed.",
-)
 _SHARE: Final = ("Ví dụ từ 2/3, trên 1/2, từ 90 %.", "Such as 2/3, more than 1/2, 90 %.")
 
 FIELDS: Final[dict[str, FieldWords]] = {
-    # Fields shared by many events. A key prefixed with an event name overrides the row for that event.
+    # Fields shared by many events.
     "unit": _UNIT,
     "units": FieldWords("Các đơn vị", "Units", known="unit"),
     "reason": _REASON,
@@ -102,12 +58,6 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "evidence": FieldWords(
         "Minh chứng", "Evidence", "Tệp PDF, ảnh, Word, Excel.", "PDF, pictures, Word, Excel."
     ),
-    "report-submitted/evidence": FieldWords(
-        "Báo cáo và phụ lục",
-        "Report and annexes",
-        "Tệp PDF, ảnh, Word, Excel; chọn nhiều tệp cùng lúc được.",
-        "PDF, pictures, Word, Excel; several at once.",
-    ),
     "document": FieldWords("Văn bản đính kèm", "Document"),
     "documents": FieldWords("Các văn bản", "Documents"),
     "title": FieldWords("Danh hiệu, hình thức khen thưởng", "Title or commendation", known="title"),
@@ -128,44 +78,12 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "closes": FieldWords(
         "Kết thúc lúc", "Closes at", "Ví dụ 17:00 21/11/2020.", "Such as 17:00 2020-11-21."
     ),
-    "ballot-opened/closes": FieldWords(
-        "Kết thúc lúc",
-        "Closes at",
-        "Biểu quyết công khai kết thúc đúng giờ này; nếu giơ tay, thư ký phải ghi xong trước đó. Phiếu giấy: để trống cũng được.",
-        "A roll call ends at this hour; a show of hands has to be recorded before. Not needed for paper ballots.",
-    ),
-    "ballot-opened/mode": FieldWords(
-        "Cách bỏ phiếu",
-        "Mode of voting",
-        "Phiếu giấy: bầu ban kiểm phiếu trước. Công khai: từng đơn vị ký bằng khóa của mình, trên điện thoại cũng được, hoặc giơ tay nếu quy chế cho phép.",
-        "Paper needs a counting board first. In a roll call each unit signs with its own key, also on a phone, or raises a hand where the rulebook allows.",
-        codes="mode",
-    ),
-    "clock-advanced/to": FieldWords(
-        "Chuyển đến",
-        "Move it to",
-        "Ví dụ 08:10 21/11/2020. Việc gì đến hạn trước giờ này thì xảy ra, như kết quả của cuộc bỏ phiếu đã đến giờ đóng.",
-        "Such as 08:10 2020-11-21. Everything due before that time takes place, such as the outcome of a ballot that has reached its closing time.",
-    ),
     "chair_absent": FieldWords("Lý do Cụm trưởng vắng", "Why the chair is absent"),
     "marks": FieldWords("Ý kiến", "Votes", codes="answer"),
     "office": FieldWords("Chức danh", "Office", codes="office"),
     "reward": FieldWords("Tiền thưởng (đồng)", "Reward (đồng)"),
     # Pledges.
-    "pledge-signed/signer_role": FieldWords(
-        "Chức vụ người ký",
-        "Signer's position",
-        "Ví dụ Giám đốc. Không ghi họ tên: sổ công khai vĩnh viễn.",
-        "Such as Director. Do not enter a name: the log is permanently public.",
-    ),
     "signer": FieldWords("Mã cam kết họ tên người ký", "Commitment to the signer's name"),
-    "pledge-drafted/text": FieldWords("Toàn văn giao ước", "Text of the pledge"),
-    "pledge-drafted/until": FieldWords(
-        "Có hiệu lực đến hết năm",
-        "In force until the year",
-        "Chỉ ghi khi giao ước kéo dài nhiều năm.",
-        "For a pledge over several years only.",
-    ),
     "targets": FieldWords("Các chỉ tiêu", "Targets"),
     "targets/target": FieldWords("Mã chỉ tiêu", "Target", made="chi-tieu"),
     "targets/name_vi": FieldWords("Chỉ tiêu", "Target"),
@@ -192,36 +110,10 @@ FIELDS: Final[dict[str, FieldWords]] = {
     ),
     # Good examples.
     "example": FieldWords("Điển hình", "Good example", known="example"),
-    "example-reported/name_vi": FieldWords(
-        "Tên điển hình",
-        "The example",
-        "Ví dụ Làng văn hóa du lịch cộng đồng Tả Van.",
-        "In a few words.",
-    ),
-    "example-reported/field": FieldWords(
-        "Lĩnh vực",
-        "Field",
-        "Ví dụ du lịch, di sản, thể thao, gia đình.",
-        "Such as tourism, heritage, sports.",
-    ),
-    "example-reported/place": FieldWords(
-        "Địa bàn", "Place", "Xã, huyện hoặc tỉnh.", "Commune, district or province."
-    ),
-    "example-reported/who": FieldWords(
-        "Tập thể, hoặc chức vụ của cá nhân",
-        "Collective, or the person's role",
-        "Cá nhân chỉ ghi chức vụ, không ghi họ tên.",
-        "A person by role, never by name.",
-    ),
     "person": FieldWords("Mã cam kết họ tên cá nhân", "Commitment to the person's name"),
-    "example-reported/done": FieldWords("Đã làm gì", "What was done"),
-    "example-reported/result": FieldWords("Kết quả", "Result"),
-    "example-adopted/done": FieldWords("Đã học tập, áp dụng thế nào", "How it was adopted"),
-    "example-adopted/result": FieldWords("Kết quả", "Result"),
     "figures/name_vi": FieldWords("Số liệu về", "Figure of"),
     "inspection": FieldWords("Cuộc kiểm tra", "Inspection"),
     "inspected": FieldWords("Đơn vị được kiểm tra", "Inspected units", known="unit"),
-    "inspection-recorded/result": FieldWords("Kết quả kiểm tra", "What was found"),
     "shortcomings": FieldWords("Hạn chế và kiến nghị", "Shortcomings and recommendations"),
     "shortcomings/shortcoming": FieldWords("Mã", "Code", made="han-che"),
     "shortcomings/of": FieldWords("Của đơn vị", "Of the unit", known="unit"),
@@ -229,24 +121,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "shortcomings/recommended": FieldWords("Kiến nghị", "Recommendation"),
     "shortcomings/until": FieldWords("Khắc phục trước ngày", "Correct by"),
     "shortcoming": FieldWords("Hạn chế", "Shortcoming"),
-    "shortcoming-mended/done": FieldWords("Đã khắc phục thế nào", "What was done about it"),
     "stage": FieldWords("Việc của cụm", "What the cluster does", codes="example stage"),
     # Ad hoc and thematic commendations.
     "commendation": FieldWords("Đề nghị khen thưởng", "Proposal"),
-    "commendation-proposed/kind": FieldWords("Loại khen thưởng", "Kind", codes="commendation kind"),
-    "commendation-proposed/who": FieldWords("Khen thưởng ai", "Recipient", codes="who"),
-    "commendation-proposed/name_vi": FieldWords(
-        "Tên tập thể, hoặc chức vụ của cá nhân",
-        "Collective, or the person's role",
-        "Cá nhân chỉ ghi chức vụ, không ghi họ tên.",
-        "A person by role, never by name.",
-    ),
-    "commendation-proposed/reason": FieldWords(
-        "Thành tích",
-        "What was achieved",
-        "Việc gì, ở đâu, khi nào, kết quả ra sao.",
-        "What was done, where, when and with what result.",
-    ),
     # Registration, reports, scores.
     "aims": FieldWords("Đăng ký phấn đấu", "What it competes for"),
     "aims/title": FieldWords("Danh hiệu, hình thức", "Title", known="title"),
@@ -279,7 +156,6 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Dùng khi bằng điểm, nếu quy chế có nêu.",
         "Used in a tie, where the rulebook says so.",
     ),
-    "report-withdrawn/kind": FieldWords("Kỳ báo cáo", "Kind", codes="report kind"),
     "rulebook": FieldWords("Quy chế, bảng điểm bản số", "Rulebook, version"),
     "adjustment": FieldWords("Tên lần cộng, trừ", "Adjustment"),
     "protest": FieldWords("Kiến nghị", "Protest"),
@@ -292,12 +168,10 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "passed_over": FieldWords("Đơn vị xếp hạng trên", "Ranked higher", known="unit"),
     "continues": FieldWords("Đơn vị cũ vẫn hoạt động", "The former unit goes on"),
     "authority": FieldWords("Cơ quan chủ trì", "Authority"),
-    "report-submitted/kind": FieldWords("Kỳ báo cáo", "Kind", codes="report kind"),
     "summary": FieldWords(
         "Tóm tắt", "Summary", "Vài câu về kết quả chính.", "A few sentences on the results."
     ),
     "figures": FieldWords("Số liệu kèm theo", "Figures"),
-    "score-sheet-submitted/marks": FieldWords("Bảng tự chấm điểm", "Self-score"),
     "marks/criterion": FieldWords("Tiêu chí", "Criterion", known="criterion", given=True),
     "marks/value": FieldWords("Số đo", "Measured"),
     "findings": FieldWords(
@@ -318,17 +192,6 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Bắt đầu", "Starts", "Ví dụ 08:00 21/11/2020.", "Such as 08:00 2020-11-21."
     ),
     "ends": FieldWords("Kết thúc", "Ends"),
-    "points-adjusted/kind": FieldWords("Loại điểm", "Kind", codes="ground"),
-    "points-adjusted/points": FieldWords(
-        "Điểm",
-        "Points",
-        "Ví dụ 2 hoặc 0,5. Điểm trừ cũng ghi số dương, không gõ dấu trừ.",
-        "Such as 2 or 0.5. Enter minus points without the minus sign.",
-    ),
-    "text-withheld/position": FieldWords("Mục số", "Entry"),
-    "file-taken-down/file": FieldWords("Tệp", "File"),
-    "evidence-deleted/sha256": FieldWords("Tệp", "File"),
-    "evidence-deleted/uploaded": FieldWords("Gửi lên lúc", "Uploaded at"),
     "deduction": FieldWords("Tên lần trừ điểm", "Deduction"),
     "claimed": FieldWords("Điểm đề nghị", "Points claimed"),
     "outcome": FieldWords("Kết luận", "Outcome", codes="protest outcome"),
@@ -341,13 +204,9 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "agenda": FieldWords("Chương trình", "Agenda", "Mỗi dòng một mục.", "One item per line."),
     "resumes": FieldWords("Họp lại lúc", "Resumes at"),
     "mode": FieldWords("Cách bỏ phiếu", "Voting method", codes="mode"),
-    "counting-board-elected/members": FieldWords("Ban kiểm phiếu", "Counting board"),
     "members/member": FieldWords("Ủy viên", "Member", made="uy-vien"),
     "members/unit": FieldWords("Đơn vị", "Unit", known="unit"),
     "members/head": FieldWords("Trưởng ban", "Head"),
-    "written-opinion-received/member": FieldWords(
-        "Đơn vị gửi ý kiến", "Whose opinion", known="unit"
-    ),
     "prepared": FieldWords("Số phiếu đã in", "Slips prepared"),
     "issued_to": FieldWords("Đã phát cho", "Issued to", known="unit"),
     "unused": FieldWords("Số phiếu không dùng", "Slips not used"),
@@ -357,45 +216,18 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "invalid": FieldWords(
         "Số phiếu không hợp lệ, theo lý do", "Invalid, by reason", codes="invalid"
     ),
-    "count-recorded/marks": FieldWords(
-        "Số phiếu của từng đơn vị", "Votes for each nominee", known="unit"
-    ),
     "marks/yes": FieldWords("Tán thành", "Yes"),
     "marks/no": FieldWords("Không tán thành", "No"),
     "marks/none": FieldWords("Không có ý kiến", "No opinion"),
     "chosen": FieldWords("Đơn vị được chọn", "Chosen", known="tied"),
-    "hands-recorded/voters": FieldWords(
-        "Đơn vị tham gia biểu quyết giơ tay",
-        "Units that take part by hand",
-        "Đơn vị tham gia mà không giơ tay được ghi là không có ý kiến.",
-        "A unit that takes part but raises no hand is recorded as having no opinion.",
-        known="unit",
-    ),
-    "hands-recorded/yes": FieldWords("Giơ tay tán thành", "Hands for", known="unit"),
-    "hands-recorded/no": FieldWords("Giơ tay không tán thành", "Hands against", known="unit"),
     "method": FieldWords("Hình thức", "Method", codes="vote method"),
-    "vote-recorded/marks": FieldWords("Số phiếu của từng đơn vị", "Votes of each nominee"),
     "record": FieldWords(
         "Số, ngày của biên bản kiểm phiếu", "Number and date of the counting record"
     ),
     "discussion": FieldWords("Ý kiến thảo luận", "Discussion"),
     "conclusions": FieldWords("Kết luận của hội nghị", "Conclusions"),
-    "unit-shared/authority": FieldWords(
-        "Cơ quan chủ trì cụm, khối mà đơn vị tham gia",
-        "Authority whose clusters the unit may join",
-        "Cơ quan này không quản lý được khóa ký, tên hay việc sáp nhập của đơn vị.",
-        "It gains no control of the unit's keys, name or status.",
-        known="authority",
-    ),
-    "title-agreed/units": FieldWords("Đề nghị tặng", "Proposed", known="unit"),
     "parent": FieldWords(
         "Cơ quan chủ quản", "Parent body", "Ví dụ UBND tỉnh Lào Cai.", "Such as UBND tỉnh Lào Cai."
-    ),
-    "award-imported/reference": FieldWords("Ký hiệu", "Reference"),
-    "award-imported/title_vi": FieldWords("Danh hiệu, hình thức khen thưởng", "Award"),
-    "award-imported/authority_vi": FieldWords("Cấp khen thưởng", "Conferred by"),
-    "letterhead-set/place": FieldWords(
-        "Nơi ban hành văn bản", "Place of issue", "Ví dụ Lào Cai.", "Such as Lào Cai."
     ),
     "symbol": FieldWords(
         "Ký hiệu đơn vị trong số văn bản",
@@ -404,20 +236,12 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Such as SVHTTDL.",
     ),
     "recorder": FieldWords("Bên nhập thay", "Recorder", known="recorder"),
-    "recording-granted/units": FieldWords("Nhập thay cho", "On behalf of", known="unit"),
-    "recording-ended/units": FieldWords("Thôi nhập thay cho", "No longer for", known="unit"),
-    "record-confirmed/record": _RECORD,
-    "record-disputed/record": _RECORD,
-    "dispute-answered/record": _RECORD,
-    "paper-attached/event": FieldWords("Văn bản của sự kiện", "Event that the document belongs to"),
-    "paper-attached/document": FieldWords("Bản scan hoặc PDF đã ký", "Scan or signed PDF"),
     "divergences": FieldWords("Chỗ khác với xếp hạng", "Where it differs from the ranking"),
     "documents/kind": FieldWords("Văn bản", "Document", known="document", given=True),
     "documents/name": FieldWords("Tên văn bản", "Name", given=True),
     "documents/sha256": FieldWords("Tệp", "File"),
     # Secret ballot setup.
     "uuid": FieldWords("Mã riêng của phiếu kín", "The secret ballot's own code", given=True),
-    "election-drafted/form": FieldWords("Cách hỏi", "Question format", codes="secret form"),
     "trustees": FieldWords("Người giữ khóa kiểm phiếu", "Trustees"),
     "trustees/threshold": FieldWords("Cần ít nhất", "Needed"),
     "holders": FieldWords("Người giữ khóa", "Key holders"),
@@ -453,21 +277,10 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "worked": FieldWords(
         "Ngày làm bù", "Worked weekend days", "Mỗi dòng một ngày.", "One per line."
     ),
-    "unit-registered/unit": FieldWords(
-        "Mã đơn vị",
-        "Code",
-        "Chữ in hoa và số, ngắn, ví dụ LCA. Không đổi được về sau.",
-        "Short, in capital letters and digits, such as LCA. It cannot be changed later.",
-    ),
-    "unit-registered/kind": FieldWords("Loại đơn vị", "Kind", codes="unit kind"),
-    "unit-registered/kind_vi": _KIND,
-    "unit-renamed/kind_vi": _KIND,
-    "titles/kind_vi": _KIND,
+    "titles/kind_vi": KIND_NAME,
     "province": FieldWords("Mã tỉnh", "Province"),
     "into": FieldWords("Sáp nhập vào", "Into", known="unit"),
     "receiving": FieldWords("Đơn vị tiếp nhận", "Receiving unit", known="unit"),
-    "cluster-organised/cluster": FieldWords("Mã cụm, khối", "Cluster"),
-    "cluster-organised/year": FieldWords("Từ năm", "From the year"),
     "organisation": FieldWords("Cách tổ chức", "Organisation"),
     "kind_vi": FieldWords("Gọi là", "Called", "Cụm hoặc Khối.", "Cụm or Khối."),
     "chair_vi": FieldWords(
@@ -515,7 +328,6 @@ FIELDS: Final[dict[str, FieldWords]] = {
     ),
     "result": FieldWords("Kết quả thẩm định", "Result", codes="appraisal"),
     "votes": FieldWords("Số phiếu đồng ý", "Votes", known="unit"),
-    "council-voted/present": FieldWords("Số thành viên có mặt", "Members present"),
     "chair_agrees": FieldWords(
         "Chủ tịch đồng ý, khi bằng phiếu", "The chair agrees, in a tie", known="unit"
     ),
@@ -527,22 +339,6 @@ FIELDS: Final[dict[str, FieldWords]] = {
         "Ai điều hành trước khi được công nhận", "Who acts before recognition", codes="acting"
     ),
     "suspended": FieldWords("Đơn vị đang tạm dừng", "Suspended units", codes="suspended"),
-    "regulation-issued/late": FieldWords("Khi nộp sau thời hạn", "Late submissions", codes="late"),
-    "regulation-issued/group": FieldWords(
-        "Mã nhóm cụm",
-        "Code of the group",
-        "Chỉ ghi khi quy định áp dụng riêng cho một số cụm. Tự đặt một tên ngắn, không dấu, cho nhóm cụm đó.",
-        "Only for a regulation that applies to some clusters. Choose a short name without accents for them.",
-    ),
-    "membership-started/cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster"),
-    "membership-ended/cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster"),
-    "regulation-issued/clusters": FieldWords(
-        "Chỉ áp dụng cho các cụm",
-        "Only for these clusters",
-        "Không chọn cụm nào: áp dụng chung.",
-        "With no cluster selected, this is the general regulation.",
-        known="cluster",
-    ),
     "titles/holders": FieldWords(
         "Đối tượng được tặng",
         "May be held by",
@@ -551,8 +347,6 @@ FIELDS: Final[dict[str, FieldWords]] = {
         codes="who",
     ),
     "titles/council": FieldWords("Phải qua Hội đồng bỏ phiếu", "Needs the council's vote"),
-    "deadline-extended/deadline": FieldWords("Thời hạn", "Deadline", codes="deadline"),
-    "deadline-extended/last_day": FieldWords("Gia hạn đến hết ngày", "New last day"),
     "deadlines": FieldWords("Thời hạn trong năm", "Deadlines of the year"),
     "registration": FieldWords("Đăng ký thi đua", "Registration"),
     "pledge_sent": FieldWords("Gửi giao ước", "Sending the pledge"),
@@ -577,7 +371,6 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "papers/kind": FieldWords("Mã", "Code", made="van-ban"),
     "papers/name_vi": FieldWords("Tên văn bản", "Name"),
     "papers/titles": FieldWords("Chỉ cần cho", "Only for", known="title"),
-    "regulation-issued/titles": FieldWords("Danh hiệu, hình thức khen thưởng", "Titles"),
     "titles/code": FieldWords("Mã", "Code", known="title", made="danh-hieu"),
     "titles/kind": FieldWords("Loại", "Kind", codes="title kind"),
     "authority_vi": FieldWords(
@@ -678,8 +471,13 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "minimum_total": FieldWords("Điểm tối thiểu", "Minimum total"),
     "minimum_months": FieldWords("Thời gian tối thiểu (tháng)", "Minimum months"),
     "adopted_on": FieldWords("Ngày thông qua", "Adopted on"),
+    **{
+        f"{name}/{path}": words
+        for name, kind in NEWEST.items()
+        for path, words in ABOUT[kind.TYPE].labels.items()
+    },
 }
-"""Field labels keyed by the field's path, prefixed with the event name where the meaning depends on the event."""
+"""Field labels keyed by the field's path, prefixed with the event name for those that an event type declares."""
 
 
 PAPERS: Final = {

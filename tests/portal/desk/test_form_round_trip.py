@@ -14,10 +14,11 @@ from services.portal.desk.field_specs import field_specs
 from services.portal.desk.form_parsing import to_form_input
 from services.portal.desk.form_validation import build_event, input_field_specs
 from services.portal.desk.forms import FormBuilder
-from services.portal.desk.tasks import NON_TASK_EVENTS, Task
+from services.portal.desk.tasks import Task
 from tests.seeds import seeds
 from thidua.contracts import CONTRACTS, Scope
 from thidua.contracts import units as u
+from thidua.contracts._declared import ABOUT
 from thidua.contracts.base import Role
 from thidua.deciding.offers import Offer
 
@@ -25,7 +26,8 @@ KINDS = [
     contract.data
     for contract in CONTRACTS.values()
     if contract.data.ROLES != (Role.SERVICE,)
-    and contract.data.word() not in NON_TASK_EVENTS | {"log-opened"}
+    and ABOUT[contract.wire_type].is_task
+    and contract.data.word() != "log-opened"
 ]
 PATTERN_SAMPLES = (
     "0", "12.5", "-3.25", "1250", "LCA", "SLA", "I", "II.4", "co-bo", "bang-khen", "unit", "2021-q1", "q1", "m03",

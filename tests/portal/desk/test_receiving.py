@@ -12,7 +12,6 @@ from html import unescape
 import httpx
 import pytest
 
-from services.portal.desk.answers import QUESTIONS
 from services.portal.desk.draft_migration import renumbered_criteria
 from services.portal.desk.tasks import available_tasks, publisher_source_uri
 from services.tools.scenarios.format import read_scenario
@@ -26,7 +25,7 @@ from tests.portal.desk.two_clusters import (
     two_clusters,
 )
 from tests.portal.pages.html import Page
-from thidua.contracts import CONTRACTS
+from thidua.contracts._declared import ABOUT, NEWEST
 
 CYCLE = "BVHTTDL/BGPB/2020"
 DESK = "/ban-lam-viec"
@@ -121,10 +120,10 @@ def test_a_deduction_links_to_a_protest_that_shows_it_and_takes_files(client):
 
 
 def test_every_answer_shares_its_keys_with_what_it_answers():
-    latest = {contract.data.word(): contract.data for contract in CONTRACTS.values()}
-    for answer, question in QUESTIONS.items():
-        for event in (answer, *question.events):
-            assert set(question.keys) <= set(latest[event].model_fields), (answer, event)
+    for answer in NEWEST.values():
+        about = ABOUT[answer.TYPE]
+        for event in (answer, *about.answers):
+            assert set(about.shared_fields) <= set(event.model_fields), (answer, event)
 
 
 @pytest.fixture(scope="module")

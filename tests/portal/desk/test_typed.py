@@ -7,11 +7,11 @@ import pytest
 from services.portal.desk.field_specs import field_specs
 from services.portal.desk.form_parsing import parse_form, to_form_input
 from services.portal.desk.forms import SPARE_ROWS, FormBuilder
-from services.portal.desk.tasks import NON_TASK_EVENTS
 from thidua.contracts import CONTRACTS
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts._declared import ABOUT
 from thidua.contracts.base import Role
 from thidua.contracts.withdrawal import Withdrawal
 
@@ -58,7 +58,8 @@ SAID: Final = [
     one.data
     for one in CONTRACTS.values()
     if one.data.ROLES != (Role.SERVICE,)
-    and one.data.word() not in NON_TASK_EVENTS | {"log-opened"}
+    and ABOUT[one.wire_type].is_task
+    and one.data.word() != "log-opened"
     # The form of a withdrawal asks only for the reason.
     and not issubclass(one.data, Withdrawal)
 ]

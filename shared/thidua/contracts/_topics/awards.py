@@ -7,15 +7,11 @@ from typing import Annotated, ClassVar
 
 from pydantic import Field
 
-from thidua.contracts.base import (
-    Code,
-    Count,
-    EventData,
-    LegalBasis,
-    Reason,
-    Role,
-    Slug,
-)
+from thidua.contracts._about import About
+from thidua.contracts._remedy import ALWAYS, AUTHORITY, QUOTA_HAS_ROOM, RESTORED, Bilingual, Remedy
+from thidua.contracts._topics.dossiers import DossierAppraised
+from thidua.contracts.base import Code, Count, EventData, LegalBasis, Reason, Role, Slug
+from thidua.words._field_words import FieldWords
 
 
 class QuotaSet(EventData):
@@ -26,6 +22,28 @@ class QuotaSet(EventData):
     title: Slug
     quota: Count
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="quy định số lượng",
+            vi="{who} quy định tối đa {quota} “{title}” cho cụm",
+            en="{who} set the cluster's quota of “{title}” to {quota}",
+            remedy=Remedy(
+                key=("title",),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                superseded_by=(cls,),
+                until=Bilingual(
+                    "Khi chỉ tiêu mới không thấp hơn số đã khen thưởng.",
+                    "While the resulting quota covers the awards in force.",
+                ),
+                effect=Bilingual(
+                    "Rút lại thì áp dụng chỉ tiêu trong quy định của năm. Số lượng còn trống được bình xét tiếp.",
+                    "After a withdrawal, the regulation's quota applies. Places that become free can be voted on.",
+                ),
+            ),
+        )
 
 
 class CouncilVoted(EventData):
@@ -38,6 +56,29 @@ class CouncilVoted(EventData):
     present: Count
     votes: dict[Code, Count]
     chair_agrees: tuple[Code, ...] = ()
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="hội đồng biểu quyết",
+            vi="Hội đồng biểu quyết “{title}” ngày {held_on}, có mặt {present}",
+            en="The council voted on “{title}” on {held_on}, {present} present",
+            remedy=Remedy(
+                key=("title",),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                superseded_by=(cls,),
+                until=Bilingual(
+                    "Khi việc sửa không làm mất căn cứ của quyết định khen thưởng đang có hiệu lực.",
+                    "While no award in force loses its basis.",
+                ),
+                effect=Bilingual(
+                    "Áp dụng cho lần biểu quyết gần nhất về danh hiệu; rút lại thì lần trước đó có hiệu lực.",
+                    "It applies to the latest vote on the title; after a withdrawal, the previous vote is in force.",
+                ),
+            ),
+            labels={"present": FieldWords("Số thành viên có mặt", "Members present")},
+        )
 
 
 class AwardDecided(EventData):
@@ -56,6 +97,30 @@ class AwardDecided(EventData):
     decided_on: date
     reward: Annotated[int, Field(ge=0)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="tặng khen thưởng",
+            vi="{who} tặng {unit} “{award}” theo {decision}, tiền thưởng {reward} đồng",
+            en="{who} conferred “{award}” on {unit} by {decision}, reward {reward} đồng",
+            remedy=Remedy(
+                key=("unit", "award"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                superseded_by=(AwardRevoked, AwardDowngraded),
+                until=Bilingual(
+                    "Khi quyết định còn hiệu lực, kể cả sau khi kết thúc năm thi đua.",
+                    "While the award is in force, even after the year is closed.",
+                ),
+                effect=Bilingual(
+                    "Rút lại dùng cho quyết định nhập nhầm: đề nghị lại chờ quyết định. Quyết định đã ban hành thật thì phải thu hồi.",
+                    "A withdrawal is for an award entered by mistake: the proposal awaits a decision again. A real award is revoked instead.",
+                ),
+            ),
+            answers=(DossierAppraised,),
+            shared_fields=("unit",),
+        )
+
 
 class AwardRefused(EventData):
     """The authority rejects the proposal of a unit for a title."""
@@ -65,6 +130,27 @@ class AwardRefused(EventData):
     unit: Code
     title: Slug
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="không tặng khen thưởng",
+            vi="{who} không tặng {unit} “{title}”: {reason}",
+            en="{who} refused “{title}” to {unit}: {reason}",
+            remedy=Remedy(
+                key=("unit", "title"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                superseded_by=(AwardDecided,),
+                until=QUOTA_HAS_ROOM,
+                effect=Bilingual(
+                    "Rút lại thì đề nghị lại chờ quyết định.",
+                    "After a withdrawal, the proposal awaits a decision again.",
+                ),
+            ),
+            answers=(DossierAppraised,),
+            shared_fields=("unit",),
+        )
 
 
 class AwardRevoked(EventData):
@@ -77,6 +163,23 @@ class AwardRevoked(EventData):
     decision: LegalBasis
     decided_on: date
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thu hồi khen thưởng",
+            vi="{who} thu hồi “{award}” của {unit} theo {decision}: {reason}",
+            en="{who} revoked “{award}” of {unit} by {decision}: {reason}",
+            remedy=Remedy(
+                key=("unit", "award"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=QUOTA_HAS_ROOM,
+                effect=RESTORED,
+            ),
+            answers=(AwardDecided,),
+            shared_fields=("unit", "award"),
+        )
 
 
 class AwardDowngraded(EventData):
@@ -92,6 +195,23 @@ class AwardDowngraded(EventData):
     reason: Reason
     reward: Annotated[int, Field(ge=0)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thay hình thức khen thưởng",
+            vi="{who} thay “{award}” của {unit} bằng “{to}” theo {decision}: {reason}",
+            en="{who} downgraded “{award}” of {unit} to “{to}” by {decision}: {reason}",
+            remedy=Remedy(
+                key=("unit", "award", "to"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=QUOTA_HAS_ROOM,
+                effect=RESTORED,
+            ),
+            answers=(AwardDecided,),
+            shared_fields=("unit", "award"),
+        )
+
 
 class ResultNotified(EventData):
     """The authority has notified the listed units of its award decisions."""
@@ -100,3 +220,22 @@ class ResultNotified(EventData):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     units: Annotated[tuple[Code, ...], Field(min_length=1)]
     notified_on: date
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thông báo kết quả",
+            vi="{who} thông báo kết quả cho {units} ngày {notified_on}",
+            en="{who} notified {units} of the results on {notified_on}",
+            remedy=Remedy(
+                key=("notified_on",),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                superseded_by=(cls,),
+                until=ALWAYS,
+                effect=Bilingual(
+                    "Áp dụng cho mọi thông báo của ngày đó; đơn vị không còn trong danh sách được coi là chưa nhận thông báo.",
+                    "It applies to all notices of that date; units that are no longer listed count as not notified.",
+                ),
+            ),
+        )

@@ -7,6 +7,8 @@ from typing import Annotated, ClassVar, Literal
 
 from pydantic import Field
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import OFFICERS, YEAR_OPEN, Bilingual, Remedy
 from thidua.contracts.base import Code, EventData, LegalBasis, Name, Points, Reason, Role, Value
 
 
@@ -46,6 +48,27 @@ class ClassesAdopted(EventData):
         )
         return next(reached, None)
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="quy định các mức xếp loại",
+            vi="{who} quy định các mức xếp loại đơn vị của năm: {basis}",
+            en="{who} set the year's performance classes: {basis}",
+            remedy=Remedy(
+                correctable=True,
+                withdrawn_by=OFFICERS,
+                superseded_by=(cls,),
+                until=Bilingual(
+                    "Khi năm thi đua chưa kết thúc; mức điểm đã quy định chỉ sửa được khi việc chấm điểm đang mở.",
+                    "While the year is open; existing point thresholds change only while scoring is open.",
+                ),
+                effect=Bilingual(
+                    "Các đơn vị được xếp loại theo mức mới. Mức đã dùng trong một quyết định xếp loại phải được giữ lại.",
+                    "Units are classified by the new classes. A class that a decision names must be kept.",
+                ),
+            ),
+        )
+
 
 class UnitClassed(EventData):
     """
@@ -60,3 +83,26 @@ class UnitClassed(EventData):
     unit: Code
     unit_class: Name
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="xếp loại đơn vị",
+            vi="{who} xếp loại {unit}: {unit_class}. Lý do: {reason}",
+            en="{who} put {unit} into the class “{unit_class}”: {reason}",
+            remedy=Remedy(
+                key=("unit",),
+                correctable=True,
+                withdrawn_by=OFFICERS,
+                superseded_by=(cls,),
+                until=YEAR_OPEN,
+                effect=Bilingual(
+                    "Sau khi rút lại, đơn vị được xếp loại theo điểm.",
+                    "After a withdrawal, the unit is classified by its points.",
+                ),
+            ),
+            mending=Bilingual(
+                "Xếp lại được, có nêu lý do, cho đến khi kết thúc năm thi đua.",
+                "It can be decided again, with a reason, until the year is closed.",
+            ),
+        )

@@ -6,16 +6,10 @@ from typing import Annotated, ClassVar, Literal
 
 from pydantic import Field, SerializeAsAny
 
-from thidua.contracts.base import (
-    Code,
-    EventData,
-    Evidence,
-    EvidenceV2,
-    Moment,
-    Role,
-    Sha256,
-    Value,
-)
+from thidua.contracts._about import About
+from thidua.contracts._remedy import OFFICERS, YEAR_OPEN, Bilingual, NoRemedy, Remedy
+from thidua.contracts.base import Code, EventData, Evidence, EvidenceV2, Moment, Role, Sha256, Value
+from thidua.words._field_words import FieldWords
 
 SignatureState = Literal["trusted", "intact", "revoked", "partial", "changed", "unreadable"]
 """The verification result of a digital signature in a file; :class:`EvidenceStoredV2` explains each value."""
@@ -51,6 +45,20 @@ class EvidenceStoredV2(EvidenceStored):
     SINCE: ClassVar[int] = 2
     evidence: SerializeAsAny[EvidenceV2]
     signatures: tuple[SignatureState, ...] | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="lưu tệp kiểm chứng",
+            vi="Kho tài liệu đã lưu một tệp kiểm chứng của {unit}",
+            en="An evidence file of {unit} was stored",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Sự kiện do kho tài liệu ghi. Nếu gửi nhầm tệp, hãy đính chính sự kiện dẫn đến tệp đó.",
+                    "The evidence store publishes it. To replace a wrong file, correct the event that cites it.",
+                )
+            ),
+        )
 
 
 class SignatureCheck(Value):
@@ -103,6 +111,20 @@ class EvidenceChecked(EventData):
     sha256: Sha256
     signatures: tuple[SignatureCheck, ...]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kiểm tra chữ ký số",
+            vi="Kho tài liệu đã kiểm tra chữ ký số trong một tệp của {unit}",
+            en="The digital signatures in a file of {unit} were checked",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Sự kiện do kho tài liệu ghi. Lần kiểm tra sau thay cho lần trước.",
+                    "The evidence store publishes it. A later check replaces the result.",
+                )
+            ),
+        )
+
 
 class EvidenceDeleted(EventData):
     """
@@ -118,6 +140,24 @@ class EvidenceDeleted(EventData):
     unit: Code
     sha256: Sha256
     uploaded: Moment
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="xóa tệp",
+            vi="Kho đã xóa một tệp của {unit}",
+            en="The store deleted a file of {unit}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Do kho tệp công bố. Tệp xóa nhầm thì gửi lại.",
+                    "The evidence store publishes it. Upload a wrongly deleted file again.",
+                )
+            ),
+            labels={
+                "sha256": FieldWords("Tệp", "File"),
+                "uploaded": FieldWords("Gửi lên lúc", "Uploaded at"),
+            },
+        )
 
 
 class PaperAttached(EventData):
@@ -135,3 +175,26 @@ class PaperAttached(EventData):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER, Role.CHAIR, Role.DEPUTY)
     event: Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{43}$")]
     document: Sha256
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="gửi bản đã ký",
+            vi="{who} gửi bản đã ký của văn bản",
+            en="{who} attached a signed document",
+            remedy=Remedy(
+                key=("event", "document"),
+                withdrawn_by=(Role.MEMBER, *OFFICERS),
+                until=YEAR_OPEN,
+                effect=Bilingual(
+                    "Tệp không còn được nêu là bản đã ký.",
+                    "The file is no longer listed as a signed copy.",
+                ),
+            ),
+            document=Bilingual("Bản đã ký", "Signed paper"),
+            cites="event",
+            labels={
+                "event": FieldWords("Văn bản của sự kiện", "Event that the document belongs to"),
+                "document": FieldWords("Bản scan hoặc PDF đã ký", "Scan or signed PDF"),
+            },
+        )

@@ -7,17 +7,10 @@ from typing import Annotated, ClassVar
 
 from pydantic import Field
 
-from thidua.contracts.base import (
-    Code,
-    EventData,
-    EvidenceV2,
-    Name,
-    Role,
-    Sha256,
-    Slug,
-    Text,
-    Value,
-)
+from thidua.contracts._about import About
+from thidua.contracts._remedy import MEMBER, OFFICERS, Bilingual, correctable_by_publisher
+from thidua.contracts.base import Code, EventData, EvidenceV2, Name, Role, Sha256, Slug, Text, Value
+from thidua.words._field_words import FieldWords
 
 
 class InspectionPlanned(EventData):
@@ -33,6 +26,23 @@ class InspectionPlanned(EventData):
     starts: date
     place: Name
     contents: tuple[Text, ...] = ()
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="lập kế hoạch kiểm tra phong trào",
+            vi="{who} lập kế hoạch kiểm tra phong trào thi đua tại {place}, từ ngày {starts}",
+            en="{who} planned an inspection of the movement at {place} from {starts}",
+            remedy=correctable_by_publisher(
+                OFFICERS,
+                "inspection",
+                until=Bilingual(
+                    "Khi chưa ghi kết quả kiểm tra, hoặc kết quả đã được rút lại.",
+                    "While the inspection has no result, or its result is withdrawn.",
+                ),
+            ),
+            creates="inspection",
+        )
 
 
 class Shortcoming(Value):
@@ -58,6 +68,26 @@ class InspectionRecorded(EventData):
     shortcomings: tuple[Shortcoming, ...] = ()
     document: Sha256 | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi kết quả kiểm tra phong trào",
+            vi="{unit} ghi kết quả kiểm tra phong trào thi đua: {result}",
+            en="{unit} recorded an inspection of the movement: {result}",
+            remedy=correctable_by_publisher(
+                MEMBER,
+                "unit",
+                "inspection",
+                until=Bilingual(
+                    "Khi chưa có báo cáo khắc phục, hoặc các báo cáo đó đã được rút lại.",
+                    "While no fix is reported, or those reports are withdrawn.",
+                ),
+            ),
+            answers=(InspectionPlanned,),
+            shared_fields=("inspection",),
+            labels={"result": FieldWords("Kết quả kiểm tra", "What was found")},
+        )
+
 
 class ShortcomingMended(EventData):
     """An inspected unit reports how it fixed a shortcoming."""
@@ -70,3 +100,15 @@ class ShortcomingMended(EventData):
     shortcoming: Slug
     done: Text
     evidence: tuple[EvidenceV2, ...] = ()
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="báo cáo khắc phục sau kiểm tra",
+            vi="{unit} báo cáo khắc phục sau kiểm tra: {done}",
+            en="{unit} corrected a shortcoming found by an inspection: {done}",
+            remedy=correctable_by_publisher(MEMBER, "unit", "inspection", "shortcoming"),
+            answers=(InspectionRecorded,),
+            shared_fields=("inspection",),
+            labels={"done": FieldWords("Đã khắc phục thế nào", "What was done about it")},
+        )

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import ANY_TIME, NO_EFFECT, Bilingual, Remedy
 from thidua.contracts.base import (
     Code,
     Kid,
@@ -18,6 +20,11 @@ from thidua.contracts.base import (
     Slug,
     Source,
     Value,
+)
+
+_KEY_REPLACED: Final = Bilingual(
+    "Sự kiện đã ký bằng khóa cũ vẫn được lưu và được sửa riêng từng sự kiện.",
+    "Events signed with the old key stay in the log; each has its own remedy.",
 )
 
 Algorithm = Literal["ES256", "EdDSA", "RS256", "PS256"]
@@ -55,6 +62,16 @@ class KeyRegisteredV2(KeyRegistered):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
     use: KeyUse = "sign"
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đăng ký khóa",
+            vi="{who} đăng ký khóa {kid} của {owner}",
+            en="{who} registered the key {kid} of {owner}",
+            remedy=Remedy(superseded_by=(KeyRevoked,), until=ANY_TIME, effect=_KEY_REPLACED),
+            is_task=False,
+        )
+
 
 class KeyHead(Value):
     """The sequence number and hash of the last event that a key has signed for one service."""
@@ -76,6 +93,16 @@ class KeyRotated(RegistryEvent):
     proof: Proof
     heads: tuple[KeyHead, ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thay khóa",
+            vi="{who} thay khóa {kid} bằng khóa {new_kid}",
+            en="{who} replaced the key {kid} by {new_kid}",
+            remedy=Remedy(superseded_by=(cls, KeyRevoked), until=ANY_TIME, effect=_KEY_REPLACED),
+            is_task=False,
+        )
+
 
 class KeyRevoked(RegistryEvent):
     """
@@ -90,6 +117,23 @@ class KeyRevoked(RegistryEvent):
     reason: Reason
     suspect_from: date | None = None
     heads: tuple[KeyHead, ...] = ()
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thu hồi khóa",
+            vi="{who} thu hồi khóa {kid}: {reason}",
+            en="{who} revoked the key {kid}: {reason}",
+            remedy=Remedy(
+                superseded_by=(KeyRegisteredV2,),
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Khóa đã thu hồi không dùng lại được; chủ khóa ký bằng khóa mới.",
+                    "A revoked key stays revoked; its owner signs with the new key.",
+                ),
+            ),
+            is_task=False,
+        )
 
 
 class InvitationIssued(RegistryEvent):
@@ -112,6 +156,20 @@ class InvitationIssued(RegistryEvent):
     use: KeyUse = "sign"
     days: Annotated[int, Field(ge=1, le=7)] = 7
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="mời tham gia",
+            vi="{who} lập giấy mời cho {owner}",
+            en="{who} issued an invitation for {owner}",
+            remedy=Remedy(
+                superseded_by=(InvitationRevoked,),
+                until=Bilingual("Đến khi khóa mới có hiệu lực.", "Until the new key takes effect."),
+                effect=NO_EFFECT,
+            ),
+            is_task=False,
+        )
+
 
 class InvitationAccepted(RegistryEvent):
     """
@@ -132,6 +190,18 @@ class InvitationAccepted(RegistryEvent):
     use: KeyUse = "sign"
     pending: bool = False
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="nhận lời mời",
+            vi="{who} dùng giấy mời và tạo khóa {kid}",
+            en="{who} accepted an invitation with the key {kid}",
+            remedy=Remedy(
+                superseded_by=(KeyRevoked, InvitationRevoked), until=ANY_TIME, effect=_KEY_REPLACED
+            ),
+            is_task=False,
+        )
+
 
 class InvitationRevoked(RegistryEvent):
     """An unused invitation is revoked, or the key that awaits confirmation under it is declined."""
@@ -140,6 +210,16 @@ class InvitationRevoked(RegistryEvent):
     SINCE: ClassVar[int] = 3
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY, Role.OWNER)
     invitation: Kid
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thu hồi giấy mời",
+            vi="{who} thu hồi giấy mời {invitation}",
+            en="{who} revoked the invitation {invitation}",
+            remedy=Remedy(superseded_by=(InvitationIssued,), until=ANY_TIME, effect=NO_EFFECT),
+            is_task=False,
+        )
 
 
 class ReadTokenIssued(RegistryEvent):
@@ -159,6 +239,16 @@ class ReadTokenIssued(RegistryEvent):
     purpose: Literal["auditor", "program", "calendar"]
     valid_to: date | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="cấp mã xem",
+            vi="{who} cấp mã xem cho {name}",
+            en="{who} issued a read token to {name}",
+            remedy=Remedy(superseded_by=(ReadTokenRevoked,), until=ANY_TIME, effect=NO_EFFECT),
+            is_task=False,
+        )
+
 
 class ReadTokenRevoked(RegistryEvent):
     """A read token is revoked for good."""
@@ -167,6 +257,16 @@ class ReadTokenRevoked(RegistryEvent):
     SINCE: ClassVar[int] = 3
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     digest: _TokenDigest
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thu hồi mã xem",
+            vi="{who} thu hồi một mã xem",
+            en="{who} revoked a read token",
+            remedy=Remedy(superseded_by=(ReadTokenIssued,), until=ANY_TIME, effect=NO_EFFECT),
+            is_task=False,
+        )
 
 
 class AccessGranted(RegistryEvent):
@@ -182,6 +282,15 @@ class AccessGranted(RegistryEvent):
     unit: Code
     basis: LegalBasis
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="cho phép phần mềm của đơn vị kết nối trực tiếp",
+            vi="{who} cho phép phần mềm của {unit} kết nối trực tiếp: {basis}",
+            en="{who} allowed the software of {unit} to connect directly: {basis}",
+            remedy=Remedy(superseded_by=(AccessRevoked,), until=ANY_TIME, effect=NO_EFFECT),
+        )
+
 
 class AccessRevoked(RegistryEvent):
     """A unit's direct Redis stream is no longer read; the unit can still publish through the door (ingestion gateway)."""
@@ -190,3 +299,12 @@ class AccessRevoked(RegistryEvent):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     unit: Code
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thôi cho phép phần mềm của đơn vị kết nối trực tiếp",
+            vi="{who} thôi cho phép phần mềm của {unit} kết nối trực tiếp: {reason}",
+            en="{who} no longer allows the software of {unit} to connect directly: {reason}",
+            remedy=Remedy(superseded_by=(AccessGranted,), until=ANY_TIME, effect=NO_EFFECT),
+        )

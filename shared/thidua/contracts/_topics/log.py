@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import Bilingual, NoRemedy
 from thidua.contracts._topics.keys import Algorithm, Spki
-from thidua.contracts.base import (
-    Kid,
-    Reason,
-    RegistryEvent,
-    Role,
-    Slug,
+from thidua.contracts.base import Kid, Reason, RegistryEvent, Role, Slug
+from thidua.words._field_words import FieldWords
+
+_ARRIVALS_FIXED: Final = NoRemedy(
+    Bilingual(
+        "Giờ đến của các sự kiện sau đã được tính theo sự kiện này.",
+        "The arrival times of later entries depend on it.",
+    )
 )
 
 
@@ -34,6 +38,20 @@ class LogOpened(RegistryEvent):
     root_alg: Algorithm
     root_spki: Spki
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="mở nhật ký",
+            vi="{who} mở nhật ký “{origin}”",
+            en="{who} opened the log “{origin}”",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Mọi chữ ký và mốc kiểm chứng đều dựa vào mục đầu tiên. Nếu sai, phải mở nhật ký mới.",
+                    "Every signature and checkpoint depends on the first entry. Start a new log instead.",
+                )
+            ),
+        )
+
 
 class LogRestored(RegistryEvent):
     """The first entry after a data loss: the position up to which the log was restored, and the reason."""
@@ -42,6 +60,21 @@ class LogRestored(RegistryEvent):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     position: Annotated[int, Field(ge=1)]
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="khôi phục nhật ký",
+            vi="{who} khôi phục nhật ký đến vị trí {position}: {reason}",
+            en="{who} restored the log up to position {position}: {reason}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Đây là thông báo mất dữ liệu mà người kiểm tra phải luôn thấy được.",
+                    "It announces a data loss, which auditors must always be able to see.",
+                )
+            ),
+            is_task=False,
+        )
 
 
 class JudgeActivated(RegistryEvent):
@@ -65,6 +98,21 @@ class JudgeActivatedV2(JudgeActivated):
     TYPE: ClassVar[str] = "thidua.units.judge-activated.v2"
     at_once: bool = False
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="áp dụng phiên bản bộ quy tắc xét",
+            vi="{who} áp dụng phiên bản {version} của bộ quy tắc xét “{service}”",
+            en="{who} activated version {version} of the judge of “{service}”",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Các sự kiện sau đã được xét theo phiên bản mới; không quay lại phiên bản cũ được.",
+                    "Later entries were decided by the new version, and versions never go back.",
+                )
+            ),
+            is_task=False,
+        )
+
 
 class ClockAdvanced(RegistryEvent):
     """Advances a sandbox log's clock, which triggers the events that are due by then."""
@@ -72,6 +120,27 @@ class ClockAdvanced(RegistryEvent):
     TYPE: ClassVar[str] = "thidua.units.clock-advanced.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     to: datetime
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="chuyển đồng hồ thử nghiệm",
+            vi="{who} chuyển đồng hồ thử nghiệm đến {to}",
+            en="{who} moved the sandbox clock to {to}",
+            remedy=_ARRIVALS_FIXED,
+            mending=Bilingual(
+                "Đồng hồ không lùi lại được.",
+                "The clock cannot be moved back.",
+            ),
+            labels={
+                "to": FieldWords(
+                    "Chuyển đến",
+                    "Move it to",
+                    "Ví dụ 08:10 21/11/2020. Việc gì đến hạn trước giờ này thì xảy ra, như kết quả của cuộc bỏ phiếu đã đến giờ đóng.",
+                    "Such as 08:10 2020-11-21. Everything due before that time takes place, such as the outcome of a ballot that has reached its closing time.",
+                )
+            },
+        )
 
 
 class ClockCorrected(RegistryEvent):
@@ -86,3 +155,13 @@ class ClockCorrected(RegistryEvent):
     SINCE: ClassVar[int] = 2
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="báo đồng hồ máy chủ đã đúng lại",
+            vi="{who} báo đồng hồ máy chủ chạy sai đã đúng lại: {reason}",
+            en="{who} declared that the server's clock had been wrong and is right again: {reason}",
+            remedy=_ARRIVALS_FIXED,
+            is_task=False,
+        )

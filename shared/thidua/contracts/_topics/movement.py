@@ -5,6 +5,16 @@ from __future__ import annotations
 from datetime import date
 from typing import ClassVar, Literal
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import (
+    MEMBER,
+    NO_EFFECT,
+    OFFICERS,
+    WITHDRAWN_WHILE_SCORING_OPEN,
+    Bilingual,
+    Remedy,
+    correctable_by_publisher,
+)
 from thidua.contracts.base import (
     Code,
     Commitment,
@@ -20,6 +30,7 @@ from thidua.contracts.base import (
     Value,
     Year,
 )
+from thidua.words._field_words import FieldWords
 
 
 class MovementApproved(EventData):
@@ -34,6 +45,20 @@ class MovementApproved(EventData):
     basis: LegalBasis
     decided_on: date
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="phê duyệt phong trào",
+            vi="{who} phê duyệt phong trào thi đua năm {year}: “{theme}”",
+            en="{who} approved the emulation movement of {year}: “{theme}”",
+            remedy=Remedy(
+                key=("year",),
+                correctable=True,
+                until=Bilingual("Bất cứ lúc nào.", "At any time."),
+                effect=NO_EFFECT,
+            ),
+        )
+
 
 class MovementLaunched(EventData):
     """The chair launches the emulation movement in the cluster; the authority's approval is not a precondition."""
@@ -44,6 +69,15 @@ class MovementLaunched(EventData):
     contents: tuple[Text, ...]
     waves: tuple[Text, ...] = ()
     place: Name | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="phát động phong trào",
+            vi="{who} phát động phong trào thi đua “{theme}”",
+            en="{who} launched the emulation movement “{theme}”",
+            remedy=correctable_by_publisher(OFFICERS),
+        )
 
 
 class ExampleFigure(Value):
@@ -76,6 +110,57 @@ class ExampleReported(EventData):
     figures: tuple[ExampleFigure, ...] = ()
     evidence: tuple[EvidenceV2, ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="báo cáo điển hình tiên tiến",
+            vi="{unit} báo cáo điển hình tiên tiến: {name_vi}",
+            en="{unit} reported a good example: {name_vi}",
+            remedy=correctable_by_publisher(
+                MEMBER,
+                "unit",
+                "example",
+                until=Bilingual(
+                    "Đến khi kết thúc năm thi đua. Chỉ rút lại khi không còn đơn vị nào ghi là đã học tập điển hình.",
+                    "Until the year is closed. Withdraw it once no adoption of the example remains.",
+                ),
+                effect=Bilingual(
+                    "Các ghi chú theo dõi điển hình được rút lại cùng với điển hình.",
+                    "The follow-up notes are withdrawn with the example.",
+                ),
+            ),
+            mending=Bilingual(
+                "Báo cáo lại được trong năm; bản sau thay bản trước.",
+                "It can be reported again within the year; a later one replaces it.",
+            ),
+            creates="example",
+            labels={
+                "name_vi": FieldWords(
+                    "Tên điển hình",
+                    "The example",
+                    "Ví dụ Làng văn hóa du lịch cộng đồng Tả Van.",
+                    "In a few words.",
+                ),
+                "field": FieldWords(
+                    "Lĩnh vực",
+                    "Field",
+                    "Ví dụ du lịch, di sản, thể thao, gia đình.",
+                    "Such as tourism, heritage, sports.",
+                ),
+                "place": FieldWords(
+                    "Địa bàn", "Place", "Xã, huyện hoặc tỉnh.", "Commune, district or province."
+                ),
+                "who": FieldWords(
+                    "Tập thể, hoặc chức vụ của cá nhân",
+                    "Collective, or the person's role",
+                    "Cá nhân chỉ ghi chức vụ, không ghi họ tên.",
+                    "A person by role, never by name.",
+                ),
+                "done": FieldWords("Đã làm gì", "What was done"),
+                "result": FieldWords("Kết quả", "Result"),
+            },
+        )
+
 
 class ExampleFollowed(EventData):
     """The chair records the follow-up of a good example: noted, supported, or recommended to all members."""
@@ -86,6 +171,17 @@ class ExampleFollowed(EventData):
     example: Slug
     stage: Literal["noted", "supported", "recommended"]
     note: Text
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="theo dõi điển hình tiên tiến",
+            vi="{who} theo dõi một điển hình tiên tiến: {note}",
+            en="{who} followed up on a good example: {note}",
+            remedy=correctable_by_publisher(OFFICERS, "example", "stage"),
+            answers=(ExampleReported,),
+            shared_fields=("example",),
+        )
 
 
 class ExampleAdopted(EventData):
@@ -100,3 +196,27 @@ class ExampleAdopted(EventData):
     result: Text | None = None
     figures: tuple[ExampleFigure, ...] = ()
     evidence: tuple[EvidenceV2, ...] = ()
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="học tập điển hình tiên tiến",
+            vi="{unit} học tập một điển hình tiên tiến: {done}",
+            en="{unit} adopted a good example: {done}",
+            remedy=correctable_by_publisher(
+                MEMBER,
+                "unit",
+                "example",
+                until=WITHDRAWN_WHILE_SCORING_OPEN,
+                effect=Bilingual(
+                    "Việc học tập đã rút lại không được tính khi phân định bằng điểm.",
+                    "A withdrawn adoption no longer counts in a tie-break.",
+                ),
+            ),
+            answers=(ExampleReported,),
+            shared_fields=("example",),
+            labels={
+                "done": FieldWords("Đã học tập, áp dụng thế nào", "How it was adopted"),
+                "result": FieldWords("Kết quả", "Result"),
+            },
+        )

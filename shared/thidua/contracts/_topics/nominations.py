@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from typing import ClassVar
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import OFFICERS, UNTIL_YEAR_CLOSED, Bilingual, Remedy
 from thidua.contracts._topics.conference import Version
 from thidua.contracts.base import (
     Code,
@@ -29,6 +31,24 @@ class NominationSubmitted(EventData):
     nominee: Code
     for_year: Year | None = None
     reason: Reason | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="giới thiệu",
+            vi="{who} giới thiệu {nominee} cho “{about}”",
+            en="{who} nominated {nominee} for “{about}”",
+            remedy=Remedy(
+                key=("about", "nominee", "for_year"),
+                correctable=True,
+                withdrawn_by=(Role.MEMBER, Role.PRESIDING, *OFFICERS),
+                until=UNTIL_YEAR_CLOSED,
+                effect=Bilingual(
+                    "Danh sách của cuộc bỏ phiếu đã mở không thay đổi.",
+                    "A ballot that is already opened keeps its nominees.",
+                ),
+            ),
+        )
 
 
 class Finding(Value):
@@ -57,6 +77,14 @@ class EligibilityDetermined(OwnEvent):
     ranking: Version
     rows: tuple[Eligibility, ...]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="xác định điều kiện xét",
+            vi="Điều kiện xét của các đơn vị được xác định, lần {version}",
+            en="Eligibility was determined, version {version}",
+        )
+
 
 class EligibilityDeterminedV2(EligibilityDetermined):
     """
@@ -68,6 +96,14 @@ class EligibilityDeterminedV2(EligibilityDetermined):
     TYPE: ClassVar[str] = "thidua.ballots.eligibility-determined.v2"
     SINCE: ClassVar[int] = 2
     title: Slug | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="xác định điều kiện xét",
+            vi="Điều kiện xét “{title}” của các đơn vị được xác định, lần {version}",
+            en="Eligibility for “{title}” was determined, version {version}",
+        )
 
 
 class StateTitleProposed(EventData):
@@ -82,3 +118,21 @@ class StateTitleProposed(EventData):
     unit: Code
     title: Slug
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đề nghị danh hiệu cấp Nhà nước",
+            vi="{unit} được đề nghị danh hiệu cấp Nhà nước “{title}”",
+            en="{unit} was proposed for the State-level title “{title}”",
+            remedy=Remedy(
+                key=("unit", "title"),
+                correctable=True,
+                withdrawn_by=(Role.MEMBER, *OFFICERS),
+                until=UNTIL_YEAR_CLOSED,
+                effect=Bilingual(
+                    "Rút lại thì đơn vị được xét các danh hiệu mà đề nghị này loại trừ.",
+                    "After a withdrawal, the unit may receive the titles that this one excludes.",
+                ),
+            ),
+        )

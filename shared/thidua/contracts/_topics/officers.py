@@ -5,6 +5,8 @@ from __future__ import annotations
 from datetime import date
 from typing import ClassVar, Literal
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import ALWAYS, AUTHORITY, UNTIL_YEAR_CLOSED, Bilingual, Remedy
 from thidua.contracts.base import (
     Code,
     Count,
@@ -36,6 +38,24 @@ class OfficerCarriedOver(EventData):
     elected_on: date
     basis: LegalBasis
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="giữ vai trò từ năm trước",
+            vi="{unit} giữ vai trò {office} theo kết quả bầu ngày {elected_on}",
+            en="{unit} is {office} by the election of {elected_on}",
+            remedy=Remedy(
+                key=("office", "unit"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=UNTIL_YEAR_CLOSED,
+                effect=Bilingual(
+                    "Rút lại thì đơn vị thôi giữ chức danh, kể cả khi đã được công nhận; các việc đơn vị đã làm vẫn có giá trị.",
+                    "After a withdrawal, the unit no longer holds the office, even if it was recognised; what it did meanwhile stays valid.",
+                ),
+            ),
+        )
+
 
 class Elected(OwnEvent):
     """Base class for the election of an officer for *for_year*; the event also changes that year's cycle."""
@@ -56,11 +76,27 @@ class ChairElected(Elected):
 
     TYPE: ClassVar[str] = "thidua.ballots.chair-elected.v1"
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="bầu Cụm trưởng",
+            vi="{unit} được bầu làm Cụm trưởng năm {for_year} ({votes} phiếu)",
+            en="{unit} was elected chair for {for_year} ({votes} votes)",
+        )
+
 
 class DeputyElected(Elected):
     """The conference elected the deputy (*Cụm phó*) of a year; the authority has yet to recognise it."""
 
     TYPE: ClassVar[str] = "thidua.ballots.deputy-elected.v1"
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="bầu Cụm phó",
+            vi="{unit} được bầu làm Cụm phó năm {for_year} ({votes} phiếu)",
+            en="{unit} was elected deputy for {for_year} ({votes} votes)",
+        )
 
 
 class OfficerElectionAnnulled(OwnEvent):
@@ -83,6 +119,14 @@ class OfficerElectionAnnulled(OwnEvent):
         other = next_year(subject, self.for_year)
         return () if other == subject else (other,)
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="hủy kết quả bầu Cụm trưởng, Cụm phó",
+            vi="Kết quả bầu {unit} làm {office} năm {for_year} bị hủy",
+            en="The election of {unit} as {office} for {for_year} was annulled",
+        )
+
 
 class OfficerRecognised(EventData):
     """The authority recognises the elected officer of this year (TT 07/2019 Art 6(2))."""
@@ -94,6 +138,26 @@ class OfficerRecognised(EventData):
     decision: LegalBasis
     decided_on: date
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="công nhận Cụm trưởng, Cụm phó",
+            vi="{who} công nhận {unit} là {office} theo {decision}",
+            en="{who} recognised {unit} as {office} by {decision}",
+            remedy=Remedy(
+                key=("office", "unit"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=ALWAYS,
+                effect=Bilingual(
+                    "Rút lại thì đơn vị lại chờ được công nhận.",
+                    "After a withdrawal, the officer awaits recognition again.",
+                ),
+            ),
+            answers=(ChairElected, DeputyElected),
+            shared_fields=("unit",),
+        )
+
 
 class RecognitionRefused(EventData):
     """The authority refuses to recognise the elected officer; the members hold a new election by written ballot."""
@@ -104,3 +168,26 @@ class RecognitionRefused(EventData):
     unit: Code
     reason: Reason
     decided_on: date
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="không công nhận Cụm trưởng, Cụm phó",
+            vi="{who} không công nhận {unit} là {office}: {reason}",
+            en="{who} refused to recognise {unit} as {office}: {reason}",
+            remedy=Remedy(
+                key=("office", "unit"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=Bilingual(
+                    "Đính chính bất cứ lúc nào; rút lại khi chưa có đơn vị thay thế.",
+                    "Correct it at any time; withdraw it while the office has not been filled again.",
+                ),
+                effect=Bilingual(
+                    "Rút lại thì đơn vị lại chờ được công nhận.",
+                    "After a withdrawal, the officer awaits recognition again.",
+                ),
+            ),
+            answers=(ChairElected, DeputyElected),
+            shared_fields=("unit",),
+        )

@@ -3,10 +3,19 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import (
+    MEMBER,
+    OFFICERS,
+    WITHDRAWN_WHILE_SCORING_OPEN,
+    Bilingual,
+    Remedy,
+    correctable_by_publisher,
+)
 from thidua.contracts.base import (
     Code,
     Commitment,
@@ -22,6 +31,12 @@ from thidua.contracts.base import (
     Text,
     Value,
     Year,
+)
+from thidua.words._field_words import FieldWords
+
+_ANSWER_AGAIN: Final = Bilingual(
+    "Sau khi rút lại, đơn vị được ký hoặc từ chối lại; điều kiện xét danh hiệu tính theo lần trả lời mới.",
+    "After a withdrawal the unit can sign or decline again, and its eligibility follows the new answer.",
 )
 
 
@@ -77,6 +92,34 @@ class PledgeDraftedV2(PledgeDrafted):
         """Convert a version 1 draft, including its targets, to this version."""
         return cls._with_newer(data, "targets", TargetV2)
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="dự thảo giao ước",
+            vi="{who} dự thảo giao ước thi đua, phiên bản {version}",
+            en="{who} drafted the pledge, version {version}",
+            remedy=Remedy(
+                superseded_by=(cls,),
+                until=Bilingual(
+                    "Khi giao ước chưa gửi (hoặc đã rút lại việc gửi), chưa chuyển tiếp sang năm sau và việc chấm điểm đang mở.",
+                    "While the pledge is not sent (or the sending is withdrawn), has not continued into the next year, and scoring is open.",
+                ),
+                effect=Bilingual(
+                    "Chữ ký và điều chỉnh chỉ tiêu của bản cũ hết hiệu lực; các đơn vị ký lại. Kết quả của chỉ tiêu không đổi mã được giữ.",
+                    "Signatures and revisions of the old text lapse, and every member signs again. Results stay for targets that keep their code.",
+                ),
+            ),
+            labels={
+                "text": FieldWords("Toàn văn giao ước", "Text of the pledge"),
+                "until": FieldWords(
+                    "Có hiệu lực đến hết năm",
+                    "In force until the year",
+                    "Chỉ ghi khi giao ước kéo dài nhiều năm.",
+                    "For a pledge over several years only.",
+                ),
+            },
+        )
+
 
 class PledgeOpened(OwnEvent):
     """
@@ -90,6 +133,14 @@ class PledgeOpened(OwnEvent):
     draft: Annotated[str, Field(pattern=r"^[A-Za-z0-9_-]{43}$")]
     chair: Code
     members: tuple[Code, ...]
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="mở ký giao ước",
+            vi="Giao ước thi đua phiên bản {version} được mở để ký",
+            en="Version {version} of the pledge was opened for signing",
+        )
 
 
 class PledgeContinued(OwnEvent):
@@ -109,6 +160,14 @@ class PledgeContinued(OwnEvent):
     members: tuple[Code, ...]
     signed: tuple[Code, ...]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="giao ước tiếp tục có hiệu lực",
+            vi="Giao ước thi đua ký năm {first} tiếp tục có hiệu lực, đến hết năm {until}",
+            en="The pledge signed in {first} remains in force until the end of {until}",
+        )
+
 
 class PledgeSigned(EventData):
     """A member signs the open version of the pledge; the event's digital signature serves as its signature."""
@@ -120,6 +179,29 @@ class PledgeSigned(EventData):
     signer_role: Name
     signer: Commitment | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ký giao ước",
+            vi="{unit} ký giao ước thi đua",
+            en="{unit} signed the pledge",
+            remedy=correctable_by_publisher(
+                MEMBER, "unit", until=WITHDRAWN_WHILE_SCORING_OPEN, effect=_ANSWER_AGAIN
+            ),
+            mending=Bilingual(
+                "Chữ ký đã ghi thì không rút lại được. Chỉ tiêu của giao ước có thể được điều chỉnh sau, khi các đơn vị đã được thông báo.",
+                "A recorded signature cannot be withdrawn. Targets may be revised later, after the units have been notified.",
+            ),
+            labels={
+                "signer_role": FieldWords(
+                    "Chức vụ người ký",
+                    "Signer's position",
+                    "Ví dụ Giám đốc. Không ghi họ tên: sổ công khai vĩnh viễn.",
+                    "Such as Director. Do not enter a name: the log is permanently public.",
+                )
+            },
+        )
+
 
 class PledgeDeclined(EventData):
     """A member declines to sign the open version of the pledge and gives its reason."""
@@ -130,6 +212,21 @@ class PledgeDeclined(EventData):
     version: Annotated[int, Field(ge=1)]
     reason: Reason
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="không ký giao ước",
+            vi="{unit} không ký giao ước thi đua: {reason}",
+            en="{unit} declined the pledge: {reason}",
+            remedy=correctable_by_publisher(
+                MEMBER, "unit", until=WITHDRAWN_WHILE_SCORING_OPEN, effect=_ANSWER_AGAIN
+            ),
+            mending=Bilingual(
+                "Câu trả lời đã ghi thì không thay đổi được.",
+                "A recorded answer cannot be changed.",
+            ),
+        )
+
 
 class PledgeConcluded(OwnEvent):
     """The service concludes the pledge because every member has signed or declined."""
@@ -139,6 +236,14 @@ class PledgeConcluded(OwnEvent):
     signed: tuple[Code, ...]
     declined: tuple[Code, ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="giao ước được ký kết",
+            vi="Giao ước thi đua đã được ký kết: {signed}",
+            en="The pledge was concluded: {signed}",
+        )
+
 
 class PledgeSent(EventData):
     """The chair sends the concluded pledge and the scoring table to the authority (TT 07/2019 Art 9(2))."""
@@ -147,6 +252,21 @@ class PledgeSent(EventData):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
     version: Annotated[int, Field(ge=1)]
     document: Sha256 | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="gửi giao ước",
+            vi="{who} gửi giao ước thi đua và bảng điểm về cơ quan chủ trì",
+            en="{who} sent the pledge and the scoring table to the authority",
+            remedy=correctable_by_publisher(
+                OFFICERS,
+                effect=Bilingual(
+                    "Đính chính không làm thay đổi ngày gửi. Sau khi rút lại, lần gửi mới được xét theo thời hạn.",
+                    "A correction keeps the day of sending. After a withdrawal, the deadline applies to the new sending.",
+                ),
+            ),
+        )
 
 
 class TargetRevised(EventData):
@@ -166,6 +286,22 @@ class TargetRevisedV2(TargetRevised):
     TYPE: ClassVar[str] = "thidua.pledges.target-revised.v2"
     SINCE: ClassVar[int] = 2
     value: Figure
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="điều chỉnh chỉ tiêu",
+            vi="{who} điều chỉnh chỉ tiêu “{target}” thành {value}: {reason}",
+            en="{who} revised the target “{target}” to {value}: {reason}",
+            remedy=correctable_by_publisher(
+                OFFICERS,
+                "target",
+                effect=Bilingual(
+                    "Áp dụng cho lần điều chỉnh gần nhất trong năm. Kết quả được so với mức chỉ tiêu còn hiệu lực, kể cả các năm sau.",
+                    "It applies to the year's latest revision. Results are compared with the value then in force, in later years too.",
+                ),
+            ),
+        )
 
 
 class TargetResultReported(EventData):
@@ -187,3 +323,24 @@ class TargetResultReportedV2(TargetResultReported):
     TYPE: ClassVar[str] = "thidua.pledges.target-result-reported.v2"
     SINCE: ClassVar[int] = 2
     value: Figure
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="báo cáo kết quả chỉ tiêu",
+            vi="{unit} báo cáo kết quả chỉ tiêu “{target}”: {value}",
+            en="{unit} reported its result on the target “{target}”: {value}",
+            remedy=correctable_by_publisher(
+                MEMBER,
+                "unit",
+                "target",
+                effect=Bilingual(
+                    "Sau khi rút lại, đơn vị không có kết quả của chỉ tiêu này cho đến khi báo cáo lại.",
+                    "After a withdrawal the unit has no result for the target until it reports again.",
+                ),
+            ),
+            mending=Bilingual(
+                "Báo cáo lại được bất cứ lúc nào trong năm; số liệu của ngày mới hơn thay số liệu cũ.",
+                "It can be reported again at any time of the year; figures of a later day replace earlier ones.",
+            ),
+        )

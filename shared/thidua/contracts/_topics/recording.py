@@ -7,13 +7,19 @@ An event entered on a unit's behalf is called a *record*. It is an ordinary even
 
 from __future__ import annotations
 
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field, StringConstraints
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import NOTHING_DEPENDS, YEAR_OPEN, Bilingual, Remedy
 from thidua.contracts.base import Code, EventData, LegalBasis, Reason, Role, Sha256
+from thidua.words._field_words import FieldWords
+
+_UNANSWERED: Final = Bilingual("Khi kiến nghị chưa được trả lời.", "Until a dispute is answered.")
 
 _EventHash = Annotated[str, StringConstraints(pattern=r"^[A-Za-z0-9_-]{43}$")]
+_RECORD: Final = FieldWords("Nội dung nhập thay", "Record")
 
 
 class RecordingGranted(EventData):
@@ -30,6 +36,24 @@ class RecordingGranted(EventData):
     units: Annotated[tuple[Code, ...], Field(min_length=1, max_length=64)]
     basis: LegalBasis | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="giao nhập thay",
+            vi="{who} giao {recorder} nhập thay cho {units}",
+            en="{who} allowed {recorder} to record on behalf of {units}",
+            remedy=Remedy(
+                key=("recorder",),
+                superseded_by=(RecordingEnded,),
+                until=Bilingual("Bất cứ lúc nào.", "At any time."),
+                effect=Bilingual(
+                    "Các nội dung đã nhập thay vẫn có hiệu lực.",
+                    "What was recorded stays in force.",
+                ),
+            ),
+            labels={"units": FieldWords("Nhập thay cho", "On behalf of", known="unit")},
+        )
+
 
 class RecordingEnded(EventData):
     """
@@ -45,6 +69,21 @@ class RecordingEnded(EventData):
     units: Annotated[tuple[Code, ...], Field(min_length=1, max_length=64)]
     reason: Reason | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="chấm dứt việc nhập thay",
+            vi="{who} chấm dứt việc {recorder} nhập thay cho {units}",
+            en="{who} ended the right of {recorder} to record on behalf of {units}",
+            remedy=Remedy(
+                key=("recorder",),
+                superseded_by=(RecordingGranted,),
+                until=YEAR_OPEN,
+                effect=NOTHING_DEPENDS,
+            ),
+            labels={"units": FieldWords("Thôi nhập thay cho", "No longer for", known="unit")},
+        )
+
 
 class RecordConfirmed(EventData):
     """
@@ -58,6 +97,25 @@ class RecordConfirmed(EventData):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.MEMBER,)
     unit: Code
     record: _EventHash
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="xác nhận nội dung nhập thay",
+            vi="{unit} xác nhận một nội dung được nhập thay",
+            en="{unit} confirmed a record made on its behalf",
+            remedy=Remedy(
+                key=("unit", "record"),
+                superseded_by=(RecordDisputed,),
+                until=_UNANSWERED,
+                effect=Bilingual(
+                    "Kiến nghị phải được trả lời trước khi chốt chấm điểm.",
+                    "The dispute needs an answer before scoring is closed.",
+                ),
+            ),
+            cites="record",
+            labels={"record": _RECORD},
+        )
 
 
 class RecordDisputed(EventData):
@@ -76,6 +134,24 @@ class RecordDisputed(EventData):
     reason: Reason
     evidence: tuple[Sha256, ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kiến nghị về nội dung nhập thay",
+            vi="{unit} kiến nghị về một nội dung được nhập thay: {reason}",
+            en="{unit} disputed a record made on its behalf: {reason}",
+            remedy=Remedy(
+                key=("unit", "record"),
+                superseded_by=(RecordConfirmed,),
+                until=_UNANSWERED,
+                effect=Bilingual(
+                    "Kiến nghị không cần trả lời nữa.", "The dispute needs no answer."
+                ),
+            ),
+            cites="record",
+            labels={"record": _RECORD},
+        )
+
 
 class DisputeAnswered(EventData):
     """
@@ -92,3 +168,23 @@ class DisputeAnswered(EventData):
     record: _EventHash
     outcome: Literal["upheld", "rejected"]
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="trả lời kiến nghị về nội dung nhập thay",
+            vi="{who} {outcome} kiến nghị của {unit} về nội dung nhập thay: {reason}",
+            en="{who} {outcome} the dispute of a record by {unit}: {reason}",
+            remedy=Remedy(
+                key=("unit", "record"),
+                superseded_by=(cls,),
+                until=Bilingual(
+                    "Bất cứ lúc nào; chỉ cơ quan chủ trì trả lời lại được.",
+                    "At any time; only the authority can answer again.",
+                ),
+                effect=NOTHING_DEPENDS,
+            ),
+            answers=(RecordDisputed,),
+            shared_fields=("unit", "record"),
+            labels={"record": _RECORD},
+        )

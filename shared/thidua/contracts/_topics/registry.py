@@ -3,10 +3,18 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import (
+    ANY_TIME,
+    NO_EFFECT,
+    Bilingual,
+    Remedy,
+    correctable_by_authority,
+)
 from thidua.contracts.base import (
     Code,
     Commitment,
@@ -20,6 +28,20 @@ from thidua.contracts.base import (
     Year,
 )
 from thidua.contracts.organisation import Organisation
+from thidua.words._field_words import KIND_NAME, FieldWords
+
+_MEMBERS_KEPT: Final = Bilingual(
+    "Bất cứ lúc nào. Nếu làm thay đổi thành viên của một bảng xếp hạng, cơ quan chủ trì phải mở lại việc chấm điểm trước.",
+    "At any time. If it changes the members of a ranking, the authority must reopen scoring first.",
+)
+_UNITS_RESTORED: Final = Bilingual(
+    "Đơn vị hoạt động và là thành viên theo nội dung mới. Danh sách bỏ phiếu đã chốt không thay đổi.",
+    "The units exist and are members as now stated. The rolls of ballots already opened do not change.",
+)
+_LATEST_MEMBERSHIP: Final = Bilingual(
+    "Áp dụng cho lần tham gia gần nhất của đơn vị trong cụm. Danh sách bỏ phiếu đã chốt không thay đổi.",
+    "It applies to the unit's latest membership of the cluster. The rolls of ballots already opened do not change.",
+)
 
 
 class AuthorityEstablished(RegistryEvent):
@@ -34,6 +56,15 @@ class AuthorityEstablished(RegistryEvent):
     def touches(self, subject: str) -> tuple[str, ...]:
         """Return the new authority's registry, which must record the authority that established it."""
         return () if self.authority == subject else (self.authority,)
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi nhận cơ quan chủ trì",
+            vi="{name_vi} được ghi nhận là cơ quan chủ trì cụm thi đua",
+            en="{name_vi} was established as an authority that runs clusters",
+            remedy=Remedy(key=("authority",), correctable=True, until=ANY_TIME, effect=NO_EFFECT),
+        )
 
 
 class UnitRegistered(RegistryEvent):
@@ -71,6 +102,36 @@ class UnitRegisteredV2(UnitRegistered):
     SINCE: ClassVar[int] = 2
     kind_vi: Name | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đăng ký đơn vị",
+            vi="{who} đăng ký đơn vị {name_vi} từ ngày {valid_from}",
+            en="{who} registered the unit {name_vi} from {valid_from}",
+            remedy=correctable_by_authority(
+                "unit",
+                until=Bilingual(
+                    "Đính chính bất cứ lúc nào. Chỉ rút lại khi đơn vị không còn gắn với cụm, việc sáp nhập, khóa, người đại diện "
+                    "hay quyền kết nối trực tiếp nào.",
+                    "Correct it at any time. Withdraw it once no membership, merger, active key, delegate or Redis access refers to the unit.",
+                ),
+                effect=Bilingual(
+                    "Các trang và văn bản dùng tên đã sửa. Mã của đơn vị đã rút lại được dùng lại.",
+                    "Pages and documents use the corrected name. The code of a withdrawn unit can be registered again.",
+                ),
+            ),
+            labels={
+                "unit": FieldWords(
+                    "Mã đơn vị",
+                    "Code",
+                    "Chữ in hoa và số, ngắn, ví dụ LCA. Không đổi được về sau.",
+                    "Short, in capital letters and digits, such as LCA. It cannot be changed later.",
+                ),
+                "kind": FieldWords("Loại đơn vị", "Kind", codes="unit kind"),
+                "kind_vi": KIND_NAME,
+            },
+        )
+
 
 class UnitRenamedV2(UnitRenamed):
     """A unit is renamed from a given date, and may change its kind; it keeps its identity."""
@@ -78,6 +139,24 @@ class UnitRenamedV2(UnitRenamed):
     TYPE: ClassVar[str] = "thidua.units.unit-renamed.v2"
     SINCE: ClassVar[int] = 2
     kind_vi: Name | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đổi tên đơn vị",
+            vi="Đơn vị {unit} đổi tên thành {name_vi} từ ngày {valid_from}",
+            en="The unit {unit} was renamed {name_vi} from {valid_from}",
+            remedy=correctable_by_authority(
+                "unit",
+                "valid_from",
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Các trang và văn bản dùng tên đã sửa, hoặc tên trước đó nếu rút lại.",
+                    "Pages and documents use the corrected name, or the previous one after a withdrawal.",
+                ),
+            ),
+            labels={"kind_vi": KIND_NAME},
+        )
 
 
 class LetterheadSet(RegistryEvent):
@@ -96,6 +175,26 @@ class LetterheadSet(RegistryEvent):
     place: Name
     symbol: Name | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="tiêu đề văn bản",
+            vi="{who} ghi tiêu đề văn bản của {unit}: {parent}, {place}",
+            en="{who} set the letterhead of {unit}: {parent}, {place}",
+            remedy=Remedy(
+                key=("unit",),
+                correctable=True,
+                withdrawn_by=(Role.AUTHORITY, Role.OWNER),
+                until=ANY_TIME,
+                effect=NO_EFFECT,
+            ),
+            labels={
+                "place": FieldWords(
+                    "Nơi ban hành văn bản", "Place of issue", "Ví dụ Lào Cai.", "Such as Lào Cai."
+                )
+            },
+        )
+
 
 class UnitMerged(RegistryEvent):
     """Units are merged into another, already registered unit; they and their memberships end on that date."""
@@ -106,6 +205,17 @@ class UnitMerged(RegistryEvent):
     into: Code
     on: date
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="sáp nhập đơn vị",
+            vi="{units} sáp nhập vào {into} từ ngày {on}",
+            en="{units} merged into {into} on {on}",
+            remedy=correctable_by_authority(
+                "into", "on", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED
+            ),
+        )
 
 
 class UnitSplit(RegistryEvent):
@@ -119,6 +229,17 @@ class UnitSplit(RegistryEvent):
     on: date
     basis: LegalBasis
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="chia, tách đơn vị",
+            vi="{unit} chia, tách thành {into} từ ngày {on}",
+            en="{unit} was split into {into} on {on}",
+            remedy=correctable_by_authority(
+                "unit", "on", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED
+            ),
+        )
+
 
 class UnitDissolved(RegistryEvent):
     """A unit is dissolved; the unit in the field *receiving*, if any, takes over its tasks and its history."""
@@ -129,6 +250,15 @@ class UnitDissolved(RegistryEvent):
     receiving: Code | None = None
     on: date
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="giải thể đơn vị",
+            vi="{unit} giải thể từ ngày {on}",
+            en="{unit} was dissolved on {on}",
+            remedy=correctable_by_authority("unit", until=_MEMBERS_KEPT, effect=_UNITS_RESTORED),
+        )
 
 
 class DelegateAppointed(RegistryEvent):
@@ -143,6 +273,25 @@ class DelegateAppointed(RegistryEvent):
     valid_from: date
     valid_to: date | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="cử người đại diện",
+            vi="{unit} cử người đại diện: {role_vi}",
+            en="{unit} appointed a delegate: {role_vi}",
+            remedy=Remedy(
+                key=("unit", "delegate"),
+                correctable=True,
+                withdrawn_by=(Role.AUTHORITY, Role.OWNER),
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Không làm thay đổi kết quả nào. Họ tên đã ghi nhầm vẫn xóa được.",
+                    "No result changes. The name entered by mistake can still be erased.",
+                ),
+            ),
+            is_task=False,
+        )
+
 
 class ClusterFormed(RegistryEvent):
     """An emulation cluster (*cụm thi đua*) is formed; it is identified by authority, code and year, not by its members."""
@@ -154,6 +303,22 @@ class ClusterFormed(RegistryEvent):
     name_en: Name | None = None
     valid_from: date
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thành lập cụm",
+            vi="{who} thành lập {name_vi}",
+            en="{who} formed the cluster {name_vi}",
+            remedy=correctable_by_authority(
+                "cluster",
+                until=Bilingual(
+                    "Đính chính bất cứ lúc nào. Chỉ rút lại khi cụm không có thành viên, cách tổ chức, quy định riêng hay năm thi đua nào.",
+                    "Correct it at any time. Withdraw it once the cluster has no membership, organisation, regulation or opened year.",
+                ),
+                effect=NO_EFFECT,
+            ),
+        )
 
 
 class ClusterOrganised(RegistryEvent):
@@ -170,6 +335,27 @@ class ClusterOrganised(RegistryEvent):
     year: Year
     basis: LegalBasis
     organisation: Organisation
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="tổ chức của cụm",
+            vi="{who} quy định cách tổ chức của {cluster} từ năm {year}: {basis}",
+            en="{who} defined how {cluster} is organised from {year} on: {basis}",
+            remedy=correctable_by_authority(
+                "cluster",
+                "year",
+                until=_MEMBERS_KEPT,
+                effect=Bilingual(
+                    "Sự kiện gửi sau theo cách tổ chức mới, hoặc cách tổ chức của năm trước nếu rút lại.",
+                    "Later events follow the corrected organisation, or that of the previous year after a withdrawal.",
+                ),
+            ),
+            labels={
+                "cluster": FieldWords("Mã cụm, khối", "Cluster"),
+                "year": FieldWords("Từ năm", "From the year"),
+            },
+        )
 
 
 class AwardImported(RegistryEvent):
@@ -193,6 +379,22 @@ class AwardImported(RegistryEvent):
     authority_vi: Name | None = None
     basis: LegalBasis
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi khen thưởng của năm trước",
+            vi="{who} nhập từ hồ sơ: {unit} được tặng “{title_vi}” năm {year}",
+            en="{who} imported from its records: {unit} received “{title_vi}” for {year}",
+            remedy=correctable_by_authority(
+                "unit", "year", "reference", until=ANY_TIME, effect=NO_EFFECT
+            ),
+            labels={
+                "reference": FieldWords("Ký hiệu", "Reference"),
+                "title_vi": FieldWords("Danh hiệu, hình thức khen thưởng", "Award"),
+                "authority_vi": FieldWords("Cấp khen thưởng", "Conferred by"),
+            },
+        )
+
 
 class UnitShared(RegistryEvent):
     """
@@ -208,6 +410,32 @@ class UnitShared(RegistryEvent):
     unit: Code
     authority: Code
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đồng ý tham gia cụm của cơ quan khác",
+            vi="{who} đồng ý để {unit} tham gia cụm do {authority} chủ trì",
+            en="{who} consented to {unit} joining the clusters of {authority}",
+            remedy=Remedy(
+                key=("unit", "authority"),
+                withdrawn_by=(Role.AUTHORITY, Role.OWNER),
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Đơn vị thôi là thành viên các cụm của cơ quan thứ hai sau ngày rút lại; kết quả các năm trước vẫn giữ nguyên.",
+                    "The unit's memberships under the second authority end on that day; earlier years keep their results.",
+                ),
+            ),
+            labels={
+                "authority": FieldWords(
+                    "Cơ quan chủ trì cụm, khối mà đơn vị tham gia",
+                    "Authority whose clusters the unit may join",
+                    "Cơ quan này không quản lý được khóa ký, tên hay việc sáp nhập của đơn vị.",
+                    "It gains no control of the unit's keys, name or status.",
+                    known="authority",
+                )
+            },
+        )
 
 
 class DatedName(Value):
@@ -239,6 +467,14 @@ class UnitReferenced(RegistryEvent, OwnEvent):
     into: tuple[Code, ...] = ()
     predecessors: tuple[Code, ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi nhận đơn vị của cơ quan khác",
+            vi="Ghi nhận thông tin của {unit}, đơn vị do {authority} quản lý",
+            en="The details of {unit}, a unit of {authority}, were recorded",
+        )
+
 
 class UnitReferenceEnded(RegistryEvent, OwnEvent):
     """The consent for another authority's unit was withdrawn, so none of its memberships here lasts beyond *last_day*."""
@@ -247,6 +483,14 @@ class UnitReferenceEnded(RegistryEvent, OwnEvent):
     SINCE: ClassVar[int] = 3
     unit: Code
     last_day: date
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thôi tham gia cụm của cơ quan khác",
+            vi="{unit} thôi tham gia các cụm của cơ quan này sau ngày {last_day}",
+            en="{unit} leaves this authority's clusters after {last_day}",
+        )
 
 
 class MembershipStarted(RegistryEvent):
@@ -259,6 +503,18 @@ class MembershipStarted(RegistryEvent):
     valid_from: date
     basis: LegalBasis
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="tham gia cụm",
+            vi="{unit} là thành viên của {cluster} từ ngày {valid_from}",
+            en="{unit} is a member of {cluster} from {valid_from}",
+            remedy=correctable_by_authority(
+                "cluster", "unit", until=_MEMBERS_KEPT, effect=_LATEST_MEMBERSHIP
+            ),
+            labels={"cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster")},
+        )
+
 
 class MembershipEnded(RegistryEvent):
     """A unit leaves a cluster; *last_day* is its last day as a member."""
@@ -269,3 +525,15 @@ class MembershipEnded(RegistryEvent):
     unit: Code
     last_day: date
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thôi tham gia cụm",
+            vi="{unit} thôi là thành viên của {cluster} sau ngày {last_day}",
+            en="{unit} ceased to be a member of {cluster} after {last_day}",
+            remedy=correctable_by_authority(
+                "cluster", "unit", until=_MEMBERS_KEPT, effect=_LATEST_MEMBERSHIP
+            ),
+            labels={"cluster": FieldWords("Cụm thi đua", "Cluster", known="cluster")},
+        )

@@ -6,6 +6,8 @@ from typing import ClassVar, Literal
 
 from pydantic import SerializeAsAny
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import NOTHING_DEPENDS, YEAR_OPEN, Bilingual, Remedy
 from thidua.contracts.base import (
     Code,
     EventData,
@@ -19,6 +21,7 @@ from thidua.contracts.base import (
     Slug,
     Text,
 )
+from thidua.words._field_words import FieldWords
 
 
 class ReportSubmitted(EventData):
@@ -49,6 +52,40 @@ class ReportSubmittedV3(ReportSubmittedV2):
     SINCE: ClassVar[int] = 3
     evidence: tuple[SerializeAsAny[EvidenceV3], ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="nộp báo cáo",
+            vi="{unit} nộp báo cáo {kind}",
+            en="{unit} submitted its {kind} report",
+            remedy=Remedy(
+                key=("unit", "kind"),
+                correctable=True,
+                superseded_by=(ReportWithdrawn, cls),
+                until=Bilingual(
+                    "Đính chính khi năm thi đua chưa kết thúc; rút hoặc nộp lại khi đơn vị chưa được chấm điểm chéo.",
+                    "Corrected while the year is open; withdrawn or submitted again until the unit is cross-checked.",
+                ),
+                effect=Bilingual(
+                    "Bản đính chính giữ ngày nộp ban đầu. Riêng bên nhập thay sửa được ngày nhận đã ghi, khi chưa chốt chấm điểm.",
+                    "A correction keeps the original date. Only a recorder can correct the date that it stated, while scoring is open.",
+                ),
+            ),
+            mending=Bilingual(
+                "Nộp lại hoặc rút được cho đến khi đơn vị được chấm chéo; bản sau thay bản trước.",
+                "It can be replaced or withdrawn until the unit is cross-checked.",
+            ),
+            labels={
+                "evidence": FieldWords(
+                    "Báo cáo và phụ lục",
+                    "Report and annexes",
+                    "Tệp PDF, ảnh, Word, Excel; chọn nhiều tệp cùng lúc được.",
+                    "PDF, pictures, Word, Excel; several at once.",
+                ),
+                "kind": FieldWords("Kỳ báo cáo", "Kind", codes="report kind"),
+            },
+        )
+
 
 class ReportWithdrawn(EventData):
     """A unit withdraws its latest report before the cross-check; the report that it replaced, if any, is current again."""
@@ -58,6 +95,27 @@ class ReportWithdrawn(EventData):
     unit: Code
     kind: Literal["half-year", "yearly"]
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="rút báo cáo",
+            vi="{unit} rút báo cáo {kind}: {reason}",
+            en="{unit} withdrew its {kind} report: {reason}",
+            remedy=Remedy(
+                key=("unit", "kind"),
+                withdrawn_by=(Role.MEMBER,),
+                until=Bilingual(
+                    "Khi đơn vị chưa nộp báo cáo khác và chưa được chấm điểm chéo.",
+                    "Until the unit submits another report or is cross-checked.",
+                ),
+                effect=Bilingual(
+                    "Báo cáo có hiệu lực trở lại, với ngày nộp ban đầu.",
+                    "The report is current again, with its original date.",
+                ),
+            ),
+            labels={"kind": FieldWords("Kỳ báo cáo", "Kind", codes="report kind")},
+        )
 
 
 class PeriodReported(EventData):
@@ -79,3 +137,18 @@ class PeriodReportedV2(PeriodReported):
     TYPE: ClassVar[str] = "thidua.units.period-reported.v2"
     SINCE: ClassVar[int] = 3
     evidence: tuple[SerializeAsAny[EvidenceV3], ...] = ()
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="báo cáo theo kỳ",
+            vi="{unit} gửi báo cáo {period}",
+            en="{unit} sent its report on {period}",
+            remedy=Remedy(
+                key=("unit", "period"),
+                correctable=True,
+                withdrawn_by=(Role.MEMBER,),
+                until=YEAR_OPEN,
+                effect=NOTHING_DEPENDS,
+            ),
+        )

@@ -7,6 +7,8 @@ from typing import Annotated, ClassVar, Literal, TypeVar, cast
 
 from pydantic import Field, SerializeAsAny
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import ANY_TIME, Bilingual, Remedy, correctable_by_authority
 from thidua.contracts.base import (
     Code,
     EventData,
@@ -38,6 +40,7 @@ from thidua.contracts.rulebook import (
     VotingRules,
     WorkingDays,
 )
+from thidua.words._field_words import FieldWords
 
 Salary = Annotated[int, Field(ge=1, le=10**10)]
 
@@ -50,6 +53,14 @@ class CalendarPublished(RegistryEvent):
     year: Year
     holidays: tuple[date, ...]
     basis: LegalBasis | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="công bố ngày nghỉ lễ",
+            vi="{who} công bố ngày nghỉ lễ năm {year}",
+            en="{who} published the public holidays of {year}",
+        )
 
 
 class CalendarPublishedV2(CalendarPublished):
@@ -64,6 +75,22 @@ class CalendarPublishedV2(CalendarPublished):
     SINCE: ClassVar[int] = 2
     worked: tuple[date, ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="công bố ngày nghỉ lễ",
+            vi="{who} công bố ngày nghỉ lễ năm {year}, ngày làm bù: {worked}",
+            en="{who} published the public holidays of {year}; weekend days worked instead: {worked}",
+            remedy=correctable_by_authority(
+                "year",
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Thời hạn theo ngày làm việc được tính lại. Sự kiện đã được xét không thay đổi.",
+                    "Limits in working days are computed again. Events already decided do not change.",
+                ),
+            ),
+        )
+
 
 class BaseSalarySet(RegistryEvent):
     """The statutory base salary (*lương cơ sở*) in đồng, valid from a given date."""
@@ -73,6 +100,22 @@ class BaseSalarySet(RegistryEvent):
     amount: Salary
     valid_from: date
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi nhận mức lương cơ sở",
+            vi="{who} ghi nhận mức lương cơ sở {amount} đồng từ ngày {valid_from}",
+            en="{who} set the base salary to {amount} đồng from {valid_from}",
+            remedy=correctable_by_authority(
+                "valid_from",
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Tiền thưởng đã quyết định giữ nguyên cho đến khi chính quyết định đó được sửa.",
+                    "A reward already decided keeps its amount until that decision is itself corrected.",
+                ),
+            ),
+        )
 
 
 class RegulationIssued(RegistryEvent):
@@ -132,6 +175,45 @@ class RegulationIssuedV3(RegulationIssuedV2):
         """Convert an earlier regulation, including its titles, to this version."""
         return cls._with_newer(data, "titles", TitleV3)
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ban hành quy định thi đua",
+            vi="{who} ban hành quy định thi đua năm {year}: {basis}",
+            en="{who} issued the emulation regulation of {year}: {basis}",
+            remedy=correctable_by_authority(
+                "year",
+                "group",
+                until=Bilingual(
+                    "Muốn đổi danh hiệu, quy định về tạm dừng, hạn đăng ký hoặc hạn báo cáo của cụm đã xếp hạng thì phải mở lại "
+                    "việc chấm điểm. Không rút được quy định duy nhất của cụm đã có đăng ký hoặc quy chế.",
+                    "To change the titles, the rule on suspension, or the deadlines of registration and reports of a ranked "
+                    "cluster, reopen its scoring. The only regulation of a cluster with registrations or a rulebook cannot be withdrawn.",
+                ),
+                effect=Bilingual(
+                    "Sự kiện gửi sau được xét theo quy định mới. Khi rút quy định của nhóm, các cụm theo quy định chung.",
+                    "Later events follow the new rules. If a group's regulation is withdrawn, its clusters follow the general one.",
+                ),
+            ),
+            labels={
+                "late": FieldWords("Khi nộp sau thời hạn", "Late submissions", codes="late"),
+                "group": FieldWords(
+                    "Mã nhóm cụm",
+                    "Code of the group",
+                    "Chỉ ghi khi quy định áp dụng riêng cho một số cụm. Tự đặt một tên ngắn, không dấu, cho nhóm cụm đó.",
+                    "Only for a regulation that applies to some clusters. Choose a short name without accents for them.",
+                ),
+                "clusters": FieldWords(
+                    "Chỉ áp dụng cho các cụm",
+                    "Only for these clusters",
+                    "Không chọn cụm nào: áp dụng chung.",
+                    "With no cluster selected, this is the general regulation.",
+                    known="cluster",
+                ),
+                "titles": FieldWords("Danh hiệu, hình thức khen thưởng", "Titles"),
+            },
+        )
+
 
 class RequiredPaper(Value):
     """A document that dossiers must contain for *titles* (all titles if empty); dossiers refer to it by *kind*."""
@@ -155,6 +237,22 @@ class DossierRequirementsSet(RegistryEvent):
     year: Year
     basis: LegalBasis
     papers: Annotated[tuple[RequiredPaper, ...], Field(min_length=1)]
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="quy định thành phần hồ sơ",
+            vi="{who} quy định thành phần hồ sơ đề nghị khen thưởng năm {year}: {basis}",
+            en="{who} set the required dossier documents for {year}: {basis}",
+            remedy=correctable_by_authority(
+                "year",
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Hồ sơ được đối chiếu với danh mục mới.",
+                    "Dossiers are compared with the new list.",
+                ),
+            ),
+        )
 
 
 class RulebookAdopted(EventData):
@@ -205,6 +303,30 @@ class DeadlineExtended(EventData):
     reason: Reason
     basis: LegalBasis | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="gia hạn",
+            vi="{who} gia hạn “{deadline}” đến hết ngày {last_day}: {reason}",
+            en="{who} extended the deadline “{deadline}” until {last_day}: {reason}",
+            remedy=Remedy(
+                key=("deadline",),
+                superseded_by=(cls,),
+                until=Bilingual(
+                    "Đến khi kết thúc năm thi đua; riêng hạn báo cáo, đến khi kết thúc chấm điểm.",
+                    "Until the year is closed; for the deadlines of reports, until scoring is closed.",
+                ),
+                effect=Bilingual(
+                    "Lần gia hạn sau thay lần trước; ghi đúng ngày cuối của quy định là hủy gia hạn. Nội dung đã nhận vẫn được giữ.",
+                    "The later extension applies, and the regulation's own last day cancels it. Recorded submissions stay recorded.",
+                ),
+            ),
+            labels={
+                "deadline": FieldWords("Thời hạn", "Deadline", codes="deadline"),
+                "last_day": FieldWords("Gia hạn đến hết ngày", "New last day"),
+            },
+        )
+
 
 class RulebookAdoptedV3(RulebookAdoptedV2):
     """
@@ -230,6 +352,27 @@ class RulebookAdoptedV3(RulebookAdoptedV2):
         scoring = _convert_scoring_table(self.scoring, ScoringTableV2, CriterionV2)
         ties = tuple(_convert_model_version(rule, TieRuleV2) for rule in self.ties)
         return kind.model_validate({**values, "scoring": scoring, "ties": ties})
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="quy chế và bảng điểm",
+            vi="{who} công bố quy chế và bảng điểm của cụm, phiên bản {version}",
+            en="{who} published the cluster's rulebook and scoring table, version {version}",
+            remedy=Remedy(
+                key=("version",),
+                correctable=True,
+                superseded_by=(cls,),
+                until=Bilingual(
+                    "Đính chính bản đang áp dụng. Bảng điểm và cách phân định khi bằng điểm chỉ sửa được khi việc chấm điểm đang mở.",
+                    "While the version is current. The scoring table and tie-breaks change only while scoring is open.",
+                ),
+                effect=Bilingual(
+                    "Phải rút trước các bảng tự chấm không khớp với bảng điểm mới. Cuộc bỏ phiếu đã mở giữ quy định cũ.",
+                    "Score sheets that do not fit the corrected table must be withdrawn first. Opened ballots keep their rules.",
+                ),
+            ),
+        )
 
 
 _V = TypeVar("_V", bound=Value)

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field, SerializeAsAny
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import AUTHORITY, OFFICERS, YEAR_OPEN, Bilingual, Remedy
 from thidua.contracts.base import (
     Code,
     CriterionCode,
@@ -25,8 +27,32 @@ from thidua.contracts.base import (
     Text,
     Value,
 )
-from thidua.contracts.rulebook import (
-    TieStepV2,
+from thidua.contracts.rulebook import TieStepV2
+from thidua.words._field_words import FieldWords
+
+_SCORING_OPEN: Final = Bilingual(
+    "Khi chưa chốt chấm điểm, hoặc sau khi cơ quan chủ trì mở lại việc chấm điểm.",
+    "Until scoring is closed, or after the authority has reopened it.",
+)
+_NEXT_RANKING: Final = Bilingual(
+    "Bảng xếp hạng lần sau tính theo điểm mới.", "The next ranking uses the new points."
+)
+_RANKED_AGAIN: Final = Bilingual(
+    "Nếu đã chốt chấm điểm thì bảng xếp hạng có ngay phiên bản mới.",
+    "If scoring is closed, the next version of the ranking follows at once.",
+)
+_PROTEST: Final = Remedy(
+    key=("unit", "protest"),
+    correctable=True,
+    withdrawn_by=(Role.MEMBER,),
+    until=Bilingual(
+        "Khi việc chấm điểm đang mở. Muốn rút kiến nghị đã được trả lời thì phải rút lại trả lời trước.",
+        "While scoring is open. An answered protest can be withdrawn only after its answer is.",
+    ),
+    effect=Bilingual(
+        "Kiến nghị đã rút không cần trả lời trước khi chốt chấm điểm.",
+        "A withdrawn protest needs no answer before scoring is closed.",
+    ),
 )
 
 
@@ -91,6 +117,34 @@ class ScoreSheetSubmittedV3(ScoreSheetSubmittedV2):
     SINCE: ClassVar[int] = 3
     marks: Annotated[tuple[SerializeAsAny[MarkV3], ...], Field(min_length=1)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="tự chấm điểm",
+            vi="{unit} tự chấm điểm",
+            en="{unit} submitted its self-score",
+            remedy=Remedy(
+                key=("unit",),
+                correctable=True,
+                withdrawn_by=(Role.MEMBER, *OFFICERS),
+                superseded_by=(cls,),
+                until=Bilingual(
+                    "Khi đơn vị chưa được chấm điểm chéo, hoặc sau khi kết quả chấm điểm chéo được rút lại.",
+                    "Until the unit is cross-checked, or after its cross-check is withdrawn.",
+                ),
+                effect=Bilingual(
+                    "Tổ chấm điểm chéo chấm theo bảng mới.",
+                    "The cross-check is based on the new sheet.",
+                ),
+            ),
+            mending=Bilingual(
+                "Chấm lại được cho đến khi đơn vị được chấm chéo; bản sau thay bản trước.",
+                "It can be replaced until the unit is cross-checked.",
+            ),
+            document=Bilingual("Bảng tự chấm điểm", "Self-score sheet"),
+            labels={"marks": FieldWords("Bảng tự chấm điểm", "Self-score")},
+        )
+
 
 class Team(Value):
     """A cross-check team: its lead, its member units and the other units whose scores it verifies."""
@@ -110,6 +164,24 @@ class CrossCheckPlanned(EventData):
     starts: date
     ends: date
     place: Name | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kế hoạch chấm điểm chéo",
+            vi="{who} công bố kế hoạch chấm điểm chéo từ {starts} đến {ends}",
+            en="{who} planned the cross-check from {starts} to {ends}",
+            remedy=Remedy(
+                correctable=True,
+                withdrawn_by=OFFICERS,
+                superseded_by=(cls,),
+                until=_SCORING_OPEN,
+                effect=Bilingual(
+                    "Đơn vị đã được chấm giữ nguyên tổ chấm, trừ khi kết quả chấm được rút lại trước.",
+                    "A unit that was checked keeps its team, unless its cross-check is withdrawn first.",
+                ),
+            ),
+        )
 
 
 class Finding(Value):
@@ -167,6 +239,25 @@ class CrossCheckRecordedV3(CrossCheckRecordedV2):
     SINCE: ClassVar[int] = 3
     findings: tuple[SerializeAsAny[FindingV3], ...]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kết quả chấm điểm chéo",
+            vi="{who} ghi kết quả chấm điểm chéo của {unit}",
+            en="{who} recorded the cross-check of {unit}",
+            remedy=Remedy(
+                key=("unit",),
+                correctable=True,
+                withdrawn_by=(Role.TEAM, *OFFICERS),
+                until=_SCORING_OPEN,
+                effect=Bilingual(
+                    "Bảng xếp hạng lần sau tính theo điểm mới. Điểm do trả lời kiến nghị, đính chính hoặc thẩm định vẫn giữ nguyên.",
+                    "The next ranking uses the new points. Points set by a protest, a score correction or a review are kept.",
+                ),
+            ),
+            document=Bilingual("Kết quả chấm chéo", "Cross-check findings"),
+        )
+
 
 class PointsAdjusted(EventData):
     """The cluster's secretariat gives a unit bonus or penalty points, with the reason."""
@@ -179,6 +270,32 @@ class PointsAdjusted(EventData):
     points: Points
     reason: Reason
     evidence: tuple[Sha256, ...] = ()
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="điểm thưởng, điểm trừ",
+            vi="{who} ghi {kind} {points} cho {unit}: {reason}",
+            en="{who} recorded {kind} {points} for {unit}: {reason}",
+            remedy=Remedy(
+                key=("unit", "adjustment"),
+                correctable=True,
+                withdrawn_by=OFFICERS,
+                superseded_by=(cls,),
+                until=_SCORING_OPEN,
+                effect=_NEXT_RANKING,
+            ),
+            creates="adjustment",
+            labels={
+                "kind": FieldWords("Loại điểm", "Kind", codes="ground"),
+                "points": FieldWords(
+                    "Điểm",
+                    "Points",
+                    "Ví dụ 2 hoặc 0,5. Điểm trừ cũng ghi số dương, không gõ dấu trừ.",
+                    "Such as 2 or 0.5. Enter minus points without the minus sign.",
+                ),
+            },
+        )
 
 
 class ScoreProtested(EventData):
@@ -209,6 +326,17 @@ class ScoreProtestedV3(ScoreProtestedV2):
     criterion: CriterionLabel
     evidence: tuple[Sha256, ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kiến nghị về điểm",
+            vi="{unit} kiến nghị về điểm tiêu chí {criterion}: {reason}",
+            en="{unit} protested against its points on {criterion}: {reason}",
+            remedy=_PROTEST,
+            document=Bilingual("Kiến nghị về điểm", "Protest"),
+            creates="protest",
+        )
+
 
 class ProtestResolved(EventData):
     """The decision on a protest; an upheld protest sets the criterion's *points*."""
@@ -221,6 +349,26 @@ class ProtestResolved(EventData):
     points: Points | None = None
     reason: Reason
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="trả lời kiến nghị",
+            vi="{who} trả lời kiến nghị của {unit}: {outcome} – {reason}",
+            en="{who} answered the protest of {unit}: {outcome} – {reason}",
+            remedy=Remedy(
+                key=("unit", "protest"),
+                correctable=True,
+                withdrawn_by=OFFICERS,
+                until=_SCORING_OPEN,
+                effect=Bilingual(
+                    "Điểm theo trả lời cũ không còn được tính. Sau khi rút lại, kiến nghị cần được trả lời lại.",
+                    "The points of the earlier answer no longer count. After a withdrawal, the protest needs a new answer.",
+                ),
+            ),
+            answers=(ScoreProtestedV3, AdjustmentProtested),
+            shared_fields=("unit", "protest"),
+        )
+
 
 class ScoringClosed(EventData):
     """The cluster's secretariat closes scoring, and the service computes the ranking from the recorded scores."""
@@ -228,6 +376,22 @@ class ScoringClosed(EventData):
     TYPE: ClassVar[str] = "thidua.units.scoring-closed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.CHAIR, Role.DEPUTY)
     note: Text | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="chốt chấm điểm",
+            vi="{who} chốt việc chấm điểm",
+            en="{who} closed scoring",
+            remedy=Remedy(
+                withdrawn_by=AUTHORITY,
+                until=YEAR_OPEN,
+                effect=Bilingual(
+                    "Việc chấm điểm được mở lại. Khi chốt lại, bảng xếp hạng có phiên bản mới và hội nghị phải thông qua lại.",
+                    "Scoring is open again. Closing it gives the next version of the ranking, which needs a new approval.",
+                ),
+            ),
+        )
 
 
 class Standing(Value):
@@ -276,6 +440,14 @@ class RankingConsolidatedV2(RankingConsolidated):
     SINCE: ClassVar[int] = 2
     rows: tuple[SerializeAsAny[StandingV2], ...]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="tổng hợp xếp hạng",
+            vi="Bảng xếp hạng phiên bản {version} được tổng hợp",
+            en="Version {version} of the ranking was consolidated",
+        )
+
 
 class ScoreCorrected(EventData):
     """A unit's verified points on one criterion are corrected after the ranking, with a reason and a reference."""
@@ -304,6 +476,21 @@ class ScoreCorrectedV3(ScoreCorrectedV2):
     SINCE: ClassVar[int] = 3
     criterion: CriterionLabel
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đính chính điểm",
+            vi="{who} đính chính điểm tiêu chí {criterion} của {unit} thành {points}: {reason}",
+            en="{who} corrected the points of {unit} on {criterion} to {points}: {reason}",
+            remedy=Remedy(
+                key=("unit", "criterion"),
+                correctable=True,
+                withdrawn_by=OFFICERS,
+                until=_SCORING_OPEN,
+                effect=_NEXT_RANKING,
+            ),
+        )
+
 
 class AdjustmentProtested(EventData):
     """
@@ -322,6 +509,19 @@ class AdjustmentProtested(EventData):
     reason: Reason
     evidence: tuple[Sha256, ...] = ()
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kiến nghị về điểm thưởng, điểm trừ",
+            vi="{unit} kiến nghị về điểm thưởng, điểm trừ {adjustment}: {reason}",
+            en="{unit} protested against the bonus or minus points {adjustment}: {reason}",
+            remedy=_PROTEST,
+            document=Bilingual("Kiến nghị về điểm thưởng, điểm trừ", "Protest"),
+            creates="protest",
+            answers=(PointsAdjusted,),
+            shared_fields=("unit", "adjustment"),
+        )
+
 
 class BonusApproved(EventData):
     """
@@ -336,6 +536,25 @@ class BonusApproved(EventData):
     unit: Code
     adjustment: Slug
     points: Points
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="duyệt điểm thưởng",
+            vi="{who} duyệt {points} điểm thưởng của {unit}",
+            en="{who} approved a bonus of {points} for {unit}",
+            remedy=Remedy(
+                key=("unit", "adjustment"),
+                withdrawn_by=OFFICERS,
+                until=_SCORING_OPEN,
+                effect=Bilingual(
+                    "Điểm thưởng phải được duyệt lại hoặc rút lại trước khi chốt chấm điểm.",
+                    "The bonus must be approved again or withdrawn before scoring is closed.",
+                ),
+            ),
+            answers=(PointsAdjusted,),
+            shared_fields=("unit", "adjustment"),
+        )
 
 
 class ScoreReviewed(EventData):
@@ -354,6 +573,21 @@ class ScoreReviewed(EventData):
     reason: Reason
     basis: LegalBasis
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thẩm định điểm",
+            vi="{who} thẩm định, chấm tiêu chí {criterion} của {unit} {points} điểm: {reason}",
+            en="{who} reviewed the points of {unit} on {criterion} and set {points}: {reason}",
+            remedy=Remedy(
+                key=("unit", "criterion"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=YEAR_OPEN,
+                effect=_RANKED_AGAIN,
+            ),
+        )
+
 
 class PointsDeducted(EventData):
     """
@@ -370,3 +604,19 @@ class PointsDeducted(EventData):
     points: Points
     reason: Reason
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="trừ điểm khi thẩm định",
+            vi="{who} trừ {points} điểm của {unit}: {reason}",
+            en="{who} deducted {points} from the points of {unit}: {reason}",
+            remedy=Remedy(
+                key=("unit", "deduction"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=YEAR_OPEN,
+                effect=_RANKED_AGAIN,
+            ),
+            creates="deduction",
+        )

@@ -9,10 +9,13 @@ or a private key.
 
 from __future__ import annotations
 
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field, StringConstraints
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import BALLOT_OPEN, Bilingual, NoRemedy, Remedy
+from thidua.contracts._topics.voting import BallotVoided
 from thidua.contracts.base import (
     Code,
     Count,
@@ -24,6 +27,14 @@ from thidua.contracts.base import (
     Slug,
     Value,
     Year,
+)
+from thidua.words._field_words import FieldWords
+
+_KEY_STEP: Final = NoRemedy(
+    Bilingual(
+        "Bước mật mã này do máy tính ra và được kiểm chứng khi ghi; các bước sau dựa vào nó. Nếu có sai sót, hủy cuộc bỏ phiếu và chuẩn bị lại.",
+        "This cryptographic step is computed, verified when recorded, and later steps build on it. To start again, void the ballot and draft a new one.",
+    )
 )
 
 Record = Annotated[str, StringConstraints(min_length=2, max_length=47_000)]
@@ -98,6 +109,25 @@ class ElectionDrafted(EventData):
     decrypt_hours: Annotated[int, Field(ge=1, le=8760)]
     complaint_days: Annotated[int, Field(ge=0, le=3660)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="chuẩn bị phiếu kín",
+            vi="{who} chuẩn bị phiếu kín {ballot} về “{about}” với {nominees}",
+            en="{who} prepared the secret ballot {ballot} on “{about}” among {nominees}",
+            remedy=Remedy(
+                key=("ballot",),
+                superseded_by=(BallotVoided,),
+                until=BALLOT_OPEN,
+                effect=Bilingual(
+                    "Hủy rồi chuẩn bị phiếu kín mới; có thể dùng lại các khóa đã lập.",
+                    "Void it and draft a new secret ballot, which may reuse the keys.",
+                ),
+            ),
+            creates="ballot",
+            labels={"form": FieldWords("Cách hỏi", "Question format", codes="secret form")},
+        )
+
 
 class TrusteeCommitted(EventData):
     """Key generation, round 1: a trustee commits to the hashes of its values before any trustee reveals them."""
@@ -109,6 +139,16 @@ class TrusteeCommitted(EventData):
     certificate: Sha256
     coefexps: Sha256
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="cam kết khóa kiểm phiếu",
+            vi="{who} cam kết khóa kiểm phiếu số {owner} của {ballot}",
+            en="{who} committed to key {owner} of the count of {ballot}",
+            remedy=_KEY_STEP,
+            is_task=False,
+        )
+
 
 class TrusteePublished(EventData):
     """Key generation, round 2: a trustee reveals its certificate and coefficients once all trustees have committed."""
@@ -119,6 +159,16 @@ class TrusteePublished(EventData):
     owner: Owner
     certificate: Record
     coefexps: Record
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="công bố khóa kiểm phiếu",
+            vi="{who} công bố khóa kiểm phiếu số {owner} của {ballot}",
+            en="{who} published key {owner} of the count of {ballot}",
+            remedy=_KEY_STEP,
+            is_task=False,
+        )
 
 
 class SealedShare(Value):
@@ -146,6 +196,16 @@ class TrusteeSharesSealed(EventData):
     approval: Proof
     shares: Annotated[tuple[SealedShare, ...], Field(min_length=1, max_length=100)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="gửi mảnh khóa niêm phong",
+            vi="{who} gửi các mảnh khóa niêm phong của {ballot}, khóa số {owner}",
+            en="{who} sent the sealed shares of {ballot} as trustee {owner}",
+            remedy=_KEY_STEP,
+            is_task=False,
+        )
+
 
 class TrusteeKeyConfirmed(EventData):
     """
@@ -161,6 +221,16 @@ class TrusteeKeyConfirmed(EventData):
     public_key: Element
     proof: Proof
     signature: Proof
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="xác nhận khóa kiểm phiếu",
+            vi="{who} xác nhận khóa kiểm phiếu số {owner} của {ballot}",
+            en="{who} confirmed key {owner} of the count of {ballot}",
+            remedy=_KEY_STEP,
+            is_task=False,
+        )
 
 
 class ElectionFixed(OwnEvent):
@@ -178,6 +248,14 @@ class ElectionFixed(OwnEvent):
     election: Record
     trustees: Sha256
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="chốt nội dung phiếu kín",
+            vi="Nội dung phiếu kín {ballot} được chốt, mã băm {fingerprint}",
+            en="The secret ballot {ballot} was fixed, fingerprint {fingerprint}",
+        )
+
 
 class TrusteeDrillPassed(EventData):
     """A trustee passes a decryption rehearsal on test data and confirms the election fingerprint that it computed."""
@@ -189,6 +267,16 @@ class TrusteeDrillPassed(EventData):
     fingerprint: Digest
     factor: Element
     proof: Proof
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thử khóa kiểm phiếu",
+            vi="{who} đã thử khóa kiểm phiếu số {owner} của {ballot}",
+            en="{who} tested key {owner} of the count of {ballot}",
+            remedy=_KEY_STEP,
+            is_task=False,
+        )
 
 
 class CredentialRegistered(EventData):
@@ -203,6 +291,24 @@ class CredentialRegistered(EventData):
     ballot: Slug
     credential: Element
     proof: Proof
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đăng ký thẻ cử tri",
+            vi="{who} đăng ký thẻ cử tri cho phiếu kín {ballot}",
+            en="{who} registered its credential for the secret ballot {ballot}",
+            remedy=Remedy(
+                key=("ballot",),
+                superseded_by=(cls,),
+                until=Bilingual("Đến khi mở cuộc bỏ phiếu.", "Until the ballot opens."),
+                effect=Bilingual(
+                    "Khóa bỏ phiếu đăng ký sau thay cho khóa trước.",
+                    "The later credential replaces the earlier one.",
+                ),
+            ),
+            is_task=False,
+        )
 
 
 class ElectionOpened(OwnEvent):
@@ -220,6 +326,14 @@ class ElectionOpened(OwnEvent):
     registered: Count
     timestamp: Annotated[int, Field(ge=0, le=8_589_934_591)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="mở hòm phiếu kín",
+            vi="Hòm phiếu kín {ballot} mở cho {registered} đơn vị đã đăng ký",
+            en="The box of the secret ballot {ballot} opened for {registered} registered units",
+        )
+
 
 class SecretVoteCast(EventData):
     """A member's encrypted vote; *sequence* numbers the member's votes in this ballot, starting at 1."""
@@ -231,6 +345,21 @@ class SecretVoteCast(EventData):
     tracker: Digest
     sequence: Annotated[int, Field(ge=1, le=1000)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="bỏ phiếu kín",
+            vi="{who} bỏ phiếu kín {ballot}, mã tra cứu {tracker}",
+            en="{who} voted in the secret ballot {ballot}, tracker {tracker}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Không ai đọc được phiếu kín nên không ai sửa được, và rút một phiếu khỏi kết quả sẽ làm lộ phiếu đó.",
+                    "Nobody can read a secret vote in order to correct it, and removing one vote from a result would reveal it.",
+                )
+            ),
+            is_task=False,
+        )
+
 
 class TrackerChecked(EventData):
     """A member confirms that its own client found and verified its vote in the log; the event reveals nothing else."""
@@ -240,6 +369,21 @@ class TrackerChecked(EventData):
     ballot: Slug
     tracker: Digest
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="xác nhận phiếu kín có trong hòm",
+            vi="{who} xác nhận đã tìm thấy phiếu của mình trong hòm phiếu kín {ballot}",
+            en="{who} confirmed that its vote is in the box of the secret ballot {ballot}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Sự kiện chỉ ghi rằng đã tìm thấy mã theo dõi phiếu; không kết quả nào dựa vào nó.",
+                    "It only records that a tracker was found, and no result depends on it.",
+                )
+            ),
+            is_task=False,
+        )
+
 
 class TallyEncrypted(OwnEvent):
     """The encrypted sum of the counted votes, which is the only ciphertext that the trustees decrypt."""
@@ -248,6 +392,14 @@ class TallyEncrypted(OwnEvent):
     ballot: Slug
     counted: Count
     tally: Record
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="cộng phiếu đã mã hóa",
+            vi="{counted} phiếu kín của {ballot} được cộng khi còn mã hóa",
+            en="{counted} votes of the secret ballot {ballot} were added up, still encrypted",
+        )
 
 
 class PartiallyDecrypted(EventData):
@@ -259,6 +411,16 @@ class PartiallyDecrypted(EventData):
     owner: Owner
     decryption: Record
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="giải mã một phần",
+            vi="{who} giải mã phần của khóa số {owner} cho {ballot}",
+            en="{who} contributed key {owner} to the count of {ballot}",
+            remedy=_KEY_STEP,
+            is_task=False,
+        )
+
 
 class ResultPublished(OwnEvent):
     """The decrypted result: for each question, one count per answer, starting with "no opinion" where it is allowed."""
@@ -267,6 +429,14 @@ class ResultPublished(OwnEvent):
     ballot: Slug
     counted: Count
     result: Annotated[tuple[tuple[Count, ...], ...], Field(min_length=1)]
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="mở kết quả phiếu kín",
+            vi="Kết quả phiếu kín {ballot} được mở từ {counted} phiếu",
+            en="The result of the secret ballot {ballot} was decrypted from {counted} votes",
+        )
 
 
 class KeyShareDestroyed(EventData):
@@ -277,3 +447,18 @@ class KeyShareDestroyed(EventData):
     ballot: Slug
     owner: Owner
     statement: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="hủy mảnh khóa",
+            vi="{who} đã hủy mảnh khóa số {owner} của {ballot}: {statement}",
+            en="{who} destroyed its key share {owner} of {ballot}: {statement}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Mảnh khóa đã hủy thì không khôi phục được; cuộc bỏ phiếu sau phải lập khóa mới.",
+                    "A destroyed key share cannot be restored; later ballots generate new keys.",
+                )
+            ),
+            is_task=False,
+        )

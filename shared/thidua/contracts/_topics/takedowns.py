@@ -6,6 +6,8 @@ from typing import Annotated, ClassVar, Literal
 
 from pydantic import Field
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import ANY_TIME, AUTHORITY, Bilingual, NoRemedy, Remedy
 from thidua.contracts.base import (
     Code,
     Commitment,
@@ -16,6 +18,7 @@ from thidua.contracts.base import (
     Role,
     Sha256,
 )
+from thidua.words._field_words import FieldWords
 
 ErasureGround = Literal["request", "purpose-fulfilled", "retention-over", "decision", "agreement"]
 """The legal ground for an erasure: a request, purpose fulfilled, retention expired, an authority's decision, or agreement."""
@@ -38,6 +41,18 @@ class PersonalDataErased(RegistryEvent):
     ground: ErasureGround
     basis: LegalBasis
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="xóa dữ liệu cá nhân",
+            vi="{who} xóa dữ liệu cá nhân sau một cam kết của {unit}: {basis}",
+            en="{who} erased the personal data behind a commitment of {unit}: {basis}",
+            remedy=NoRemedy(
+                Bilingual("Dữ liệu đã xóa không khôi phục được.", "Erased data cannot be restored.")
+            ),
+            is_task=False,
+        )
+
 
 class TextWithheld(RegistryEvent):
     """
@@ -53,6 +68,21 @@ class TextWithheld(RegistryEvent):
     position: Annotated[int, Field(ge=1, le=2**53)]
     reason: Reason
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ẩn nội dung",
+            vi="{who} ẩn phần chữ của mục {position}: {reason}",
+            en="{who} withheld the text of entry {position}: {reason}",
+            remedy=Remedy(
+                key=("position",),
+                withdrawn_by=AUTHORITY,
+                until=ANY_TIME,
+                effect=Bilingual("Nội dung được hiển thị lại.", "The text is shown again."),
+            ),
+            labels={"position": FieldWords("Mục số", "Entry")},
+        )
+
 
 class FileTakenDown(RegistryEvent):
     """
@@ -66,3 +96,21 @@ class FileTakenDown(RegistryEvent):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     file: Sha256
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="gỡ tệp",
+            vi="{who} gỡ một tệp: {reason}",
+            en="{who} took down a file: {reason}",
+            remedy=Remedy(
+                key=("file",),
+                withdrawn_by=AUTHORITY,
+                until=ANY_TIME,
+                effect=Bilingual(
+                    "Tệp đã xóa không tự khôi phục, nhưng đơn vị được gửi lại.",
+                    "The deleted file does not come back, but its owner may upload it again.",
+                ),
+            ),
+            labels={"file": FieldWords("Tệp", "File")},
+        )

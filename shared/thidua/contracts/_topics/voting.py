@@ -2,10 +2,20 @@
 
 from __future__ import annotations
 
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import (
+    AUTHORITY,
+    BALLOT_OPEN,
+    NOTHING_CHANGES,
+    UNTIL_YEAR_CLOSED,
+    Bilingual,
+    NoRemedy,
+    Remedy,
+)
 from thidua.contracts._topics.conference import Version
 from thidua.contracts.base import (
     Code,
@@ -21,6 +31,23 @@ from thidua.contracts.base import (
     Slug,
     Value,
     Year,
+)
+from thidua.words._field_words import FieldWords
+
+_BOARD: Final = (Role.BOARD,)
+_NOT_COUNTED: Final = Bilingual("Khi chưa ghi lần kiểm phiếu nào.", "While no count is recorded.")
+_LATEST_VOTE: Final = Bilingual(
+    "Phiếu sửa lại được tính thay cho phiếu trước.",
+    "The corrected vote counts instead of the earlier one.",
+)
+_STEP_AGAIN: Final = Bilingual(
+    "Ban kiểm phiếu thực hiện lại bước này.", "The counting board repeats the step."
+)
+_RESULT_FALLS: Final = Bilingual(
+    "Các đề nghị và kết quả bầu theo đó hết hiệu lực. Quyết định khen thưởng đã ban hành vẫn còn, nhưng được đánh dấu "
+    "cần xem lại đến khi cụm đề nghị lại hoặc cơ quan chủ trì thu hồi, rút lại.",
+    "The resulting proposals and elected officers lapse. An award already conferred stays, but is flagged as outdated "
+    "until the unit is proposed again or the authority revokes or withdraws the award.",
 )
 
 Mode = Literal["paper", "roll-call", "secret"]
@@ -50,6 +77,40 @@ class BallotOpened(EventData):
     closes: Moment | None = None
     previous: Slug | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="mở bỏ phiếu",
+            vi="{who} mở bỏ phiếu “{about}” ({mode}) đối với {nominees}",
+            en="{who} opened the ballot “{about}” ({mode}) on {nominees}",
+            remedy=Remedy(
+                key=("ballot",),
+                withdrawn_by=AUTHORITY,
+                superseded_by=(BallotVoided,),
+                until=Bilingual(
+                    "Người chủ trì hủy cuộc bỏ phiếu khi chưa đủ số phiếu. Sau đó chỉ cơ quan chủ trì hủy được, bắt đầu từ vòng cuối.",
+                    "The presiding unit voids the ballot before the votes are in. Afterwards only the authority annuls it, last round first.",
+                ),
+                effect=_RESULT_FALLS,
+            ),
+            creates="ballot",
+            labels={
+                "closes": FieldWords(
+                    "Kết thúc lúc",
+                    "Closes at",
+                    "Biểu quyết công khai kết thúc đúng giờ này; nếu giơ tay, thư ký phải ghi xong trước đó. Phiếu giấy: để trống cũng được.",
+                    "A roll call ends at this hour; a show of hands has to be recorded before. Not needed for paper ballots.",
+                ),
+                "mode": FieldWords(
+                    "Cách bỏ phiếu",
+                    "Mode of voting",
+                    "Phiếu giấy: bầu ban kiểm phiếu trước. Công khai: từng đơn vị ký bằng khóa của mình, trên điện thoại cũng được, hoặc giơ tay nếu quy chế cho phép.",
+                    "Paper needs a counting board first. In a roll call each unit signs with its own key, also on a phone, or raises a hand where the rulebook allows.",
+                    codes="mode",
+                ),
+            },
+        )
+
 
 class RollFrozen(OwnEvent):
     """The voter roll, quorum and number of places of a ballot, fixed when the ballot opens."""
@@ -62,6 +123,14 @@ class RollFrozen(OwnEvent):
     places: Count
     round: Annotated[int, Field(ge=1)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="chốt danh sách biểu quyết",
+            vi="Danh sách biểu quyết về {ballot} được chốt: {roll}",
+            en="The roll of the ballot {ballot} was fixed: {roll}",
+        )
+
 
 class BallotExtended(EventData):
     """An open ballot's closing time is postponed; the rulebook limits the number of extensions."""
@@ -72,6 +141,27 @@ class BallotExtended(EventData):
     closes: Moment
     reason: Reason
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="gia hạn bỏ phiếu",
+            vi="{who} gia hạn bỏ phiếu {ballot} đến {closes}: {reason}",
+            en="{who} extended the ballot {ballot} to {closes}: {reason}",
+            remedy=Remedy(
+                key=("ballot",),
+                correctable=True,
+                superseded_by=(BallotVoided,),
+                until=Bilingual(
+                    "Khi cuộc bỏ phiếu còn mở và chưa đủ số đơn vị tham gia.",
+                    "While the ballot is open and has no quorum.",
+                ),
+                effect=Bilingual(
+                    "Hạn mới được áp dụng và không tính thêm một lần gia hạn.",
+                    "The new closing time applies and is not counted as another extension.",
+                ),
+            ),
+        )
+
 
 class BallotVoided(EventData):
     """A ballot is voided, by the presiding unit with a reason or by the service if there is no quorum at closing."""
@@ -80,6 +170,23 @@ class BallotVoided(EventData):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.PRESIDING, Role.CHAIR, Role.DEPUTY, Role.SERVICE)
     ballot: Slug
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="hủy bỏ phiếu",
+            vi="Việc bỏ phiếu {ballot} bị hủy: {reason}",
+            en="The ballot {ballot} is void: {reason}",
+            remedy=Remedy(
+                key=("ballot",),
+                superseded_by=(BallotOpened,),
+                until=UNTIL_YEAR_CLOSED,
+                effect=Bilingual(
+                    "Mở cuộc bỏ phiếu mới; phiếu của cuộc đã hủy không được tính.",
+                    "A new ballot is opened; the votes of the voided one do not count.",
+                ),
+            ),
+        )
 
 
 class VoteCast(EventData):
@@ -94,6 +201,24 @@ class VoteCast(EventData):
     ballot: Slug
     marks: Marks
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="biểu quyết",
+            vi="{who} biểu quyết về {ballot}",
+            en="{who} voted in the ballot {ballot}",
+            remedy=Remedy(
+                key=("ballot",),
+                superseded_by=(VoteCorrected,),
+                until=BALLOT_OPEN,
+                effect=_LATEST_VOTE,
+            ),
+            mending=Bilingual(
+                "Thay đổi được cho đến khi cuộc bỏ phiếu kết thúc, có nêu lý do.",
+                "It can be changed, with a reason, until the ballot closes.",
+            ),
+        )
+
 
 class VoteCorrected(EventData):
     """A member replaces its own vote before closing and gives a reason; the replaced vote stays visible."""
@@ -103,6 +228,17 @@ class VoteCorrected(EventData):
     ballot: Slug
     marks: Marks
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thay đổi biểu quyết",
+            vi="{who} thay đổi biểu quyết của mình về {ballot}: {reason}",
+            en="{who} corrected its vote in the ballot {ballot}: {reason}",
+            remedy=Remedy(
+                key=("ballot",), superseded_by=(cls,), until=BALLOT_OPEN, effect=_LATEST_VOTE
+            ),
+        )
 
 
 class HandsRecorded(EventData):
@@ -134,6 +270,35 @@ class HandsRecorded(EventData):
             for voter in self.voters
         }
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi biểu quyết giơ tay",
+            vi="{who} ghi biểu quyết giơ tay về {ballot} của {voters}",
+            en="{who} recorded the show of hands of {voters} in the ballot {ballot}",
+            remedy=Remedy(
+                key=("ballot",),
+                superseded_by=(cls, VoteCorrected),
+                until=BALLOT_OPEN,
+                effect=_LATEST_VOTE,
+            ),
+            mending=Bilingual(
+                "Ghi lại được, có nêu lý do, cho đến khi cuộc bỏ phiếu kết thúc. Đến lúc đó mỗi đơn vị cũng tự thay đổi được biểu quyết của mình.",
+                "It can be recorded again, with a reason, until the ballot closes. Until then each unit can also change its own vote.",
+            ),
+            labels={
+                "voters": FieldWords(
+                    "Đơn vị tham gia biểu quyết giơ tay",
+                    "Units that take part by hand",
+                    "Đơn vị tham gia mà không giơ tay được ghi là không có ý kiến.",
+                    "A unit that takes part but raises no hand is recorded as having no opinion.",
+                    known="unit",
+                ),
+                "yes": FieldWords("Giơ tay tán thành", "Hands for", known="unit"),
+                "no": FieldWords("Giơ tay không tán thành", "Hands against", known="unit"),
+            },
+        )
+
 
 class WrittenOpinionReceived(EventData):
     """
@@ -150,6 +315,27 @@ class WrittenOpinionReceived(EventData):
     document: Sha256
     marks: Marks
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="nhận ý kiến bằng văn bản",
+            vi="Nhận ý kiến bằng văn bản của {member} về {ballot}",
+            en="The written opinion of {member} for the ballot {ballot} was received",
+            remedy=Remedy(
+                key=("ballot", "member"),
+                correctable=True,
+                withdrawn_by=(Role.MEMBER, Role.PRESIDING, Role.CHAIR, Role.DEPUTY),
+                until=Bilingual(
+                    "Đến khi mở hòm phiếu hoặc kết thúc bỏ phiếu. Ý kiến do đơn vị tự gửi thì chỉ đơn vị đó sửa được.",
+                    "Until the box is opened or the ballot closes. An opinion that a member published itself is changed only by that member.",
+                ),
+                effect=Bilingual(
+                    "Chỉ ý kiến còn hiệu lực được tính.", "Only the opinion in force is counted."
+                ),
+            ),
+            labels={"member": FieldWords("Đơn vị gửi ý kiến", "Whose opinion", known="unit")},
+        )
+
 
 class SlipsIssued(EventData):
     """The counting board issues paper ballots: the number prepared, the recipients, and the number unused and destroyed."""
@@ -161,6 +347,27 @@ class SlipsIssued(EventData):
     issued_to: tuple[Code, ...]
     unused: Count
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="phát phiếu",
+            vi="Ban kiểm phiếu phát phiếu {ballot} cho {issued_to}",
+            en="The counting board issued slips of {ballot} to {issued_to}",
+            remedy=Remedy(
+                key=("ballot",),
+                correctable=True,
+                withdrawn_by=_BOARD,
+                until=Bilingual(
+                    "Đính chính khi chưa có lần kiểm phiếu nào còn hiệu lực; rút lại khi chưa niêm phong hòm phiếu.",
+                    "Correct it while no count is in force; withdraw it while the box is not sealed.",
+                ),
+                effect=Bilingual(
+                    "Các lần kiểm phiếu phải khớp với số phiếu phát ra đã sửa.",
+                    "Counts must match the corrected number of slips.",
+                ),
+            ),
+        )
+
 
 class BoxSealed(EventData):
     """The counting board has shown the empty ballot box and sealed it."""
@@ -169,6 +376,20 @@ class BoxSealed(EventData):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
     ballot: Slug
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="niêm phong hòm phiếu",
+            vi="Hòm phiếu {ballot} được niêm phong",
+            en="The box of the ballot {ballot} was sealed",
+            remedy=Remedy(
+                key=("ballot",),
+                withdrawn_by=_BOARD,
+                until=Bilingual("Khi chưa mở hòm phiếu.", "While the box is not opened."),
+                effect=_STEP_AGAIN,
+            ),
+        )
+
 
 class BoxOpened(EventData):
     """The counting board opens the ballot box, which ends voting; no count is accepted before this."""
@@ -176,6 +397,17 @@ class BoxOpened(EventData):
     TYPE: ClassVar[str] = "thidua.ballots.box-opened.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.BOARD,)
     ballot: Slug
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="mở hòm phiếu",
+            vi="Hòm phiếu {ballot} được mở để kiểm phiếu",
+            en="The box of the ballot {ballot} was opened for counting",
+            remedy=Remedy(
+                key=("ballot",), withdrawn_by=_BOARD, until=_NOT_COUNTED, effect=_STEP_AGAIN
+            ),
+        )
 
 
 class Answers(Value):
@@ -212,6 +444,29 @@ class CountRecorded(EventData):
     marks: dict[Code, Answers]
     replaces: CountNumber | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi kết quả kiểm phiếu",
+            vi="Ban kiểm phiếu ghi kết quả kiểm phiếu {ballot}, lần kiểm {count}: phát {issued}, thu {returned}, hợp lệ {valid}",
+            en="The counting board recorded count {count} of {ballot}: issued {issued}, returned {returned}, valid {valid}",
+            remedy=Remedy(
+                key=("ballot", "count"),
+                withdrawn_by=_BOARD,
+                superseded_by=(cls,),
+                until=BALLOT_OPEN,
+                effect=Bilingual(
+                    "Các chữ ký của lần kiểm đó hết giá trị; lần kiểm mới mang số khác.",
+                    "The count's signatures lapse, and a new count takes another number.",
+                ),
+            ),
+            labels={
+                "marks": FieldWords(
+                    "Số phiếu của từng đơn vị", "Votes for each nominee", known="unit"
+                )
+            },
+        )
+
 
 class CountSigned(EventData):
     """A member of the counting board signs one count of the paper ballots; the field *count* is that count's number."""
@@ -221,6 +476,22 @@ class CountSigned(EventData):
     ballot: Slug
     count: CountNumber
     member: Slug
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ký biên bản kiểm phiếu",
+            vi="{who} ký biên bản kiểm phiếu {ballot}, lần kiểm {count}",
+            en="The board member {member} signed count {count} of {ballot}",
+            remedy=Remedy(
+                key=("ballot", "count", "member"),
+                withdrawn_by=_BOARD,
+                until=BALLOT_OPEN,
+                effect=Bilingual("Chữ ký không còn được tính.", "The signature no longer counts."),
+            ),
+            answers=(CountRecorded,),
+            shared_fields=("ballot", "count"),
+        )
 
 
 class CountDisputed(EventData):
@@ -232,6 +503,23 @@ class CountDisputed(EventData):
     count: CountNumber
     member: Slug
     reason: Reason
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="không ký biên bản kiểm phiếu",
+            vi="{who} không ký biên bản kiểm phiếu {ballot}, lần kiểm {count}: {reason}",
+            en="The board member {member} disputed count {count} of {ballot}: {reason}",
+            remedy=Remedy(
+                key=("ballot", "count", "member"),
+                correctable=True,
+                withdrawn_by=_BOARD,
+                until=BALLOT_OPEN,
+                effect=NOTHING_CHANGES,
+            ),
+            answers=(CountRecorded,),
+            shared_fields=("ballot", "count"),
+        )
 
 
 class VoteRecorded(EventData):
@@ -261,6 +549,21 @@ class VoteRecorded(EventData):
     record: Name | None = None
     document: Sha256 | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="ghi kết quả biểu quyết",
+            vi="{who} ghi số phiếu về “{about}” ({method}) đối với {marks}",
+            en="{who} recorded the count on “{about}” ({method}) for {marks}",
+            remedy=NoRemedy(
+                Bilingual(
+                    "Kết quả đã ghi được xử lý như mọi cuộc bỏ phiếu đã kiểm: cơ quan chủ trì hủy cuộc bỏ phiếu (rút lại việc mở bỏ phiếu), rồi cụm ghi lại số phiếu đúng.",
+                    "It is remedied like any counted ballot: the authority annuls the ballot by withdrawing its opening, and the right count is then recorded.",
+                )
+            ),
+            labels={"marks": FieldWords("Số phiếu của từng đơn vị", "Votes of each nominee")},
+        )
+
 
 class BallotClosed(OwnEvent):
     """A ballot closes because its deadline passed, everyone voted or the count was signed; no later vote counts."""
@@ -268,6 +571,14 @@ class BallotClosed(OwnEvent):
     TYPE: ClassVar[str] = "thidua.ballots.ballot-closed.v1"
     ballot: Slug
     reason: Literal["deadline", "all-voted", "counted"]
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kết thúc bỏ phiếu",
+            vi="Việc bỏ phiếu {ballot} kết thúc: {reason}",
+            en="The ballot {ballot} closed: {reason}",
+        )
 
 
 class TallyPublished(OwnEvent):
@@ -283,6 +594,14 @@ class TallyPublished(OwnEvent):
     written: Count
     marks: dict[Code, Answers]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="công bố kết quả kiểm phiếu",
+            vi="Kết quả bỏ phiếu {ballot}: {returned} phiếu, hợp lệ {valid}",
+            en="The tally of {ballot}: issued {issued}, returned {returned}, valid {valid}",
+        )
+
 
 class RevoteOrdered(OwnEvent):
     """A ballot needs another round, with the nominees, the number of places and the reason."""
@@ -293,6 +612,14 @@ class RevoteOrdered(OwnEvent):
     places: Count
     round: Annotated[int, Field(ge=2)]
     reason: Literal["tie", "too-few"]
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="bỏ phiếu lại",
+            vi="{ballot}: phải bỏ phiếu vòng {round} giữa {among}: {reason}",
+            en="The ballot {ballot} needs round {round} among {among}: {reason}",
+        )
 
 
 class OutcomeDecided(OwnEvent):
@@ -323,6 +650,14 @@ class OutcomeDecided(OwnEvent):
     tie_by: Literal["ranking"] | None = None
     next: Literal["done", "revote", "second-round", "empty"]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kết quả bỏ phiếu",
+            vi="Kết quả {ballot}: cần {needed} phiếu, đạt: {passed}",
+            en="The ballot {ballot}: {needed} votes needed, passed: {passed}",
+        )
+
 
 class TieLeftOpen(OwnEvent):
     """
@@ -338,6 +673,14 @@ class TieLeftOpen(OwnEvent):
     among: Annotated[tuple[Code, ...], Field(min_length=2)]
     places: Annotated[int, Field(ge=1)]
     left_to: Literal["conference", "lots"] | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="bằng phiếu, chưa phân định",
+            vi="{ballot}: {among} bằng phiếu và đồng hạng, còn {places} vị trí chưa phân định",
+            en="The ballot {ballot}: {among} are equal in votes and rank, {places} places are left open",
+        )
 
 
 class TieDecided(EventData):
@@ -356,6 +699,20 @@ class TieDecided(EventData):
     chosen: Annotated[tuple[Code, ...], Field(min_length=1)]
     reason: Reason
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="quyết định khi bằng phiếu",
+            vi="{ballot}, các đơn vị bằng phiếu: chọn {chosen}; cách quyết định: {reason}",
+            en="The tie of the ballot {ballot}: {chosen} chosen; how it was decided: {reason}",
+            remedy=Remedy(
+                key=("ballot",),
+                withdrawn_by=AUTHORITY,
+                until=UNTIL_YEAR_CLOSED,
+                effect=_RESULT_FALLS,
+            ),
+        )
+
 
 class TitleAgreed(EventData):
     """
@@ -373,6 +730,21 @@ class TitleAgreed(EventData):
     title: Slug
     units: Annotated[tuple[Code, ...], Field(min_length=1)]
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="thống nhất đề nghị, không bỏ phiếu",
+            vi="Hội nghị thống nhất đề nghị tặng {units} “{title}”, không bỏ phiếu",
+            en="The conference agreed without a ballot to propose {units} for “{title}”",
+            remedy=Remedy(
+                key=("ballot",),
+                withdrawn_by=AUTHORITY,
+                until=UNTIL_YEAR_CLOSED,
+                effect=_RESULT_FALLS,
+            ),
+            labels={"units": FieldWords("Đề nghị tặng", "Proposed", known="unit")},
+        )
+
 
 class ProposalRecorded(OwnEvent):
     """
@@ -389,3 +761,11 @@ class ProposalRecorded(OwnEvent):
     ballot: Slug
     votes: Count
     against_ranking: bool
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đề nghị khen thưởng",
+            vi="Cụm đề nghị tặng {unit} “{title}” ({votes} phiếu)",
+            en="The cluster proposes {unit} for “{title}” ({votes} votes)",
+        )

@@ -3,10 +3,19 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import Annotated, ClassVar, Literal
+from typing import Annotated, ClassVar, Final, Literal
 
 from pydantic import Field
 
+from thidua.contracts._about import About
+from thidua.contracts._remedy import (
+    AUTHORITY,
+    NOTHING_DEPENDS,
+    OFFICERS,
+    YEAR_OPEN,
+    Bilingual,
+    Remedy,
+)
 from thidua.contracts.base import (
     Code,
     Count,
@@ -21,8 +30,11 @@ from thidua.contracts.base import (
     Text,
     Value,
 )
-from thidua.contracts.rulebook import (
-    Rule,
+from thidua.contracts.rulebook import Rule
+
+_ELIGIBILITY: Final = Bilingual(
+    "Điều kiện xét được xác định lại; kết quả bỏ phiếu và khen thưởng đã có không tự thay đổi.",
+    "Eligibility is determined again; counted ballots and awards do not change by themselves.",
 )
 
 
@@ -33,6 +45,26 @@ class CycleOpened(EventData):
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     basis: LegalBasis | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="mở năm thi đua",
+            vi="{who} mở năm thi đua của cụm",
+            en="{who} opened the cluster's year",
+            remedy=Remedy(
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=Bilingual(
+                    "Khi năm thi đua chưa kết thúc. Chỉ rút lại được khi chưa có quy chế, đăng ký hoặc báo cáo.",
+                    "While the year is open. It can be withdrawn only before any rulebook, registration or report.",
+                ),
+                effect=Bilingual(
+                    "Sau khi rút lại, năm thi đua không nhận sự kiện cho đến khi được mở lại.",
+                    "After a withdrawal, the year accepts no events until it is opened again.",
+                ),
+            ),
+        )
+
 
 class CycleClosed(EventData):
     """A cycle (one year of a cluster) is closed; only corrections of awards and officers may follow."""
@@ -40,6 +72,22 @@ class CycleClosed(EventData):
     TYPE: ClassVar[str] = "thidua.units.cycle-closed.v1"
     ROLES: ClassVar[tuple[Role, ...]] = (Role.AUTHORITY,)
     reason: Reason | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="kết thúc năm thi đua",
+            vi="{who} kết thúc năm thi đua của cụm",
+            en="{who} closed the cluster's year",
+            remedy=Remedy(
+                withdrawn_by=AUTHORITY,
+                until=Bilingual("Bất cứ lúc nào.", "At any time."),
+                effect=Bilingual(
+                    "Năm thi đua được mở lại; các kết quả giữ nguyên.",
+                    "The year is open again, with its results unchanged.",
+                ),
+            ),
+        )
 
 
 class ExceptionGranted(EventData):
@@ -52,6 +100,24 @@ class ExceptionGranted(EventData):
     reason: Reason
     basis: LegalBasis | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="cho hưởng ngoại lệ",
+            vi="{who} cho {unit} hưởng ngoại lệ đối với điều kiện “{rule}”: {reason}",
+            en="{who} granted {unit} an exception from “{rule}”: {reason}",
+            remedy=Remedy(
+                key=("unit", "rule"),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=Bilingual(
+                    "Khi năm thi đua chưa kết thúc. Nếu đơn vị được chấm điểm nhờ ngoại lệ này thì phải rút bảng tự chấm trước.",
+                    "While the year is open. If the unit is scored only by this exception, its score sheet must be withdrawn first.",
+                ),
+                effect=_ELIGIBILITY,
+            ),
+        )
+
 
 class UnitSuspended(EventData):
     """A unit is suspended, for example during an inspection: its consideration is deferred (*chưa xét*), not rejected."""
@@ -62,6 +128,25 @@ class UnitSuspended(EventData):
     reason: Reason
     basis: LegalBasis
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="tạm dừng xét",
+            vi="{who} tạm dừng xét đối với {unit}: {reason}",
+            en="{who} suspended {unit}: {reason}",
+            remedy=Remedy(
+                key=("unit",),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                superseded_by=(SuspensionLifted,),
+                until=Bilingual(
+                    "Khi đơn vị còn bị tạm dừng xét và năm thi đua chưa kết thúc.",
+                    "While the unit is suspended and the year is open.",
+                ),
+                effect=_ELIGIBILITY,
+            ),
+        )
+
 
 class SuspensionLifted(EventData):
     """A unit's suspension is lifted, so it may be considered for titles again."""
@@ -71,6 +156,26 @@ class SuspensionLifted(EventData):
     unit: Code
     reason: Reason
     basis: LegalBasis
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="cho xét lại",
+            vi="{who} cho xét lại đối với {unit}: {reason}",
+            en="{who} lifted the suspension of {unit}: {reason}",
+            remedy=Remedy(
+                key=("unit",),
+                correctable=True,
+                withdrawn_by=AUTHORITY,
+                until=YEAR_OPEN,
+                effect=Bilingual(
+                    "Sau khi rút lại, đơn vị tiếp tục bị tạm dừng xét.",
+                    "After a withdrawal, the unit is suspended again.",
+                ),
+            ),
+            answers=(UnitSuspended,),
+            shared_fields=("unit",),
+        )
 
 
 class Aim(Value):
@@ -95,6 +200,34 @@ class ParticipationRegistered(EventData):
     goals: tuple[Text, ...] = ()
     women_percent: Points | None = None
 
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="đăng ký thi đua",
+            vi="{unit} đăng ký thi đua",
+            en="{unit} registered for emulation",
+            remedy=Remedy(
+                key=("unit",),
+                correctable=True,
+                withdrawn_by=(Role.MEMBER, Role.AUTHORITY),
+                until=Bilingual(
+                    "Khi năm thi đua chưa kết thúc; tỷ lệ nữ chỉ sửa được khi việc chấm điểm đang mở. "
+                    "Muốn rút đăng ký thì phải rút bảng tự chấm trước.",
+                    "While the year is open; the share of women only while scoring is open. "
+                    "A withdrawal requires that of the score sheet first.",
+                ),
+                effect=Bilingual(
+                    "Bản đính chính giữ ngày đăng ký ban đầu. Đơn vị đã rút đăng ký không được xếp hạng.",
+                    "A correction keeps the original date. A unit whose registration is withdrawn is not ranked.",
+                ),
+            ),
+            mending=Bilingual(
+                "Mỗi đơn vị đăng ký một lần trong năm; đã ghi thì không thay đổi được.",
+                "A unit registers once a year; a recorded registration cannot be changed.",
+            ),
+            document=Bilingual("Bản đăng ký thi đua", "Registration"),
+        )
+
 
 class MidYearReviewHeld(EventData):
     """The half-year review conference was held."""
@@ -106,3 +239,14 @@ class MidYearReviewHeld(EventData):
     present: Annotated[tuple[Code, ...], Field(min_length=1)]
     reports: Count
     document: Sha256 | None = None
+
+    @classmethod
+    def _about(cls) -> About:
+        return About(
+            name="sơ kết sáu tháng",
+            vi="{who} tổ chức sơ kết sáu tháng ngày {held_on} tại {place}",
+            en="{who} held the half-year review on {held_on} at {place}",
+            remedy=Remedy(
+                correctable=True, withdrawn_by=OFFICERS, until=YEAR_OPEN, effect=NOTHING_DEPENDS
+            ),
+        )

@@ -1,7 +1,7 @@
 """
 The rules for correcting and withdrawing each type of event that people publish.
 
-Each rule states who may do so, until when, and with what effect.
+Each rule states who may do so, until when, and with what effect. It is declared with its event type.
 """
 
 from __future__ import annotations
@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
+from thidua.contracts._declared import ABOUT, NEWEST
+from thidua.contracts._remedy import Bilingual, NoRemedy, Remedy
 from thidua.contracts.registry import service_of
-from thidua.contracts.remedies import ballots, cycles, pledges, registry
-from thidua.contracts.remedies.remedy import Bilingual, NoRemedy, Remedy
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -32,10 +32,7 @@ __all__ = [
 ]
 
 REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
-    **registry.REMEDIES,
-    **cycles.REMEDIES,
-    **ballots.REMEDIES,
-    **pledges.REMEDIES,
+    kind: remedy for kind in NEWEST.values() if (remedy := ABOUT[kind.TYPE].remedy) is not None
 }
 """The remedy of each event type, keyed by the class of its newest version."""
 
@@ -98,3 +95,7 @@ def _field_value_parser(kind: type[EventData], name: str) -> TypeAdapter[Any]:
         Annotated[field.annotation, *field.metadata] if field.metadata else field.annotation
     )
     return TypeAdapter(annotation)
+
+
+# Released programs reach these parts of the table as attributes of the package.
+from thidua.contracts.remedies import ballots, cycles, pledges, registry  # noqa: E402, F401
