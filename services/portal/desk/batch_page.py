@@ -35,6 +35,7 @@ from services.portal.desk.request_context import (
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from thidua.clock import format_instant
+from thidua.contracts.units import CycleOpened
 from thidua.words.fields import FieldWords
 
 if TYPE_CHECKING:
@@ -167,7 +168,7 @@ class _BatchPages(DeskPages):
                     task,
                     # The title of a year's opening names only the year, which all the tasks share.
                     context.formatter.cycle_name(task.offer.subject)
-                    if task.event_name == "cycle-opened"
+                    if task.event_name == CycleOpened.word()
                     else task_title(task, context.display_names(task)).partition(": ")[2],
                     task.name in picked,
                 )

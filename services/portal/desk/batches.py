@@ -11,7 +11,8 @@ from services.portal.desk.form_validation import validate_form
 from services.portal.desk.forms import MAX_LISTED_OPTIONS
 from services.portal.desk.tasks import available_tasks
 from thidua.clock import local_day
-from thidua.contracts.ballots import AwardDecided
+from thidua.contracts.ballots import AwardDecided, OfficerRecognised
+from thidua.contracts.units import CycleOpened
 from thidua.deciding.duties import YEARS
 
 if TYPE_CHECKING:
@@ -24,7 +25,9 @@ if TYPE_CHECKING:
     from services.portal.desk.tasks import Task
     from thidua.deciding import Refused
 
-_BATCHABLE_EVENTS: Final = frozenset({"award-decided", "officer-recognised", "cycle-opened"})
+_BATCHABLE_EVENTS: Final = frozenset(
+    {AwardDecided.word(), OfficerRecognised.word(), CycleOpened.word()}
+)
 """The event types whose input fields all describe a single document that covers the whole batch."""
 
 

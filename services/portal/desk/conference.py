@@ -22,6 +22,8 @@ from services.reporting.projections.organisations import find_cluster_organisati
 from services.reporting.projections.pledge_queries import Pledge, find_pledge
 from services.reporting.projections.ranking import find_ranking
 from services.reporting.projections.rules import find_rulebook
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
 from thidua.contracts.base import next_year
 from thidua.deciding.registry import heirs
 
@@ -37,25 +39,25 @@ if TYPE_CHECKING:
 
 OFFICES: Final = ("chair", "deputy")
 _STEPS: Final = {
-    "conference-convened": "opening",
-    "conference-opened": "opening",
-    "conference-taken-over": "opening",
-    "conference-adjourned": "opening",
-    "attendance-recorded": "attendance",
-    "scores-accepted": "scores",
-    "ranking-approved": "scores",
-    "counting-board-elected": "board",
-    "title-agreed": "consent",
-    "movement-launched": "pledge",
-    "pledge-drafted": "pledge",
-    "pledge-signed": "pledge",
-    "pledge-declined": "pledge",
-    "minutes-issued": "closing",
-    "conference-closed": "closing",
-    "cluster-report-submitted": "closing",
+    b.ConferenceConvened.word(): "opening",
+    b.ConferenceOpened.word(): "opening",
+    b.ConferenceTakenOver.word(): "opening",
+    b.ConferenceAdjourned.word(): "opening",
+    b.AttendanceRecorded.word(): "attendance",
+    b.ScoresAccepted.word(): "scores",
+    b.RankingApproved.word(): "scores",
+    b.CountingBoardElected.word(): "board",
+    b.TitleAgreed.word(): "consent",
+    p.MovementLaunched.word(): "pledge",
+    p.PledgeDraftedV2.word(): "pledge",
+    p.PledgeSigned.word(): "pledge",
+    p.PledgeDeclined.word(): "pledge",
+    b.MinutesIssued.word(): "closing",
+    b.ConferenceClosed.word(): "closing",
+    b.ClusterReportSubmitted.word(): "closing",
 }
 """The conference step of each event type, in agenda order. Ballot events belong to their agenda item instead."""
-_BEFORE_VOTING: Final = frozenset({"nomination-submitted", ELECTION_DRAFTED})
+_BEFORE_VOTING: Final = frozenset({b.NominationSubmitted.word(), ELECTION_DRAFTED})
 _NEXT_YEAR: Final = "pledge"
 _FIGURES: Final = ("returned", "valid", "invalid", "marks")
 
@@ -215,7 +217,7 @@ def is_conference_task(task: Task) -> bool:
     return (
         task.event_name in _STEPS
         or hasattr(data, "ballot")
-        or task.event_name == "nomination-submitted"
+        or task.event_name == b.NominationSubmitted.word()
     )
 
 
@@ -234,7 +236,7 @@ def group_by_step(
     ):
         data = task.offer.data
         over = task.event_name in _BEFORE_VOTING and getattr(data, "about", "") in settled
-        if over or (is_convened and task.event_name == "conference-convened"):
+        if over or (is_convened and task.event_name == b.ConferenceConvened.word()):
             continue
         step = _STEPS.get(task.event_name) or about.get(getattr(data, "ballot", ""))
         step = step or getattr(data, "about", None)

@@ -24,6 +24,7 @@ from services.portal.rendering.page_route import request_address
 from services.portal.rendering.qr_codes import qr_code
 from services.reporting.projections.cycles import find_cycle
 from thidua.clock import local_day
+from thidua.contracts.units import ClockAdvanced
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
@@ -143,7 +144,7 @@ class _ConferencePage(DeskPages):
                         for step_task in desk_request.tasks(
                             desk_request.now, cycle.partition("/")[0]
                         )
-                        if step_task.event_name == "clock-advanced"
+                        if step_task.event_name == ClockAdvanced.word()
                     ),
                     None,
                 ),

@@ -28,9 +28,12 @@ from services.reporting.projections.timeline import (
 )
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
+from thidua.contracts import commendations as c
+from thidua.contracts import pledges as p
+from thidua.contracts import recording as r
 from thidua.contracts._declared import ABOUT, NEWEST
 from thidua.contracts.rulebook import Holder
-from thidua.contracts.units import CycleOpened, ProtestResolved, ScoreProtestedV3
+from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolved, ScoreProtestedV3
 from thidua.deciding.registry import regulation_in_force
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
@@ -47,7 +50,7 @@ if TYPE_CHECKING:
     from services.reporting.projections.commendations import Commendation
     from services.reporting.snapshot import ReadSnapshot
 
-_PLEDGE_EVENTS: Final = frozenset({"pledge-signed", "pledge-declined"})
+_PLEDGE_EVENTS: Final = frozenset({p.PledgeSigned.word(), p.PledgeDeclined.word()})
 _DISTINGUISHING_FIELDS: Final = (
     "kind", "period", "about", "mode", "title", "award", "criterion", "adjustment", "target", "example", "inspection", "commendation", "ballot", "office", "unit",
     "year", "for_year", "event", "recorder",
@@ -281,9 +284,9 @@ class DisplayNames:
             name := self.describe_adjustment(data["unit"], data["adjustment"])
         ):
             known[data["adjustment"]] = name
-        if event in {"record-confirmed", "record-disputed", "dispute-answered"}:
+        if event in {r.RecordConfirmed.word(), r.RecordDisputed.word(), r.DisputeAnswered.word()}:
             known[data["record"]] = self.describe_event(data["record"])
-        if event == "paper-attached":
+        if event == PaperAttached.word():
             known[data["event"]] = self.describe_event(data["event"])
         display_names = {text: known[text] for text in _collect_strings(data) if text in known}
         creates = ABOUT[NEWEST[event].TYPE].creates if event else None
@@ -329,14 +332,14 @@ class DisplayNames:
                 }
             case _:
                 pass
-        if task.event_name == "hands-recorded":
+        if task.event_name == b.HandsRecorded.word():
             rulebook = self._ledger.shared_cycle_state(self._subject).rulebook
             return {
                 "most": self.max_choices(task),
                 "self_vote": rulebook and rulebook.voting.self_vote,
             }
         context: dict[str, Any] = {"most": self.max_choices(task)}
-        if task.event_name == "commendation-proposed":
+        if task.event_name == c.CommendationProposed.word():
             frame = self._ledger.shared_cycle_state(self._subject)
             regulation = regulation_in_force(self._ledger.registry(frame.authority), frame)
             context["recipients"] = {

@@ -100,7 +100,7 @@ def add_verdicts(
     ]
     errors: dict[tuple[str, str], list[FieldError]] = {}
     for task, dossier in sorted(
-        steps, key=lambda step: (step[0].event_name != "dossier-received", step[0].event_name)
+        steps, key=lambda step: (step[0].event_name != b.DossierReceived.word(), step[0].event_name)
     ):
         key = (dossier.cycle, dossier.unit)
         if not errors.get(key):

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.reporting.projections.awards import read_awards
 from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.requirements import missing_required_documents
+from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -19,16 +20,16 @@ if TYPE_CHECKING:
     from thidua.contracts import units as u
 
 SECTION_BY_EVENT: Final = {
-    "quota-set": "rules",
-    "dossier-received": "unit",
-    "dossier-returned": "unit",
-    "dossier-appraised": "unit",
-    "council-voted": "council",
-    "award-decided": "decision",
-    "award-refused": "refusal",
-    "result-notified": "notice",
-    "award-revoked": "correction",
-    "award-downgraded": "correction",
+    b.QuotaSet.word(): "rules",
+    b.DossierReceived.word(): "unit",
+    b.DossierReturned.word(): "unit",
+    b.DossierAppraised.word(): "unit",
+    b.CouncilVoted.word(): "council",
+    b.AwardDecided.word(): "decision",
+    b.AwardRefused.word(): "refusal",
+    b.ResultNotified.word(): "notice",
+    b.AwardRevoked.word(): "correction",
+    b.AwardDowngraded.word(): "correction",
 }
 """The section of the officer's page that lists each award-related event type."""
 

@@ -16,6 +16,7 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.cycles import find_cycle
 from services.reporting.projections.file_signatures import read_signature_findings
+from thidua.contracts.units import DossierRequirementsSet
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
@@ -76,7 +77,7 @@ class _DossierPages(DeskPages):
                     (
                         item
                         for item in open_tasks
-                        if item.event_name == "dossier-requirements-set"
+                        if item.event_name == DossierRequirementsSet.word()
                         and dict(item.offer.data)["year"] == int(year)
                     ),
                     None,

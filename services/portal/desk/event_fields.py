@@ -11,6 +11,7 @@ from services.portal.desk.thresholds import format_proportion
 from services.reporting.projections.pledge_queries import target_names
 from services.reporting.projections.rules import find_rulebook
 from thidua.contracts._declared import ABOUT
+from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, UnitRegisteredV2
 from thidua.words.codes import WORDS
 from thidua.words.events import event_name
 from thidua.words.fields import field_words
@@ -60,9 +61,9 @@ class EventField(NamedTuple):
 def document_kind(event_type: str, data: Mapping[str, Any], formatter: Formatter) -> str:
     """Return the name of the official document that corresponds to an event, such as "Báo cáo năm" (yearly report)."""
     event = event_type.split(".")[2]
-    if event == "report-submitted":
+    if event == ReportSubmittedV3.word():
         kind = formatter.label("report kind", data["kind"])
-    elif event == "period-reported":
+    elif event == PeriodReportedV2.word():
         kind = f"{formatter.t('Báo cáo', 'Report')} {formatter.terms.period(data['period'])}"
     else:
         action = (event_name(event_type, "vi"), event_name(event_type, "en"))
@@ -133,7 +134,7 @@ class _EventDescriber:
             return EventField(label, parts=tuple(self.fields(value, path)))
         if any(isinstance(item, dict) for item in items):
             return self._describe_table(label, items, path)
-        if self._event == "unit-registered" and path in {("unit",), ("province",)}:
+        if self._event == UnitRegisteredV2.word() and path in {("unit",), ("province",)}:
             # These fields introduce the codes, so they are not replaced with names.
             return EventField(label, value)
         return EventField(label, ", ".join(self._display_text(item, path) for item in items))

@@ -70,6 +70,7 @@ from services.portal.desk.tasks import Task
 from services.portal.desk.workbooks import workbook_rules_for_unit
 from services.portal.rendering import parameters as given
 from thidua.clock import format_instant
+from thidua.contracts.ballots import VoteCast, VoteCorrected, WrittenOpinionReceived
 
 if TYPE_CHECKING:
     from datetime import datetime
@@ -80,7 +81,7 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
     from thidua.deciding import Refused
 
-VOTES: Final = frozenset({"vote-cast", "vote-corrected", "written-opinion-received"})
+VOTES: Final = frozenset({VoteCast.word(), VoteCorrected.word(), WrittenOpinionReceived.word()})
 
 TemplateName = Annotated[str | None, Query(max_length=40)]
 Preselected = Annotated[str | None, Query(pattern=given.CODE)]

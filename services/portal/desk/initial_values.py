@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, Any, Final
 from services.portal.desk.form_parsing import to_form_input
 from services.portal.desk.form_validation import input_field_specs
 from services.portal.desk.record_source import SOURCE_FIELDS, first_attachment, source_field_values
+from thidua.contracts.ballots import SlipsIssued
+from thidua.contracts.commendations import CommendationDecided
 from thidua.contracts.units import CrossCheckPlanned, MembershipEnded, MembershipStarted
 from thidua.deciding.offers import HASH, TEXT
 from thidua.words.fields import PAPERS
@@ -32,7 +34,7 @@ _START_FIELDS: Final = frozenset({"starts"})
 """The start-time fields, which stay blank because the current time is never the right default."""
 _NOMINEE_FIELDS: Final = frozenset({"nominee"})
 """The nominee fields, which stay blank so that the form does not suggest a nominee."""
-_PREFILLED_EVENTS: Final = frozenset({"slips-issued", "commendation-decided"})
+_PREFILLED_EVENTS: Final = frozenset({SlipsIssued.word(), CommendationDecided.word()})
 """The required tasks whose defaults are real values: one ballot paper per attendee, or the award requested."""
 
 

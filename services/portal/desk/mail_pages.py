@@ -14,6 +14,9 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.progress import OUTSTANDING
 from services.reporting.projections.cycles import find_cycle
+from thidua.contracts.ballots import ClusterReportSubmitted
+from thidua.contracts.pledges import ShortcomingMended
+from thidua.contracts.units import CrossCheckRecordedV3
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger
@@ -22,9 +25,9 @@ if TYPE_CHECKING:
     from services.portal.rendering.renderer import Renderer
 
 _EVENT_BY_STEP = {
-    "cross-check": "cross-check-recorded",
-    "cluster-report": "cluster-report-submitted",
-    "shortcoming": "shortcoming-mended",
+    "cross-check": CrossCheckRecordedV3.word(),
+    "cluster-report": ClusterReportSubmitted.word(),
+    "shortcoming": ShortcomingMended.word(),
 }
 """The event types for the steps that are not cells in the recipient's own row of the progress board."""
 

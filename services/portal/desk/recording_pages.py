@@ -41,7 +41,12 @@ from services.reporting.projections.board import milestone_position
 from services.reporting.projections.records import read_paper_records
 from services.reporting.projections.timeline import timeline_entries_at_positions
 from thidua.clock import format_instant
-from thidua.contracts.recording import RecordConfirmed
+from thidua.contracts.recording import (
+    DisputeAnswered,
+    RecordConfirmed,
+    RecordingEnded,
+    RecordingGranted,
+)
 from thidua.deciding.offers import NOTHING, Offer
 
 if TYPE_CHECKING:
@@ -58,7 +63,7 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 OVERVIEW: Final = f"{ROOT}/{{code}}/nhap-thay/{{authority}}/{{cluster}}/{{year}}"
-_GRANT_EVENTS: Final = frozenset({"recording-granted", "recording-ended"})
+_GRANT_EVENTS: Final = frozenset({RecordingGranted.word(), RecordingEnded.word()})
 _NOTHING_CHOSEN: Final = FieldError("units", "Chưa chọn đơn vị nào.", "No unit is selected.")
 ChosenUnit = Annotated[str | None, Query(alias="don-vi", pattern=given.CODE)]
 StepName = Annotated[str, Path(max_length=40)]
@@ -193,7 +198,9 @@ class _OnBehalfEntryHandlers(OnBehalfEntryPages):
                 chosen=chosen,
                 forms=_tasks_with_titles(request, forms),
                 grant_tasks=[task for task in own_tasks if task.event_name in _GRANT_EVENTS],
-                answer_tasks=[task for task in own_tasks if task.event_name == "dispute-answered"],
+                answer_tasks=[
+                    task for task in own_tasks if task.event_name == DisputeAnswered.word()
+                ],
                 entries=entries,
                 responses={
                     entry.position: response_tasks(request, entry.record)

@@ -16,7 +16,9 @@ from services.portal.desk.tasks import OriginalEvent, Task
 from services.reporting.projections.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Role, service_of
 from thidua.contracts._declared import ABOUT
+from thidua.contracts.ballots import BallotOpened
 from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, identifying_fields
+from thidua.contracts.units import CycleClosed, ScoringClosed
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -36,9 +38,9 @@ _WITHDRAW: Final = "rut-lai"
 _CORRECTION_LABEL: Final = Bilingual("Đính chính", "Correct")
 _WITHDRAWAL_LABEL: Final = Bilingual("Rút lại", "Withdraw")
 FINAL_RESULTS: Final = {
-    "cycle-closed": Bilingual("Mở lại năm thi đua", "Reopen the year"),
-    "scoring-closed": Bilingual("Mở lại việc chấm điểm", "Reopen scoring"),
-    "ballot-opened": Bilingual("Hủy cuộc bỏ phiếu", "Annul the ballot"),
+    CycleClosed.word(): Bilingual("Mở lại năm thi đua", "Reopen the year"),
+    ScoringClosed.word(): Bilingual("Mở lại việc chấm điểm", "Reopen scoring"),
+    BallotOpened.word(): Bilingual("Hủy cuộc bỏ phiếu", "Annul the ballot"),
 }
 """The event types that lead to final results, with the usual name of their withdrawal."""
 _COMPUTED_FIELDS: Final = frozenset({"reward", "rulebook"})

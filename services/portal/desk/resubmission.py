@@ -16,9 +16,9 @@ if TYPE_CHECKING:
     from services.reporting.snapshot import ReadSnapshot
 
 RESUBMISSION_TITLES: Final = {
-    "score-sheet-submitted": ("chấm lại điểm đã tự chấm", "submit another self-score"),
-    "report-submitted": ("nộp lại báo cáo", "submit a report again"),
-    "hands-recorded": ("ghi lại biểu quyết giơ tay", "record the show of hands anew"),
+    ScoreSheetSubmittedV3.word(): ("chấm lại điểm đã tự chấm", "submit another self-score"),
+    ReportSubmittedV3.word(): ("nộp lại báo cáo", "submit a report again"),
+    HandsRecorded.word(): ("ghi lại biểu quyết giơ tay", "record the show of hands anew"),
 }
 
 

@@ -46,6 +46,7 @@ from services.portal.desk.task_context import (
 from services.portal.desk.tasks import OriginalEvent, Task, available_tasks, newly_available_tasks
 from thidua.clock import format_instant, start_of_local_day
 from thidua.contracts.remedies import identifying_fields
+from thidua.contracts.units import UnitRegisteredV2
 from thidua.words.events import event_name
 from thidua.words.fields import FieldWords
 
@@ -97,7 +98,7 @@ def render_review(
     }
     if task.original is not None:
         display_names |= _display_names_of_original_event(desk_request, task, task.original)
-    if task.event_name == "unit-registered":
+    if task.event_name == UnitRegisteredV2.word():
         # A registration introduces these codes, so they are not replaced with names.
         for field in ("unit", "province"):
             display_names.pop(event.data.get(field, ""), None)

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from services.portal.desk.form_parsing import PENDING_FILE_PREFIX, files_awaiting_upload
 from thidua.clock import local_day, parse_instant
+from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Mapping
@@ -16,7 +17,7 @@ if TYPE_CHECKING:
     from services.portal.desk.form_validation import UnsignedEvent
     from services.portal.rendering.formatting import Formatter
 
-_REPORTS: Final = frozenset({"report-submitted", "period-reported"})
+_REPORTS: Final = frozenset({ReportSubmittedV3.word(), PeriodReportedV2.word()})
 _CONTENT: Final = {
     "summary": ("Báo cáo không có phần tóm tắt.", "The report has no summary."),
     "evidence": ("Báo cáo không có tệp nào kèm theo.", "The report comes without any file."),

@@ -6,6 +6,9 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from services.reporting.progress import OUTSTANDING
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
@@ -14,14 +17,14 @@ if TYPE_CHECKING:
     from services.reporting.progress import BoardRow, Cell
 
 _EVENT_BY_STEP: Final = {
-    "registration": ("participation-registered", None),
-    "pledge": ("pledge-signed", None),
-    "half-year-report": ("report-submitted", "half-year"),
-    "report": ("report-submitted", "yearly"),
-    "period-report": ("period-reported", None),
-    "self-score": ("score-sheet-submitted", None),
-    "cross-check": ("cross-check-recorded", None),
-    "dossier": ("dossier-submitted", None),
+    "registration": (u.ParticipationRegistered.word(), None),
+    "pledge": (p.PledgeSigned.word(), None),
+    "half-year-report": (u.ReportSubmittedV3.word(), "half-year"),
+    "report": (u.ReportSubmittedV3.word(), "yearly"),
+    "period-report": (u.PeriodReportedV2.word(), None),
+    "self-score": (u.ScoreSheetSubmittedV3.word(), None),
+    "cross-check": (u.CrossCheckRecordedV3.word(), None),
+    "dossier": (b.DossierSubmitted.word(), None),
 }
 """The event type that completes each step, and the kind of report if it is one."""
 

@@ -18,6 +18,7 @@ from services.portal.desk.unfinished_work import unfinished_work
 from services.reporting.projections.timeline import find_timeline_entry
 from thidua.contracts import upcast
 from thidua.contracts.remedies import REMEDIES, Remedy
+from thidua.contracts.units import ScoringClosed
 from thidua.words.mending import mending
 
 
@@ -39,7 +40,7 @@ def correction_help_context(desk_request: DeskRequest, task: Task) -> dict[str, 
             if isinstance(remedy, Remedy)
             else t(*remedy.reason)
         )
-        if task.event_name == "scoring-closed":
+        if task.event_name == ScoringClosed.word():
             note = t(
                 "Chốt xong, chỉ cơ quan chủ trì mở lại được việc chấm điểm, khi năm thi đua chưa kết thúc.",
                 "Only the authority can reopen scoring, and only while the year is open.",

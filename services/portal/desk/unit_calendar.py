@@ -13,6 +13,9 @@ from services.reporting.projections.conferences import conferences
 from services.reporting.projections.inspections import inspections
 from services.reporting.projections.rules import cycle_regulation
 from thidua.clock import local_day, parse_instant
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
+from thidua.contracts import units as u
 from thidua.deciding.duties import YEARS
 
 if TYPE_CHECKING:
@@ -22,7 +25,12 @@ if TYPE_CHECKING:
     from services.portal.desk.request_context import DeskRequest
 
 _EVENTS_WITH_OWN_ENTRY: Final = frozenset(
-    {"pledge-sent", "cluster-report-submitted", "shortcoming-mended", "cross-check-recorded"}
+    {
+        p.PledgeSent.word(),
+        b.ClusterReportSubmitted.word(),
+        p.ShortcomingMended.word(),
+        u.CrossCheckRecordedV3.word(),
+    }
 )
 """The tasks whose deadline is already listed as a step of the cluster or as a meeting."""
 

@@ -9,6 +9,8 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Any, Final
 
 from thidua.clock import parse_instant
+from thidua.contracts.ballots import BallotOpened
+from thidua.contracts.units import CycleClosed, ScoringClosed
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_moment, display_number
 from thidua.words.codes import WORDS
@@ -40,12 +42,12 @@ _FIELDS_WITHOUT_SEPARATORS: Final = frozenset(
 _DECIMAL_FIELDS: Final = frozenset({"points", "value"})
 _TITLE_FIELDS: Final = frozenset({"title", "titles", "award", "to", "about"})
 _REOPENINGS: Final = {
-    "scoring-closed": (
+    ScoringClosed.word(): (
         "{who} mở lại việc chấm điểm: {reason}",
         "{who} reopened scoring: {reason}",
     ),
-    "cycle-closed": ("{who} mở lại năm thi đua: {reason}", "{who} reopened the year: {reason}"),
-    "ballot-opened": ("{who} hủy cuộc bỏ phiếu: {reason}", "{who} annulled a ballot: {reason}"),
+    CycleClosed.word(): ("{who} mở lại năm thi đua: {reason}", "{who} reopened the year: {reason}"),
+    BallotOpened.word(): ("{who} hủy cuộc bỏ phiếu: {reason}", "{who} annulled a ballot: {reason}"),
 }
 """The Vietnamese and English sentences for withdrawing an event that leads to a final result."""
 _TYPE_BY_SHORT_NAME: Final = {tuple(kind.split(".")[1:3]): kind for kind in EVENTS}
