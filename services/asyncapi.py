@@ -15,7 +15,7 @@ from urllib.parse import unquote
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from faststream.specification import AsyncAPI
 from pydantic import SecretStr
-from pydantic.json_schema import models_json_schema
+from pydantic.json_schema import GenerateJsonSchema, models_json_schema
 
 from services.archive.event_source import CURSOR
 from services.archive.settings import ReportingSettings
@@ -139,6 +139,16 @@ _MANUAL_OPERATIONS: Final = (
     *((service, "send", "answers", "Events that could not enter the log.") for service in SERVICES),
 )
 """The operations that FastStream cannot derive: writes by Lua scripts and reads of future publishers' streams."""
+
+
+class ReleasedSchemaNames(GenerateJsonSchema):
+    """A generator that keeps the published names of the two schemas called ``Finding``, which contain a module's name."""
+
+    def normalize_name(self, name: str) -> str:
+        released = name.replace("_topics.scoring.", "units.").replace(
+            "_topics.nominations.", "ballots."
+        )
+        return super().normalize_name(released)
 
 
 def build_asyncapi_document() -> Json:
@@ -353,6 +363,7 @@ def _build_outgoing_schemas() -> Json:
     _, data = models_json_schema(
         [(contract.data, "validation") for contract in CONTRACTS.values()],
         ref_template=f"#/components/schemas/{_DATA_PREFIX}{{model}}",
+        schema_generator=ReleasedSchemaNames,
     )
     text, instant = {"type": "string"}, {"type": "string", "format": "date-time"}
     cursor = {"type": "string", "pattern": f"^{CURSOR.pattern}$"}

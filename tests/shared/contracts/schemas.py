@@ -8,6 +8,7 @@ from typing import Any
 
 from pydantic.json_schema import models_json_schema
 
+from services.asyncapi import ReleasedSchemaNames
 from thidua.contracts import CONTRACTS
 
 GOLDEN = Path(__file__).parent / "golden"
@@ -17,7 +18,7 @@ SCHEMAS = GOLDEN / "schemas.json"
 def contracts_document() -> dict[str, Any]:
     """Return each wire type's roles, subject scope and data schema, with shared definitions under ``$defs``."""
     models = [(contract.data, "validation") for contract in CONTRACTS.values()]
-    references, shared = models_json_schema(models)
+    references, shared = models_json_schema(models, schema_generator=ReleasedSchemaNames)
     types = {
         wire_type: {
             "roles": list(contract.data.ROLES),
