@@ -31,7 +31,7 @@ from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import pledges as p
 from thidua.contracts import recording as r
-from thidua.contracts._declared import ABOUT, NEWEST
+from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts.rulebook import Holder
 from thidua.contracts.units import CycleOpened, PaperAttached, ProtestResolved, ScoreProtestedV3
 from thidua.deciding.registry import regulation_in_force
@@ -289,7 +289,7 @@ class DisplayNames:
         if event == PaperAttached.word():
             known[data["event"]] = self.describe_event(data["event"])
         display_names = {text: known[text] for text in _collect_strings(data) if text in known}
-        creates = ABOUT[NEWEST[event].TYPE].creates if event else None
+        creates = ABOUT[BY_WORD[event].TYPE].creates if event else None
         new_code = str(data.get(creates or "", ""))
         return (
             {new_code: self._formatter.t("mới", "new"), **display_names}

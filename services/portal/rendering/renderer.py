@@ -20,7 +20,7 @@ from services.portal.rendering.page_route import current_address
 from services.reporting.projections.timeline import last_arrival_time
 from services.reporting.projections.units import authorities
 from thidua.clock import format_instant
-from thidua.contracts._declared import NEWEST
+from thidua.contracts._declared import BY_WORD
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
@@ -38,7 +38,7 @@ _TEMPLATES: Final = Environment(
     lstrip_blocks=True,
 )
 # A template names an event type by its class, so that a search finds it and a misspelling fails.
-_TEMPLATES.globals["event_types"] = {kind.__name__: name for name, kind in NEWEST.items()}
+_TEMPLATES.globals["event_types"] = {kind.__name__: name for name, kind in BY_WORD.items()}
 
 
 class Renderer:

@@ -21,7 +21,7 @@ def _declaration(kind: type[EventData]) -> About:
 ABOUT: Final = {wire_type: _declaration(one.data) for wire_type, one in CONTRACTS.items()}
 """The declaration of each event type by wire name. An earlier version has that of the newest, unless it has its own."""
 
-NEWEST: Final = {
+BY_WORD: Final = {
     one.data.word(): one.data for one in CONTRACTS.values() if event_of(one.wire_type) is one.data
 }
 """The newest version of each event type, by its short name."""

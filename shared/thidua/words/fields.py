@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from thidua.contracts._declared import ABOUT, NEWEST
+from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.words._field_words import KIND_NAME
 from thidua.words._field_words import FieldWords as FieldWords
 from thidua.words._field_words import Known as Known
@@ -473,7 +473,7 @@ FIELDS: Final[dict[str, FieldWords]] = {
     "adopted_on": FieldWords("Ngày thông qua", "Adopted on"),
     **{
         f"{name}/{path}": words
-        for name, kind in NEWEST.items()
+        for name, kind in BY_WORD.items()
         for path, words in ABOUT[kind.TYPE].labels.items()
     },
 }

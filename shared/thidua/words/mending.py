@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from thidua.contracts._declared import ABOUT, NEWEST
+from thidua.contracts._declared import ABOUT, BY_WORD
 
 MENDING: Final[dict[str, tuple[str, str]]] = {
-    name: (note.vi, note.en) for name, kind in NEWEST.items() if (note := ABOUT[kind.TYPE].mending)
+    name: (note.vi, note.en) for name, kind in BY_WORD.items() if (note := ABOUT[kind.TYPE].mending)
 }
 """The Vietnamese and English note on how a signed event can be corrected, keyed by event name."""
 _DEFAULT_NOTE: Final = (

@@ -25,7 +25,7 @@ from tests.portal.desk.two_clusters import (
     two_clusters,
 )
 from tests.portal.pages.html import Page
-from thidua.contracts._declared import ABOUT, NEWEST
+from thidua.contracts._declared import ABOUT, BY_WORD
 
 CYCLE = "BVHTTDL/BGPB/2020"
 DESK = "/ban-lam-viec"
@@ -120,7 +120,7 @@ def test_a_deduction_links_to_a_protest_that_shows_it_and_takes_files(client):
 
 
 def test_every_answer_shares_its_keys_with_what_it_answers():
-    for answer in NEWEST.values():
+    for answer in BY_WORD.values():
         about = ABOUT[answer.TYPE]
         for event in (answer, *about.answers):
             assert set(about.shared_fields) <= set(event.model_fields), (answer, event)

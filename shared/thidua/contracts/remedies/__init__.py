@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Any, Final
 
 from pydantic import TypeAdapter, ValidationError
 
-from thidua.contracts._declared import ABOUT, NEWEST
+from thidua.contracts._declared import ABOUT, BY_WORD
 from thidua.contracts._remedy import Bilingual, NoRemedy, Remedy
 from thidua.contracts.registry import service_of
 
@@ -32,7 +32,7 @@ __all__ = [
 ]
 
 REMEDIES: Final[Mapping[type[EventData], Remedy | NoRemedy]] = {
-    kind: remedy for kind in NEWEST.values() if (remedy := ABOUT[kind.TYPE].remedy) is not None
+    kind: remedy for kind in BY_WORD.values() if (remedy := ABOUT[kind.TYPE].remedy) is not None
 }
 """The remedy of each event type, keyed by the class of its newest version."""
 
@@ -98,4 +98,4 @@ def _field_value_parser(kind: type[EventData], name: str) -> TypeAdapter[Any]:
 
 
 # Released programs reach these parts of the table as attributes of the package.
-from thidua.contracts.remedies import ballots, cycles, pledges, registry  # noqa: E402, F401
+from thidua.contracts.remedies import ballots, cycles, pledges, registry  # noqa: E402, F401 - they filter the table above
