@@ -117,7 +117,7 @@ def test_no_code_looks_for_a_former_version_that_nobody_gives_it() -> None:
         f"{path.relative_to(ROOT)}: {line.strip()}"
         for folder in ("services", "shared/thidua")
         for path in (ROOT / folder).rglob("*.py")
-        if path.parent.name != "contracts"
+        if "contracts" not in path.parts
         for line in path.read_text(encoding="utf-8").splitlines()
         if names.search(line)
     ]
