@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import hashlib
 from collections.abc import Callable, Iterable
-from typing import TYPE_CHECKING, Any, TypeVar
+from operator import attrgetter
+from typing import TYPE_CHECKING, Any, Final, TypeVar
 
+from pydantic_core import to_jsonable_python
 from sqlalchemy.exc import SQLAlchemyError
 
 from services.reporting.projected_entry import UnprojectableError
@@ -25,6 +27,13 @@ else:
 
 EventHandler = Callable[["ProjectedEntry", Any, "BufferedRows"], None]
 Adjuster = Callable[["ProjectedEntry", Any, "BufferedRows"], "ProjectedEntry"]
+_ENTRY_COLUMNS: Final = {
+    "cycle": attrgetter("subject"),
+    "authority": attrgetter("authority"),
+    "rx": attrgetter("effective_time"),
+    "hash": attrgetter("hash"),
+    "position": attrgetter("position"),
+}
 
 
 class Projection:
@@ -82,6 +91,43 @@ class Projection:
             self.withdrawal_handlers |= dict.fromkeys(kinds, handler)
 
         return register
+
+    def mirror(self, kind: type[EventData], table: Table) -> None:
+        """Keep one row of *table* for each event of type *kind* that is in force."""
+        self.copy(kind, table)
+        self.delete_when_withdrawn(kind, table)
+
+    def copy(self, kind: type[EventData], table: Table) -> None:
+        """
+        Store each recorded event of type *kind* as a row of *table*, which replaces a row with the same key.
+
+        A column takes the JSON value of the field with its name. The columns ``cycle``, ``authority``, ``rx``,
+        ``hash`` and ``position`` describe the log entry, unless the event has such a field.
+        """
+        columns = set(table.columns.keys())
+        fields = columns & kind.model_fields.keys()
+        of_entry = {name: _ENTRY_COLUMNS[name] for name in (columns - fields) & {*_ENTRY_COLUMNS}}
+
+        def store(entry: ProjectedEntry, data: EventData, rows: BufferedRows) -> None:
+            values = {name: read(entry) for name, read in of_entry.items()}
+            rows.put(table, **values, **data.model_dump(mode="json", include=fields))
+
+        self.on(kind)(store)
+
+    def delete_when_withdrawn(self, kind: type[EventData], table: Table) -> None:
+        """Delete the row of a withdrawn event of type *kind*. Its key is read as :meth:`copy` reads columns."""
+        names = [column.name for column in table.primary_key]
+
+        def delete(entry: ProjectedEntry, item: EventData, rows: BufferedRows) -> None:
+            key = (
+                to_jsonable_python(getattr(item, name))
+                if name in kind.model_fields
+                else _ENTRY_COLUMNS[name](entry)
+                for name in names
+            )
+            rows.delete(table, *key)
+
+        self.on_withdrawn(kind)(delete)
 
     def register_entry_adjuster(self, *kinds: type[EventData]) -> Callable[[Adjuster], None]:
         """Register the decorated function to transform each accepted log entry before any projection receives it."""

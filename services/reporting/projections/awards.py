@@ -132,40 +132,9 @@ AWARDS = Projection(
     replaced_council_votes,
     notices,
 )
-
-
-@AWARDS.on(b.ProposalRecorded)
-def _on_proposal_recorded(
-    entry: ProjectedEntry, data: b.ProposalRecorded, rows: BufferedRows
-) -> None:
-    rows.put(
-        proposals,
-        cycle=entry.subject,
-        title=data.title,
-        unit=data.unit,
-        order=data.order,
-        ballot=data.ballot,
-        votes=data.votes,
-        against_ranking=data.against_ranking,
-        rx=entry.effective_time,
-        hash=entry.hash,
-        position=entry.position,
-    )
-
-
-@AWARDS.on(b.StateTitleProposed)
-def _on_national_title_proposed(
-    entry: ProjectedEntry, data: b.StateTitleProposed, rows: BufferedRows
-) -> None:
-    rows.put(
-        state_titles,
-        cycle=entry.subject,
-        unit=data.unit,
-        title=data.title,
-        basis=data.basis,
-        rx=entry.effective_time,
-        position=entry.position,
-    )
+AWARDS.copy(b.ProposalRecorded, proposals)
+AWARDS.mirror(b.StateTitleProposed, state_titles)
+AWARDS.delete_when_withdrawn(b.AwardDecided, awards)
 
 
 @AWARDS.on(b.CouncilVoted)
@@ -243,13 +212,6 @@ def _on_result_annulled(entry: ProjectedEntry, item: Any, rows: BufferedRows) ->
         _delete_refusal(entry, rows, proposal["unit"], proposal["title"])
 
 
-@AWARDS.on_withdrawn(b.StateTitleProposed)
-def _on_national_title_withdrawn(
-    entry: ProjectedEntry, item: b.StateTitleProposed, rows: BufferedRows
-) -> None:
-    rows.delete(state_titles, entry.subject, item.unit, item.title)
-
-
 @AWARDS.on_withdrawn(b.CouncilVoted)
 def _on_council_vote_withdrawn(
     entry: ProjectedEntry, item: b.CouncilVoted, rows: BufferedRows
@@ -259,11 +221,6 @@ def _on_council_vote_withdrawn(
         latest = max(replaced, key=lambda row: row["position"])
         rows.delete(replaced_council_votes, entry.subject, item.title, latest["position"])
         rows.put(council_votes, **latest["vote"], position=latest["position"])
-
-
-@AWARDS.on_withdrawn(b.AwardDecided)
-def _on_award_withdrawn(entry: ProjectedEntry, item: b.AwardDecided, rows: BufferedRows) -> None:
-    rows.delete(awards, entry.subject, item.unit, item.award)
 
 
 @AWARDS.on_withdrawn(b.AwardRefused)

@@ -23,8 +23,6 @@ from services.reporting.projections.ranking import find_ranking
 from thidua.contracts import classes as c
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
 class_lists = define_table(
@@ -51,44 +49,8 @@ unit_classes = define_table(
 )
 
 CLASSES = Projection("classes", "Xếp loại đơn vị", "Classes of units", 2, class_lists, unit_classes)
-
-
-@CLASSES.on(c.ClassesAdopted)
-def _on_performance_classes_adopted(
-    entry: ProjectedEntry, data: c.ClassesAdopted, rows: BufferedRows
-) -> None:
-    fields = data.model_dump(mode="json")
-    rows.put(
-        class_lists, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
-    )
-
-
-@CLASSES.on(c.UnitClassed)
-def _on_unit_performance_classified(
-    entry: ProjectedEntry, data: c.UnitClassed, rows: BufferedRows
-) -> None:
-    fields = data.model_dump(mode="json")
-    rows.put(
-        unit_classes,
-        cycle=entry.subject,
-        rx=entry.effective_time,
-        position=entry.position,
-        **fields,
-    )
-
-
-@CLASSES.on_withdrawn(c.ClassesAdopted)
-def _on_performance_classes_withdrawn(
-    entry: ProjectedEntry, _: c.ClassesAdopted, rows: BufferedRows
-) -> None:
-    rows.delete(class_lists, entry.subject)
-
-
-@CLASSES.on_withdrawn(c.UnitClassed)
-def _on_unit_classification_withdrawn(
-    entry: ProjectedEntry, item: c.UnitClassed, rows: BufferedRows
-) -> None:
-    rows.delete(unit_classes, entry.subject, item.unit)
+CLASSES.mirror(c.ClassesAdopted, class_lists)
+CLASSES.mirror(c.UnitClassed, unit_classes)
 
 
 @dataclass(frozen=True, slots=True)

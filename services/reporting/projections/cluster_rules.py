@@ -14,7 +14,6 @@ from services.reporting.columns import (
     text_column,
     timestamp_column,
 )
-from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
@@ -54,6 +53,7 @@ CLUSTER_RULES = Projection(
     group_regulations,
     extensions,
 )
+CLUSTER_RULES.copy(u.DeadlineExtended, extensions)
 
 
 @CLUSTER_RULES.on(u.RegulationIssuedV3, fills=False)
@@ -79,18 +79,3 @@ def _on_regulation_withdrawn(
 ) -> None:
     if item.group is not None:
         rows.delete(group_regulations, entry.subject, item.year, item.group)
-
-
-@CLUSTER_RULES.on(u.DeadlineExtended)
-def _on_deadline_extended(
-    entry: ProjectedEntry, data: u.DeadlineExtended, rows: BufferedRows
-) -> None:
-    rows.put(
-        extensions,
-        cycle=entry.subject,
-        deadline=data.deadline,
-        last_day=format_log_time(data.last_day),
-        reason=data.reason,
-        basis=data.basis,
-        position=entry.position,
-    )

@@ -63,6 +63,7 @@ COMMENDATIONS = Projection(
     2,
     commendations,
 )
+COMMENDATIONS.delete_when_withdrawn(c.CommendationProposed, commendations)
 
 
 @COMMENDATIONS.on(c.CommendationProposed)
@@ -114,13 +115,6 @@ def _on_commendation_revoked(
         ended_on=format_log_time(data.decided_on),
         ended_at=entry.position,
     )
-
-
-@COMMENDATIONS.on_withdrawn(c.CommendationProposed)
-def _on_proposal_withdrawn(
-    entry: ProjectedEntry, item: c.CommendationProposed, rows: BufferedRows
-) -> None:
-    rows.delete(commendations, entry.subject, item.commendation)
 
 
 @COMMENDATIONS.on_withdrawn(c.CommendationDecided, c.CommendationRefused)

@@ -48,6 +48,8 @@ proceedings = define_table(
 CONFERENCE_RECORDS = Projection(
     "conference_records", "Ghi chép hội nghị", "Conference records", 1, recorded_votes, proceedings
 )
+CONFERENCE_RECORDS.copy(b.ProceedingsRecorded, proceedings)
+CONFERENCE_RECORDS.delete_when_withdrawn(b.ConferenceOpened, proceedings)
 
 
 @CONFERENCE_RECORDS.on(b.VoteRecorded)
@@ -62,27 +64,6 @@ def _on_vote_recorded(entry: ProjectedEntry, data: b.VoteRecorded, rows: Buffere
         by=entry.source,
         position=entry.position,
     )
-
-
-@CONFERENCE_RECORDS.on(b.ProceedingsRecorded)
-def _on_proceedings_recorded(
-    entry: ProjectedEntry, data: b.ProceedingsRecorded, rows: BufferedRows
-) -> None:
-    rows.put(
-        proceedings,
-        cycle=entry.subject,
-        conference=data.conference,
-        discussion=data.discussion,
-        conclusions=data.conclusions,
-        position=entry.position,
-    )
-
-
-@CONFERENCE_RECORDS.on_withdrawn(b.ConferenceOpened)
-def _on_conference_opening_withdrawn(
-    entry: ProjectedEntry, item: b.ConferenceOpened, rows: BufferedRows
-) -> None:
-    rows.delete(proceedings, entry.subject, item.conference)
 
 
 @dataclass(frozen=True, slots=True)

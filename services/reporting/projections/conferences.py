@@ -91,6 +91,8 @@ cluster_reports = define_table(
 CONFERENCES = Projection(
     "conferences", "Hội nghị", "Conferences", 2, conferences, reviews, cluster_reports
 )
+CONFERENCES.delete_when_withdrawn(b.ConferenceConvened, conferences)
+CONFERENCES.delete_when_withdrawn(b.ClusterReportSubmitted, cluster_reports)
 
 
 @CONFERENCES.on(b.ConferenceConvened)
@@ -268,26 +270,12 @@ def _on_conference_step_withdrawn(entry: ProjectedEntry, item: Any, rows: Buffer
     rows.upsert(conferences, entry.subject, item.conference, **_BEFORE_STEP[type(item)])
 
 
-@CONFERENCES.on_withdrawn(b.ConferenceConvened)
-def _on_conference_withdrawn(
-    entry: ProjectedEntry, item: b.ConferenceConvened, rows: BufferedRows
-) -> None:
-    rows.delete(conferences, entry.subject, item.conference)
-
-
 @CONFERENCES.on_withdrawn(b.RankingApproved)
 def _on_ranking_approval_withdrawn(
     entry: ProjectedEntry, item: b.RankingApproved, rows: BufferedRows
 ) -> None:
     for row in rows.where(conferences, cycle=entry.subject, ranking_approved=item.ranking):
         rows.upsert(conferences, entry.subject, row["conference"], ranking_approved=None)
-
-
-@CONFERENCES.on_withdrawn(b.ClusterReportSubmitted)
-def _on_cluster_report_withdrawn(
-    entry: ProjectedEntry, _: b.ClusterReportSubmitted, rows: BufferedRows
-) -> None:
-    rows.delete(cluster_reports, entry.subject)
 
 
 @dataclass(frozen=True, slots=True)

@@ -87,6 +87,7 @@ milestones = define_table(
 CYCLES = Projection(
     "cycles", "Các bước trong năm", "Cycles", 2, cycles, steps, suspensions, milestones
 )
+CYCLES.delete_when_withdrawn(u.UnitSuspended, suspensions)
 
 MILESTONES: Final[dict[type[EventData], str]] = {
     u.RulebookAdoptedV3: "rulebook",
@@ -181,13 +182,6 @@ def _on_cross_check_withdrawn(
     entry: ProjectedEntry, item: u.CrossCheckRecordedV3, rows: BufferedRows
 ) -> None:
     rows.delete(steps, entry.subject, item.unit, "cross-check")
-
-
-@CYCLES.on_withdrawn(u.UnitSuspended)
-def _on_suspension_withdrawn(
-    entry: ProjectedEntry, item: u.UnitSuspended, rows: BufferedRows
-) -> None:
-    rows.delete(suspensions, entry.subject, item.unit)
 
 
 @CYCLES.on_withdrawn(u.SuspensionLifted)

@@ -68,6 +68,7 @@ dossiers = define_table(
 )
 
 DOSSIERS = Projection("dossiers", "Hồ sơ", "Dossiers", 2, dossiers)
+DOSSIERS.delete_when_withdrawn(b.DossierSubmitted, dossiers)
 
 
 def _document_rows(documents: tuple[b.Document, ...]) -> list[dict[str, Any]]:
@@ -165,13 +166,6 @@ _STEP_COLUMNS: Final[Mapping[type[EventData], tuple[str, ...]]] = {
     b.DossierAppraised: ("appraised", "appraisal", "appraisal_reason"),
 }
 """The columns that each later step fills; the first holds its time and is named after the resulting state."""
-
-
-@DOSSIERS.on_withdrawn(b.DossierSubmitted)
-def _on_dossier_withdrawn(
-    entry: ProjectedEntry, item: b.DossierSubmitted, rows: BufferedRows
-) -> None:
-    rows.delete(dossiers, entry.subject, item.unit)
 
 
 @DOSSIERS.on_withdrawn(*_STEP_COLUMNS)

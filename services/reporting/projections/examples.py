@@ -71,16 +71,8 @@ adoptions = define_table(
 EXAMPLES = Projection(
     "examples", "Điển hình tiên tiến", "Good examples", 2, examples, followings, adoptions
 )
-
-
-@EXAMPLES.on(p.ExampleReported)
-def _on_good_practice_reported(
-    entry: ProjectedEntry, data: p.ExampleReported, rows: BufferedRows
-) -> None:
-    fields = data.model_dump(mode="json", exclude={"person"})
-    rows.put(
-        examples, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
-    )
+EXAMPLES.copy(p.ExampleReported, examples)
+EXAMPLES.mirror(p.ExampleAdopted, adoptions)
 
 
 @EXAMPLES.on(p.ExampleFollowed)
@@ -101,16 +93,6 @@ def _on_good_practice_follow_up(
     )
 
 
-@EXAMPLES.on(p.ExampleAdopted)
-def _on_good_practice_adopted(
-    entry: ProjectedEntry, data: p.ExampleAdopted, rows: BufferedRows
-) -> None:
-    fields = data.model_dump(mode="json")
-    rows.put(
-        adoptions, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
-    )
-
-
 @EXAMPLES.on_withdrawn(p.ExampleReported)
 def _on_good_practice_withdrawn(
     entry: ProjectedEntry, item: p.ExampleReported, rows: BufferedRows
@@ -124,13 +106,6 @@ def _on_good_practice_follow_up_withdrawn(
     entry: ProjectedEntry, item: p.ExampleFollowed, rows: BufferedRows
 ) -> None:
     _delete_follow_up_notes(rows, entry.subject, example=item.example, stage=item.stage)
-
-
-@EXAMPLES.on_withdrawn(p.ExampleAdopted)
-def _on_good_practice_adoption_withdrawn(
-    entry: ProjectedEntry, item: p.ExampleAdopted, rows: BufferedRows
-) -> None:
-    rows.delete(adoptions, entry.subject, item.example, item.unit)
 
 
 def _delete_follow_up_notes(rows: BufferedRows, cycle: str, **equals: str) -> None:

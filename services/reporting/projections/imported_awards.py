@@ -16,8 +16,6 @@ from services.reporting.projection import Projection
 from thidua.contracts import units as u
 
 if TYPE_CHECKING:
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
 imported_awards = define_table(
@@ -40,16 +38,7 @@ imported_awards = define_table(
 IMPORTED_AWARDS = Projection(
     "imported_awards", "Khen thưởng các năm trước", "Awards of earlier years", 1, imported_awards
 )
-
-
-@IMPORTED_AWARDS.on(u.AwardImported)
-def _on_award_imported(entry: ProjectedEntry, data: u.AwardImported, rows: BufferedRows) -> None:
-    rows.put(imported_awards, **data.model_dump(mode="json"), position=entry.position)
-
-
-@IMPORTED_AWARDS.on_withdrawn(u.AwardImported)
-def _on_award_withdrawn(_entry: ProjectedEntry, item: u.AwardImported, rows: BufferedRows) -> None:
-    rows.delete(imported_awards, item.unit, item.year, item.reference)
+IMPORTED_AWARDS.mirror(u.AwardImported, imported_awards)
 
 
 class ImportedAward(NamedTuple):

@@ -59,6 +59,8 @@ remedies = define_table(
 INSPECTIONS = Projection(
     "inspections", "Kiểm tra phong trào", "Inspections of the movement", 2, inspections, remedies
 )
+INSPECTIONS.mirror(p.ShortcomingMended, remedies)
+INSPECTIONS.delete_when_withdrawn(p.InspectionPlanned, inspections)
 
 
 @INSPECTIONS.on(p.InspectionPlanned)
@@ -77,36 +79,12 @@ def _on_inspection_recorded(
     rows.upsert(inspections, entry.subject, data.inspection, recorded_at=entry.position, **fields)
 
 
-@INSPECTIONS.on(p.ShortcomingMended)
-def _on_shortcoming_fixed(
-    entry: ProjectedEntry, data: p.ShortcomingMended, rows: BufferedRows
-) -> None:
-    fields = data.model_dump(mode="json")
-    rows.put(
-        remedies, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
-    )
-
-
-@INSPECTIONS.on_withdrawn(p.InspectionPlanned)
-def _on_inspection_plan_withdrawn(
-    entry: ProjectedEntry, item: p.InspectionPlanned, rows: BufferedRows
-) -> None:
-    rows.delete(inspections, entry.subject, item.inspection)
-
-
 @INSPECTIONS.on_withdrawn(p.InspectionRecorded)
 def _on_inspection_result_withdrawn(
     entry: ProjectedEntry, item: p.InspectionRecorded, rows: BufferedRows
 ) -> None:
     cleared = dict.fromkeys(("held_on", "result", "shortcomings", "document", "recorded_at"))
     rows.upsert(inspections, entry.subject, item.inspection, **cleared)
-
-
-@INSPECTIONS.on_withdrawn(p.ShortcomingMended)
-def _on_shortcoming_fix_withdrawn(
-    entry: ProjectedEntry, item: p.ShortcomingMended, rows: BufferedRows
-) -> None:
-    rows.delete(remedies, entry.subject, item.inspection, item.shortcoming)
 
 
 @dataclass(frozen=True, slots=True)

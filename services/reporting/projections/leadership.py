@@ -66,6 +66,8 @@ LEADING = Projection(
     presiding,
     judge_versions,
 )
+LEADING.delete_when_withdrawn(b.ConferenceOpened, presiding)
+LEADING.copy(u.JudgeActivatedV2, judge_versions)
 
 
 @LEADING.on(b.ConferenceOpened)
@@ -82,13 +84,6 @@ def _on_presiding_unit_changed(
     _put_presiding_unit(entry, rows, data.conference, data.chair_absent)
 
 
-@LEADING.on_withdrawn(b.ConferenceOpened)
-def _on_conference_opening_withdrawn(
-    entry: ProjectedEntry, item: b.ConferenceOpened, rows: BufferedRows
-) -> None:
-    rows.delete(presiding, entry.subject, item.conference)
-
-
 def _put_presiding_unit(
     entry: ProjectedEntry, rows: BufferedRows, conference: str, absent: str | None
 ) -> None:
@@ -100,13 +95,6 @@ def _put_presiding_unit(
         chair_absent=absent,
         position=entry.position,
     )
-
-
-@LEADING.on(u.JudgeActivatedV2)
-def _on_rules_version_activated(
-    entry: ProjectedEntry, data: u.JudgeActivatedV2, rows: BufferedRows
-) -> None:
-    rows.put(judge_versions, service=data.service, version=data.version, position=entry.position)
 
 
 @dataclass(frozen=True, slots=True)

@@ -29,18 +29,7 @@ letterheads = define_table(
 )
 
 LETTERHEADS = Projection("letterheads", "Tiêu đề văn bản", "Letterheads", 2, letterheads)
-
-
-@LETTERHEADS.on(u.LetterheadSet)
-def _on_letterhead_set(entry: ProjectedEntry, data: u.LetterheadSet, rows: BufferedRows) -> None:
-    rows.put(
-        letterheads,
-        unit=data.unit,
-        parent=data.parent,
-        place=data.place,
-        symbol=data.symbol,
-        position=entry.position,
-    )
+LETTERHEADS.copy(u.LetterheadSet, letterheads)
 
 
 @LETTERHEADS.on_withdrawn(u.LetterheadSet, u.UnitRegisteredV2)

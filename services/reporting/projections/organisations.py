@@ -37,6 +37,7 @@ organisations = define_table(
 )
 
 ORGANISATIONS = Projection("organisations", "Cách tổ chức", "Organisation", 2, organisations)
+ORGANISATIONS.delete_when_withdrawn(u.ClusterOrganised, organisations)
 
 
 @ORGANISATIONS.on(u.ClusterOrganised)
@@ -52,13 +53,6 @@ def _on_cluster_settings_changed(
         basis=data.basis,
         position=entry.position,
     )
-
-
-@ORGANISATIONS.on_withdrawn(u.ClusterOrganised)
-def _on_cluster_settings_withdrawn(
-    entry: ProjectedEntry, item: u.ClusterOrganised, rows: BufferedRows
-) -> None:
-    rows.delete(organisations, entry.subject, item.cluster, item.year)
 
 
 def find_cluster_organisation(

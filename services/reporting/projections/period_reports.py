@@ -39,6 +39,7 @@ period_reports = define_table(
 PERIOD_REPORTS = Projection(
     "period-reports", "Báo cáo theo kỳ", "Periodic reports", 2, period_reports
 )
+PERIOD_REPORTS.delete_when_withdrawn(u.PeriodReportedV2, period_reports)
 
 
 @PERIOD_REPORTS.on(u.PeriodReportedV2)
@@ -57,13 +58,6 @@ def _on_periodic_report_submitted(
         hash=entry.hash,
         position=entry.position,
     )
-
-
-@PERIOD_REPORTS.on_withdrawn(u.PeriodReportedV2)
-def _on_periodic_report_withdrawn(
-    entry: ProjectedEntry, item: u.PeriodReportedV2, rows: BufferedRows
-) -> None:
-    rows.delete(period_reports, entry.subject, item.unit, item.period)
 
 
 def list_period_reports(read: ReadSnapshot, cycle: str, unit: str) -> list[Row]:

@@ -115,6 +115,8 @@ launches = define_table(
 PLEDGES = Projection(
     "pledges", "Giao ước", "Pledges", 2, pledges, drafts, signatures, revisions, results, launches
 )
+PLEDGES.delete_when_withdrawn(p.MovementLaunched, launches)
+PLEDGES.delete_when_withdrawn(p.TargetResultReportedV2, results)
 
 
 @PLEDGES.on(p.MovementLaunched)
@@ -297,13 +299,6 @@ def _on_target_result_reported(
     )
 
 
-@PLEDGES.on_withdrawn(p.MovementLaunched)
-def _on_campaign_launch_withdrawn(
-    entry: ProjectedEntry, _item: p.MovementLaunched, rows: BufferedRows
-) -> None:
-    rows.delete(launches, entry.subject)
-
-
 @PLEDGES.on_withdrawn(p.PledgeSigned, p.PledgeDeclined)
 def _on_signature_or_decline_withdrawn(
     entry: ProjectedEntry, item: EventData, rows: BufferedRows
@@ -319,13 +314,6 @@ def _on_submission_withdrawn(
     for row in rows.where(pledges, cycle=entry.subject):
         state = "opened" if row["concluded"] is None else "concluded"
         rows.upsert(pledges, entry.subject, state=state, sent=None, document=None, sent_at=None)
-
-
-@PLEDGES.on_withdrawn(p.TargetResultReportedV2)
-def _on_target_result_withdrawn(
-    entry: ProjectedEntry, item: p.TargetResultReportedV2, rows: BufferedRows
-) -> None:
-    rows.delete(results, entry.subject, item.target, item.unit)
 
 
 @PLEDGES.on_withdrawn(p.TargetRevisedV2)

@@ -18,8 +18,6 @@ from thidua.contracts import units as u
 if TYPE_CHECKING:
     from collections.abc import Collection, Iterable
 
-    from services.reporting.projected_entry import ProjectedEntry
-    from services.reporting.rows import BufferedRows
     from services.reporting.snapshot import ReadSnapshot
 
 requirements = define_table(
@@ -36,27 +34,7 @@ requirements = define_table(
 REQUIREMENTS = Projection(
     "requirements", "Thành phần hồ sơ", "Required dossier documents", 2, requirements
 )
-
-
-@REQUIREMENTS.on(u.DossierRequirementsSet)
-def _on_dossier_requirements_set(
-    entry: ProjectedEntry, data: u.DossierRequirementsSet, rows: BufferedRows
-) -> None:
-    rows.put(
-        requirements,
-        authority=entry.subject,
-        year=data.year,
-        papers=[paper.model_dump(mode="json") for paper in data.papers],
-        basis=data.basis,
-        position=entry.position,
-    )
-
-
-@REQUIREMENTS.on_withdrawn(u.DossierRequirementsSet)
-def _on_requirements_withdrawn(
-    entry: ProjectedEntry, item: u.DossierRequirementsSet, rows: BufferedRows
-) -> None:
-    rows.delete(requirements, entry.subject, item.year)
+REQUIREMENTS.mirror(u.DossierRequirementsSet, requirements)
 
 
 def required_documents(read: ReadSnapshot, cycle: str) -> tuple[u.RequiredPaper, ...] | None:

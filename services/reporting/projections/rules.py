@@ -132,8 +132,14 @@ RULES = Projection(
     quotas,
     movements,
 )
+RULES.mirror(u.BaseSalarySet, salaries)
+RULES.delete_when_withdrawn(u.CalendarPublishedV2, calendars)
+RULES.mirror(u.ExceptionGranted, exceptions)
+RULES.mirror(b.QuotaSet, quotas)
+RULES.copy(p.MovementApproved, movements)
 WORKED_DAYS = Projection("worked-days", "Ngày làm bù", "Make-up working days", 2, worked_days)
 """The projection of make-up working days, separate from ``RULES`` so that its published fingerprints stay valid."""
+WORKED_DAYS.delete_when_withdrawn(u.CalendarPublishedV2, worked_days)
 
 
 @RULES.on(u.CalendarPublishedV2)
@@ -165,18 +171,6 @@ def _update_make_up_workdays(
         )
 
 
-@RULES.on(u.BaseSalarySet)
-def _on_base_salary_set(entry: ProjectedEntry, data: u.BaseSalarySet, rows: BufferedRows) -> None:
-    rows.put(
-        salaries,
-        authority=entry.subject,
-        valid_from=format_log_time(data.valid_from),
-        amount=data.amount,
-        basis=data.basis,
-        position=entry.position,
-    )
-
-
 @RULES.on(u.RegulationIssuedV3, fills=False)
 def _on_regulation_issued(
     entry: ProjectedEntry, data: u.RegulationIssuedV3, rows: BufferedRows
@@ -192,27 +186,6 @@ def _on_regulation_issued(
         hash=entry.hash,
         position=entry.position,
     )
-
-
-@RULES.on_withdrawn(u.CalendarPublishedV2)
-def _on_calendar_withdrawn(
-    entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: BufferedRows
-) -> None:
-    rows.delete(calendars, entry.subject, item.year)
-
-
-@WORKED_DAYS.on_withdrawn(u.CalendarPublishedV2)
-def _on_make_up_workdays_withdrawn(
-    entry: ProjectedEntry, item: u.CalendarPublishedV2, rows: BufferedRows
-) -> None:
-    rows.delete(worked_days, entry.subject, item.year)
-
-
-@RULES.on_withdrawn(u.BaseSalarySet)
-def _on_base_salary_withdrawn(
-    entry: ProjectedEntry, item: u.BaseSalarySet, rows: BufferedRows
-) -> None:
-    rows.delete(salaries, entry.subject, format_log_time(item.valid_from))
 
 
 @RULES.on_withdrawn(u.RegulationIssuedV3)
@@ -234,61 +207,6 @@ def _on_rulebook_adopted(
         body=data.model_dump_json(),
         rx=entry.rx,
         hash=entry.hash,
-        position=entry.position,
-    )
-
-
-@RULES.on(u.ExceptionGranted)
-def _on_rule_exemption_granted(
-    entry: ProjectedEntry, data: u.ExceptionGranted, rows: BufferedRows
-) -> None:
-    rows.put(
-        exceptions,
-        cycle=entry.subject,
-        unit=data.unit,
-        rule=data.rule,
-        reason=data.reason,
-        basis=data.basis,
-        position=entry.position,
-    )
-
-
-@RULES.on_withdrawn(b.QuotaSet)
-def _on_quota_withdrawn(entry: ProjectedEntry, item: b.QuotaSet, rows: BufferedRows) -> None:
-    rows.delete(quotas, entry.subject, item.title)
-
-
-@RULES.on_withdrawn(u.ExceptionGranted)
-def _on_rule_exemption_withdrawn(
-    entry: ProjectedEntry, item: u.ExceptionGranted, rows: BufferedRows
-) -> None:
-    rows.delete(exceptions, entry.subject, item.unit, item.rule)
-
-
-@RULES.on(b.QuotaSet)
-def _on_quota_set(entry: ProjectedEntry, data: b.QuotaSet, rows: BufferedRows) -> None:
-    rows.put(
-        quotas,
-        cycle=entry.subject,
-        title=data.title,
-        quota=data.quota,
-        basis=data.basis,
-        position=entry.position,
-    )
-
-
-@RULES.on(p.MovementApproved)
-def _on_campaign_approved(
-    entry: ProjectedEntry, data: p.MovementApproved, rows: BufferedRows
-) -> None:
-    rows.put(
-        movements,
-        authority=entry.subject,
-        year=data.year,
-        theme=data.theme,
-        contents=list(data.contents),
-        basis=data.basis,
-        decided_on=format_log_time(data.decided_on),
         position=entry.position,
     )
 

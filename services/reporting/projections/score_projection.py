@@ -43,6 +43,9 @@ SCORES = Projection(
     protests,
     teams,
 )
+SCORES.delete_when_withdrawn(u.ScoreSheetSubmittedV3, sheets)
+SCORES.delete_when_withdrawn(u.PointsAdjusted, adjustments)
+SCORES.mirror(s.PointsDeducted, deductions)
 _Protest = u.ScoreProtestedV3 | s.AdjustmentProtested
 _PROTESTS: tuple[type[_Protest], ...] = (u.ScoreProtestedV3, s.AdjustmentProtested)
 
@@ -141,13 +144,6 @@ def _on_score_sheet_submitted(
     )
 
 
-@SCORES.on_withdrawn(u.ScoreSheetSubmittedV3)
-def _on_score_sheet_withdrawn(
-    entry: ProjectedEntry, item: u.ScoreSheetSubmittedV3, rows: BufferedRows
-) -> None:
-    rows.delete(sheets, entry.subject, item.unit)
-
-
 @SCORES.on_withdrawn(u.CrossCheckPlanned)
 def _on_cross_check_plan_withdrawn(
     entry: ProjectedEntry, _: u.CrossCheckPlanned, rows: BufferedRows
@@ -219,13 +215,6 @@ def _on_points_adjusted(entry: ProjectedEntry, data: u.PointsAdjusted, rows: Buf
     )
 
 
-@SCORES.on_withdrawn(u.PointsAdjusted)
-def _on_adjustment_withdrawn(
-    entry: ProjectedEntry, item: u.PointsAdjusted, rows: BufferedRows
-) -> None:
-    rows.delete(adjustments, entry.subject, item.unit, item.adjustment)
-
-
 @SCORES.on(s.BonusApproved)
 def _on_bonus_approved(entry: ProjectedEntry, data: s.BonusApproved, rows: BufferedRows) -> None:
     rows.upsert(adjustments, entry.subject, data.unit, data.adjustment, approved_at=entry.position)
@@ -236,21 +225,6 @@ def _on_bonus_approval_withdrawn(
     entry: ProjectedEntry, item: s.BonusApproved, rows: BufferedRows
 ) -> None:
     rows.upsert(adjustments, entry.subject, item.unit, item.adjustment, approved_at=None)
-
-
-@SCORES.on(s.PointsDeducted)
-def _on_points_deducted(entry: ProjectedEntry, data: s.PointsDeducted, rows: BufferedRows) -> None:
-    fields = data.model_dump(mode="json")
-    rows.put(
-        deductions, cycle=entry.subject, rx=entry.effective_time, position=entry.position, **fields
-    )
-
-
-@SCORES.on_withdrawn(s.PointsDeducted)
-def _on_deduction_withdrawn(
-    entry: ProjectedEntry, item: s.PointsDeducted, rows: BufferedRows
-) -> None:
-    rows.delete(deductions, entry.subject, item.unit, item.deduction)
 
 
 @SCORES.on(s.ScoreReviewed)

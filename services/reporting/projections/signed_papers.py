@@ -43,6 +43,7 @@ signed_papers = define_table(
 )
 
 SIGNED_PAPERS = Projection("signed-papers", "Bản đã ký", "Signed documents", 2, signed_papers)
+SIGNED_PAPERS.delete_when_withdrawn(u.PaperAttached, signed_papers)
 
 
 @SIGNED_PAPERS.on(u.PaperAttached)
@@ -59,13 +60,6 @@ def _on_signed_document_attached(
         hash=entry.hash,
         position=entry.position,
     )
-
-
-@SIGNED_PAPERS.on_withdrawn(u.PaperAttached)
-def _on_signed_document_withdrawn(
-    entry: ProjectedEntry, item: u.PaperAttached, rows: BufferedRows
-) -> None:
-    rows.delete(signed_papers, entry.subject, item.event, item.document)
 
 
 @dataclass(frozen=True, slots=True)

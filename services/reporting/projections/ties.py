@@ -40,19 +40,8 @@ ties = define_table(
 )
 
 TIES = Projection("ties", "Trường hợp bằng phiếu", "Ties", 2, ties)
-
-
-@TIES.on(b.TieLeftOpen)
-def _on_tie_left_unresolved(entry: ProjectedEntry, data: b.TieLeftOpen, rows: BufferedRows) -> None:
-    rows.put(
-        ties,
-        cycle=entry.subject,
-        ballot=data.ballot,
-        among=list(data.among),
-        places=data.places,
-        left_to=data.left_to,
-        position=entry.position,
-    )
+TIES.copy(b.TieLeftOpen, ties)
+TIES.delete_when_withdrawn(b.BallotOpened, ties)
 
 
 @TIES.on(b.TieDecided, fills=False)
@@ -74,11 +63,6 @@ def _on_tie_decision_withdrawn(
 ) -> None:
     undecided = dict.fromkeys(("chosen", "conference", "reason", "decided_at"))
     rows.upsert(ties, entry.subject, item.ballot, **undecided)
-
-
-@TIES.on_withdrawn(b.BallotOpened)
-def _on_ballot_annulled(entry: ProjectedEntry, item: b.BallotOpened, rows: BufferedRows) -> None:
-    rows.delete(ties, entry.subject, item.ballot)
 
 
 @dataclass(frozen=True, slots=True)

@@ -37,6 +37,7 @@ unit_kinds = define_table(
 )
 
 UNIT_KINDS = Projection("unit-kinds", "Loại đơn vị", "Kinds of units", 2, unit_kinds)
+UNIT_KINDS.delete_when_withdrawn(u.UnitRenamedV2, unit_kinds)
 
 
 @UNIT_KINDS.on(u.UnitRegisteredV2, fills=False)
@@ -67,13 +68,6 @@ def _on_unit_withdrawn(
 ) -> None:
     for row in rows.where(unit_kinds, unit=item.unit):
         rows.delete(unit_kinds, item.unit, row["valid_from"])
-
-
-@UNIT_KINDS.on_withdrawn(u.UnitRenamedV2)
-def _on_unit_rename_withdrawn(
-    _entry: ProjectedEntry, item: u.UnitRenamedV2, rows: BufferedRows
-) -> None:
-    rows.delete(unit_kinds, item.unit, format_log_time(item.valid_from))
 
 
 def _put_unit_kind(

@@ -125,33 +125,9 @@ UNITS = Projection(
     memberships,
     delegates,
 )
-
-
-@UNITS.on(u.AuthorityEstablished)
-def _on_authority_established(
-    entry: ProjectedEntry, data: u.AuthorityEstablished, rows: BufferedRows
-) -> None:
-    rows.put(
-        authorities,
-        authority=data.authority,
-        name_vi=data.name_vi,
-        name_en=data.name_en,
-        position=entry.position,
-    )
-
-
-@UNITS.on(u.ClusterFormed)
-def _on_cluster_formed(entry: ProjectedEntry, data: u.ClusterFormed, rows: BufferedRows) -> None:
-    rows.put(
-        clusters,
-        authority=entry.subject,
-        cluster=data.cluster,
-        name_vi=data.name_vi,
-        name_en=data.name_en,
-        valid_from=format_log_time(data.valid_from),
-        basis=data.basis,
-        position=entry.position,
-    )
+UNITS.copy(u.AuthorityEstablished, authorities)
+UNITS.mirror(u.ClusterFormed, clusters)
+UNITS.mirror(u.DelegateAppointed, delegates)
 
 
 @UNITS.on(u.UnitRegisteredV2)
@@ -258,22 +234,6 @@ def _on_unit_sharing_ended(
         rows.put(memberships, **{**row, "last_day": min(row["last_day"] or last_day, last_day)})
 
 
-@UNITS.on(u.DelegateAppointed)
-def _on_delegate_appointed(
-    entry: ProjectedEntry, data: u.DelegateAppointed, rows: BufferedRows
-) -> None:
-    rows.put(
-        delegates,
-        unit=data.unit,
-        delegate=data.delegate,
-        role_vi=data.role_vi,
-        commitment=data.commitment,
-        valid_from=format_log_time(data.valid_from),
-        valid_to=format_log_time(data.valid_to),
-        position=entry.position,
-    )
-
-
 @UNITS.on(u.PersonalDataErased)
 def _on_personal_data_erased(
     entry: ProjectedEntry, data: u.PersonalDataErased, rows: BufferedRows
@@ -284,11 +244,6 @@ def _on_personal_data_erased(
         rows.put(delegates, **{**row, "erased_at": entry.position})
 
 
-@UNITS.on_withdrawn(u.ClusterFormed)
-def _on_cluster_withdrawn(entry: ProjectedEntry, item: u.ClusterFormed, rows: BufferedRows) -> None:
-    rows.delete(clusters, entry.subject, item.cluster)
-
-
 @UNITS.on_withdrawn(u.UnitRegisteredV2)
 def _on_unit_withdrawn(
     _entry: ProjectedEntry, item: u.UnitRegisteredV2, rows: BufferedRows
@@ -296,13 +251,6 @@ def _on_unit_withdrawn(
     for change in rows.where(unit_changes, unit=item.unit):
         _delete_name(rows, change)
     rows.delete(units, item.unit)
-
-
-@UNITS.on_withdrawn(u.DelegateAppointed)
-def _on_delegate_withdrawn(
-    _entry: ProjectedEntry, item: u.DelegateAppointed, rows: BufferedRows
-) -> None:
-    rows.delete(delegates, item.unit, item.delegate)
 
 
 @UNITS.on_withdrawn(u.MembershipStarted)
