@@ -10,7 +10,7 @@ from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.files import render_files
 from services.portal.documents.provenance import Provenance
 from services.reporting.database import open_engine
-from services.reporting.projections.cycles import all_cycles
+from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.demo import SEED

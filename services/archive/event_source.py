@@ -13,11 +13,11 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.archive.outgoing import OutgoingEvent, outgoing_event
 from services.archive.pending_takedowns import PendingTakedowns
-from services.reporting.projections.invitations import invitations
-from services.reporting.projections.keys import keys
+from services.reporting.projections.keys.invitations import invitations
+from services.reporting.projections.keys.keys import keys
+from services.reporting.projections.registry.unit_queries import list_cluster_members
+from services.reporting.projections.registry.units import clusters, units
 from services.reporting.projections.takedowns import withheld_positions
-from services.reporting.projections.unit_queries import list_cluster_members
-from services.reporting.projections.units import clusters, units
 from services.reporting.snapshot import read_snapshot
 from services.reporting.withholding import TextMask, load_mask
 from thidua.client.feed import FeedFilter, FeedPage, HistoryLostError

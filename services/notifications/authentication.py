@@ -8,8 +8,8 @@ from services.access.credentials import read_credentials
 from services.access.readers import AccessDenial, check_client_token
 from services.access.statements import check_request, check_statement
 from services.notifications.rules import code_of
-from services.reporting.projections.keys import keys
-from services.reporting.projections.units import authorities, units
+from services.reporting.projections.keys.keys import keys
+from services.reporting.projections.registry.units import authorities, units
 from thidua.client.evidence import RequestStatement, heard
 from thidua.clock import local_day
 from thidua.deciding.registry import Key

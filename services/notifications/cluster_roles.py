@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.reporting.projections.board import read_progress_board
-from services.reporting.projections.cycles import Cycle, all_cycles, cycles
-from services.reporting.projections.keys import keys
-from services.reporting.projections.leadership import acting_officers
-from services.reporting.projections.organisations import read_cluster_terminology
-from services.reporting.projections.timeline import timeline
-from services.reporting.projections.unit_queries import get_name_lookup
-from services.reporting.projections.units import memberships
+from services.reporting.projections.keys.keys import keys
+from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.registry.organisations import read_cluster_terminology
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.registry.units import memberships
+from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.cycles import Cycle, all_cycles, cycles
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import wire_names
 from thidua.contracts.recording import RecordingEnded, RecordingGranted

@@ -18,11 +18,11 @@ from services.notifications.outbox import enqueue
 from services.notifications.rules import task_link
 from services.notifications.store import set_variable
 from services.reporting.progress import REMINDER_PERIOD
-from services.reporting.projections.board import read_progress_board, read_progress_boards
-from services.reporting.projections.organisations import read_cluster_terminology
-from services.reporting.projections.rules import find_rulebook
-from services.reporting.projections.scores import teams
-from services.reporting.projections.unit_queries import get_name_lookup
+from services.reporting.projections.registry.organisations import read_cluster_terminology
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.scoring.scores import teams
+from services.reporting.projections.year.board import read_progress_board, read_progress_boards
 from thidua.clock import LOCAL, local_day
 from thidua.words.codes import WORDS
 

@@ -24,10 +24,10 @@ from services.notifications.rules import (
     code_of,
 )
 from services.notifications.store import mailed_events, notices
-from services.reporting.projections.cycles import find_cycle
-from services.reporting.projections.organisations import read_cluster_terminology
-from services.reporting.projections.timeline import timeline_entries_at_positions
-from services.reporting.projections.unit_queries import get_name_lookup
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.registry.organisations import read_cluster_terminology
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day, parse_instant, to_ms
 
 if TYPE_CHECKING:
@@ -37,7 +37,7 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection
 
     from services.notifications.store import Store
-    from services.reporting.projections.timeline import TimelineEntry
+    from services.reporting.projections.log.timeline import TimelineEntry
     from services.reporting.snapshot import ReadSnapshot
 
 QUIET_SECONDS: Final = 120

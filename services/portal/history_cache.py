@@ -16,8 +16,8 @@ from services.archive.pending_takedowns import PendingTakedowns, TakedownsPendin
 from services.portal.sealed_entries import read_archived_entry_bytes
 from services.reporting.as_of import read_models_as_of as built_as_of
 from services.reporting.fingerprint import FingerprintCache
+from services.reporting.projections.log.timeline import log_position_at_time
 from services.reporting.projections.takedowns import withheld_positions
-from services.reporting.projections.timeline import log_position_at_time
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from services.reporting.withholding import TextMask, load_mask
 from thidua.audit.log_position import MomentError, read_moment

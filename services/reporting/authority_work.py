@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.awards import awards, notices, proposals
+from services.reporting.projections.awards.awards import awards, notices, proposals
 from services.reporting.projections.commendations import commendations
 from services.reporting.projections.dossiers import dossiers
-from services.reporting.projections.officers import officer_steps
-from services.reporting.projections.records import record_responses
+from services.reporting.projections.officers.officers import officer_steps
+from services.reporting.projections.recording.records import record_responses
 from thidua.contracts.base import next_year
 
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from services.reporting.projections.cycles import Cycle
+    from services.reporting.projections.year.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
 
 _WORK_BY_DOSSIER_STATE: Final = {

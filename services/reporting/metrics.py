@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.exc import SQLAlchemyError
 
-from services.reporting.projections.parked import parked
+from services.reporting.projections.log.parked import parked
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from thidua.service.metrics import Figures, Metrics
 

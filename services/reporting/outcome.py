@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any
 
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.ballot_queries import list_ballots
+from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.officers import read_officers
-from services.reporting.projections.pledge_queries import find_pledge
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.timeline import count_entries_by_outcome
+from services.reporting.projections.log.timeline import count_entries_by_outcome
+from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.snapshot import read_snapshot
 
 if TYPE_CHECKING:

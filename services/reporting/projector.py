@@ -33,7 +33,7 @@ from services.reporting.metrics import ProjectorMetrics
 from services.reporting.projected_entry import UnprojectableError, read_batch
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.projections.parked import park_entries, parked
+from services.reporting.projections.log.parked import park_entries, parked
 from services.reporting.rebuild import BATCH_SIZE, switch_generation
 from services.reporting.rows import BufferedRows
 from thidua.errors import LogCorruptError, RetryError, StopError

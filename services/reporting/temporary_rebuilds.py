@@ -25,7 +25,7 @@ from services.reporting.projected_entry import (
 )
 from services.reporting.projection import ProjectionPlan
 from services.reporting.projections import ALL
-from services.reporting.projections.parked import park_entries
+from services.reporting.projections.log.parked import park_entries
 from services.reporting.rows import BufferedRows
 from services.reporting.snapshot import read_snapshot
 from thidua._temporary import TemporaryFileError, temporary_folder

@@ -22,7 +22,7 @@ from services.reporting.database import (
     write_transaction,
 )
 from services.reporting.fingerprint import compute_fingerprints
-from services.reporting.projections.units import authorities
+from services.reporting.projections.registry.units import authorities
 from services.tools.operations.health import assess_health
 from tests.deploy.test_health import HOST, WELL
 from tests.portal.desk.open_desk import AUTHORITY, OpenDesk

@@ -5,7 +5,7 @@ from tempfile import TemporaryFile
 import pytest
 
 from services.reporting import fingerprint
-from services.reporting.projections.timeline import timeline
+from services.reporting.projections.log.timeline import timeline
 from services.tools.scenarios.sandbox import JUDGES
 from services.units.domain.state import EventWithDocumentToSign
 from tests.audit.played import played

@@ -26,7 +26,7 @@ def changed(name: str, vi: str, en: str, *declared: Column[Any], appended: bool 
 columns.define_table = changed
 from services.reporting import projections  # noqa: E402 - after the change above
 from services.reporting.projection import Projection  # noqa: E402 - after the change above
-from services.reporting.projections.eligibility import ELIGIBILITY  # noqa: E402 - after the change above
+from services.reporting.projections.nominations import ELIGIBILITY  # noqa: E402 - after the change above
 from thidua.cli.app import main  # noqa: E402 - after the change above
 
 if CHANGE == "model-added":

@@ -10,7 +10,7 @@ from services.archive.fingerprint_publishing import current_fingerprints_if_at_p
 from services.reporting.database import generations, write_transaction
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projection import ProjectionPlan
-from services.reporting.projections.parked import parked
+from services.reporting.projections.log.parked import parked
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
 from services.reporting.temporary_rebuilds import fingerprints_at_position, temporary_rebuild

@@ -9,7 +9,7 @@ from sqlalchemy import Connection, Engine, text
 from sqlalchemy.exc import DBAPIError
 
 from services.reporting.database import open_engine, write_transaction
-from services.reporting.projections.timeline import TIMELINE
+from services.reporting.projections.log.timeline import TIMELINE
 from services.reporting.projector import DatabaseUnavailableError, Projector
 from thidua.testing.waiting import wait_until
 

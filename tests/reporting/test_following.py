@@ -19,8 +19,8 @@ from services.reporting.fingerprint import (
     FingerprintSnapshot,
     compute_fingerprints,
 )
-from services.reporting.projections.parked import parked_entries
-from services.reporting.projections.timeline import (
+from services.reporting.projections.log.parked import parked_entries
+from services.reporting.projections.log.timeline import (
     TIMELINE,
     count_entries_by_outcome,
     find_timeline_entry,

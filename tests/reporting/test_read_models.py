@@ -10,30 +10,34 @@ import pytest
 
 from services.reporting.database import create_bookkeeping_tables
 from services.reporting.outcome import read_cycle_outcome
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.ballot_queries import ballot_details, list_ballots
-from services.reporting.projections.board import read_progress_board
-from services.reporting.projections.conferences import cluster_report, list_conferences
-from services.reporting.projections.cycles import all_cycles, list_milestones
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.conference.conferences import cluster_report, list_conferences
 from services.reporting.projections.dossiers import list_dossiers
-from services.reporting.projections.eligibility import list_eligibility_results
-from services.reporting.projections.keys import all_keys
-from services.reporting.projections.officers import officers_by_year, read_officers
-from services.reporting.projections.pledge_queries import find_pledge
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.refused import find_refused_event, refused_events
-from services.reporting.projections.rules import find_general_regulation, find_rulebook, holidays
-from services.reporting.projections.score_queries import (
-    list_evidence_files,
-    list_reports,
-    read_unit_scores,
-)
-from services.reporting.projections.timeline import find_timeline_entry, timeline_entries
-from services.reporting.projections.unit_queries import (
+from services.reporting.projections.keys.keys import all_keys
+from services.reporting.projections.log.refused import find_refused_event, refused_events
+from services.reporting.projections.log.timeline import find_timeline_entry, timeline_entries
+from services.reporting.projections.nominations import list_eligibility_results
+from services.reporting.projections.officers.officers import officers_by_year, read_officers
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.registry.unit_queries import (
     find_unit,
     get_name_lookup,
     list_cluster_members,
 )
+from services.reporting.projections.rulebook.rules import (
+    find_general_regulation,
+    find_rulebook,
+    holidays,
+)
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.score_queries import (
+    list_evidence_files,
+    list_reports,
+    read_unit_scores,
+)
+from services.reporting.projections.voting.ballot_queries import ballot_details, list_ballots
+from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.cycles import all_cycles, list_milestones
 from services.reporting.projector import Projector
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot, read_snapshot
 from tests.reporting import secret_ballot

@@ -11,9 +11,9 @@ from services.reporting.as_of import read_models_as_of
 from services.reporting.database import FencedError, all_generations, read_transaction
 from services.reporting.fingerprint import compute_fingerprints
 from services.reporting.projections import ALL
-from services.reporting.projections.officers import read_officers
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.timeline import log_position_at_time, timeline
+from services.reporting.projections.log.timeline import log_position_at_time, timeline
+from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.scoring.ranking import find_ranking
 from services.reporting.projector import Projector
 from services.reporting.rebuild import NoPreviousGenerationError, rebuild, roll_back_generation
 from services.reporting.snapshot import read_snapshot

@@ -9,9 +9,9 @@ import pytest
 
 from services.reporting.fingerprint import fingerprints_of_snapshot
 from services.reporting.projections import ALL
-from services.reporting.projections.board import read_progress_board
-from services.reporting.projections.pledge_queries import find_pledge
-from services.reporting.projections.rules import cycle_regulation
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.rulebook.rules import cycle_regulation
+from services.reporting.projections.year.board import read_progress_board
 from services.reporting.snapshot import read_snapshot
 from tests.pledges import scenarios as pledges
 from tests.pledges import test_remedies as pledge_remedies

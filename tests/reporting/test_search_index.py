@@ -9,7 +9,11 @@ from typing import TYPE_CHECKING
 from sqlalchemy import inspect
 
 from services.reporting.database import create_generation, drop_generation, write_transaction
-from services.reporting.projections.search_queries import find_clusters, find_entries, find_units
+from services.reporting.projections.log.search_queries import (
+    find_clusters,
+    find_entries,
+    find_units,
+)
 from services.reporting.projector import Projector
 from services.reporting.search_tokens import parse_query
 from services.reporting.snapshot import read_snapshot

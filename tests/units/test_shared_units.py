@@ -7,8 +7,8 @@ from datetime import date
 import pytest
 
 from services.portal.rendering.formatting import Formatter
-from services.reporting.projections.timeline import timeline_entries
-from services.reporting.projections.unit_queries import list_cluster_members
+from services.reporting.projections.log.timeline import timeline_entries
+from services.reporting.projections.registry.unit_queries import list_cluster_members
 from tests.ballots.remedies.stories import read_models
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused, joined, with_units

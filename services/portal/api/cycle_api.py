@@ -11,46 +11,31 @@ from services.portal.api.responses import Answer
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.progress import Board
-from services.reporting.projections.awards import Awards, read_awards
-from services.reporting.projections.ballot_queries import (
-    Ballot,
-    BallotDetails,
-    ballot_details,
-    list_ballots,
-    list_nominations,
-)
-from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.awards.awards import Awards, read_awards
 from services.reporting.projections.classes import Classes, read_performance_classes
 from services.reporting.projections.commendations import Commendation, list_commendations
-from services.reporting.projections.conferences import Conference, list_conferences
-from services.reporting.projections.cycles import (
-    Cycle,
-    Milestone,
-    all_cycles,
-    find_cycle,
-    list_milestones,
-)
+from services.reporting.projections.conference.conferences import Conference, list_conferences
 from services.reporting.projections.dossiers import Dossier, list_dossiers
-from services.reporting.projections.eligibility import EligibilityResult, list_eligibility_results
-from services.reporting.projections.examples import (
+from services.reporting.projections.inspections import Inspection, list_inspections
+from services.reporting.projections.movement import (
     GoodExample,
     filter_good_practices,
     list_good_practice_examples,
 )
-from services.reporting.projections.inspections import Inspection, list_inspections
-from services.reporting.projections.officers import Officers, read_officers
-from services.reporting.projections.outdated import OutdatedResult, outdated_results
-from services.reporting.projections.pledge_queries import Pledge, find_pledge
-from services.reporting.projections.ranking import Ranking, find_ranking
-from services.reporting.projections.records import Record, read_paper_records
-from services.reporting.projections.rules import Rulebook, find_rulebook
-from services.reporting.projections.score_queries import (
+from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
+from services.reporting.projections.officers.officers import Officers, read_officers
+from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.projections.recording.records import Record, read_paper_records
+from services.reporting.projections.registry.unit_queries import find_unit
+from services.reporting.projections.rulebook.rules import Rulebook, find_rulebook
+from services.reporting.projections.scoring.ranking import Ranking, find_ranking
+from services.reporting.projections.scoring.score_queries import (
     EvidenceFile,
     Scores,
     list_evidence_files,
     read_unit_scores,
 )
-from services.reporting.projections.secret_queries import (
+from services.reporting.projections.secret_ballots.secret_queries import (
     SecretElection,
     TrackedVote,
     TrusteeShare,
@@ -58,13 +43,28 @@ from services.reporting.projections.secret_queries import (
     list_key_generation_messages,
     list_vote_trackers,
 )
-from services.reporting.projections.tracker_search import (
+from services.reporting.projections.secret_ballots.tracker_search import (
     MIN_PREFIX_LENGTH,
     TrackerSearch,
     find_tracker,
     parse_tracker_prefix,
 )
-from services.reporting.projections.unit_queries import find_unit
+from services.reporting.projections.voting.ballot_queries import (
+    Ballot,
+    BallotDetails,
+    ballot_details,
+    list_ballots,
+    list_nominations,
+)
+from services.reporting.projections.voting.outdated import OutdatedResult, outdated_results
+from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.cycles import (
+    Cycle,
+    Milestone,
+    all_cycles,
+    find_cycle,
+    list_milestones,
+)
 from services.reporting.snapshot import ReadSnapshot
 
 if TYPE_CHECKING:

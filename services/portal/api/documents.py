@@ -10,7 +10,7 @@ from services.portal.api.responses import Answer
 from services.portal.documents.counting_minutes import CountingMinutes, build_counting_minutes
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.year.cycles import find_cycle
 
 if TYPE_CHECKING:
     from services.portal.documents.ballot_archives import BallotArchiveCache

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from services.portal.sealed_entries import SealedEntry, read_archived_entry_with_proof
-from services.reporting.projections.timeline import TimelineEntry, find_timeline_entry
+from services.reporting.projections.log.timeline import TimelineEntry, find_timeline_entry
 from thidua.client.receipts import parse_receipt
 from thidua.errors import RejectError
 from thidua.signing import parse_jws

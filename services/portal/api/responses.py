@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
 from pydantic import BaseModel, Field
 
 from services.portal.rendering.errors import PROBLEM
-from services.reporting.projections.records import Record
+from services.reporting.projections.recording.records import Record
 
 if TYPE_CHECKING:
     from fastapi import FastAPI

@@ -28,19 +28,28 @@ from services.portal.rendering.errors import NotFoundError, require_found
 from services.portal.sealed_entries import read_archived_entry_bytes
 from services.reporting.fingerprint import is_built_by_this_release
 from services.reporting.outcome import read_cycle_outcome
-from services.reporting.projections.corrections import Replacement, list_corrections
-from services.reporting.projections.cycles import find_cycle
-from services.reporting.projections.keys import RegisteredKey, all_keys
-from services.reporting.projections.officers import Officers, officers_by_year
-from services.reporting.projections.parked import ParkedEntry, parked_entries
-from services.reporting.projections.refused import RefusedEvent, find_refused_event, refused_events
-from services.reporting.projections.timeline import (
+from services.reporting.projections.keys.keys import RegisteredKey, all_keys
+from services.reporting.projections.log.corrections import Replacement, list_corrections
+from services.reporting.projections.log.parked import ParkedEntry, parked_entries
+from services.reporting.projections.log.refused import (
+    RefusedEvent,
+    find_refused_event,
+    refused_events,
+)
+from services.reporting.projections.log.timeline import (
     TimelineEntry,
     count_entries_by_outcome,
     find_timeline_entry,
     timeline_entries,
 )
-from services.reporting.projections.unit_queries import Unit, all_clusters, all_units, find_unit
+from services.reporting.projections.officers.officers import Officers, officers_by_year
+from services.reporting.projections.registry.unit_queries import (
+    Unit,
+    all_clusters,
+    all_units,
+    find_unit,
+)
+from services.reporting.projections.year.cycles import find_cycle
 from services.reporting.snapshot import NoReadModelsError, ReadSnapshot
 from thidua.tlog.proofs import prove
 

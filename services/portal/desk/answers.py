@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.portal.desk.submissions import submissions_at_positions
-from services.reporting.projections.timeline import find_timeline_entry, timeline
+from services.reporting.projections.log.timeline import find_timeline_entry, timeline
 from thidua.contracts import wire_names
 from thidua.contracts._declared import ABOUT
 

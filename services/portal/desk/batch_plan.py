@@ -13,8 +13,8 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.dry_run import run_event
-from services.reporting.projections.corrections import replacements_at_positions
-from services.reporting.projections.timeline import find_events_by_id_prefix
+from services.reporting.projections.log.corrections import replacements_at_positions
+from services.reporting.projections.log.timeline import find_events_by_id_prefix
 from thidua.clock import format_instant
 from thidua.contracts import service_of
 from thidua.contracts.envelope import FormError, as_event, read_envelope

@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.desk.remedies import FINAL_RESULTS
 from services.portal.desk.request_context import ROOT
-from services.reporting.projections.corrections import latest_event_per_item
-from services.reporting.projections.timeline import find_timeline_entry
+from services.reporting.projections.log.corrections import latest_event_per_item
+from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import units as u
 from thidua.contracts.recording import DisputeAnswered
 from thidua.contracts.remedies import Bilingual

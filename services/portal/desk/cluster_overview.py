@@ -10,10 +10,10 @@ from typing import TYPE_CHECKING, Final, Literal
 from services.portal.rendering.paging import ListPage, paginate
 from services.reporting.authority_work import count_pending_authority_tasks
 from services.reporting.name_order import name_key
-from services.reporting.projections.board import reached_milestones, read_progress_boards
-from services.reporting.projections.cycles import Cycle, cycles
-from services.reporting.projections.timeline import subjects_after_position
-from services.reporting.projections.units import clusters
+from services.reporting.projections.log.timeline import subjects_after_position
+from services.reporting.projections.registry.units import clusters
+from services.reporting.projections.year.board import reached_milestones, read_progress_boards
+from services.reporting.projections.year.cycles import Cycle, cycles
 from services.reporting.stages import cycle_stages
 from thidua.clock import local_day
 from thidua.deciding.duties import YEARS

@@ -7,21 +7,21 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.secret_drafts import ELECTION_DRAFTED
 from services.portal.desk.secret_setup import ballot_setups
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.ballot_queries import (
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.conference.conferences import Conference, list_conferences
+from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
+from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.projections.registry.organisations import find_cluster_organisation
+from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.voting.ballot_queries import (
     Ballot,
     BallotDetails,
     ballot_details,
     list_ballots,
     list_nominations,
 )
-from services.reporting.projections.conferences import Conference, list_conferences
-from services.reporting.projections.eligibility import EligibilityResult, list_eligibility_results
-from services.reporting.projections.leadership import ActingOfficers, acting_officers
-from services.reporting.projections.organisations import find_cluster_organisation
-from services.reporting.projections.pledge_queries import Pledge, find_pledge
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.rules import find_rulebook
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p
 from thidua.contracts.base import next_year

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from services.portal.desk.conference_pledge import NextYearPledgeForm
 from services.portal.desk.conference_votes import VoteRecordForm
 from services.portal.desk.form_parsing import parse_local_datetime
-from services.reporting.projections.conferences import list_conferences
+from services.reporting.projections.conference.conferences import list_conferences
 from thidua.clock import LOCAL, parse_instant
 from thidua.contracts import ballots as b
 from thidua.excel.cells import CellFaultError

@@ -22,7 +22,7 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import request_address
 from services.portal.rendering.qr_codes import qr_code
-from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import local_day
 from thidua.contracts.units import ClockAdvanced
 

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from services.portal.desk.form_parsing import row_keys
 from services.portal.desk.submissions import current_reports
-from services.reporting.projections.scores import reports, sheets
+from services.reporting.projections.scoring.scores import reports, sheets
 from thidua.contracts.rulebook import parents
 from thidua.contracts.units import CrossCheckRecordedV3
 

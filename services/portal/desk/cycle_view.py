@@ -17,13 +17,16 @@ from services.portal.desk.step_tasks import task_for_step, with_due_steps_requir
 from services.portal.desk.tasks import sort_by_urgency
 from services.portal.desk.unit_files import unit_files
 from services.reporting.progress import REMINDER_PERIOD
-from services.reporting.projections.board import reached_milestones, read_progress_board
-from services.reporting.projections.conferences import list_conferences
-from services.reporting.projections.cycles import Cycle, find_cycle
-from services.reporting.projections.leadership import ActingOfficers, acting_officers
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.records import find_recorders_for_unit, read_paper_records
-from services.reporting.projections.scores import protests, reports, sheets, teams
+from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.recording.records import (
+    find_recorders_for_unit,
+    read_paper_records,
+)
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.scores import protests, reports, sheets, teams
+from services.reporting.projections.year.board import reached_milestones, read_progress_board
+from services.reporting.projections.year.cycles import Cycle, find_cycle
 from services.reporting.stages import Stage, cycle_stages
 from thidua.clock import local_day
 from thidua.contracts import CONTRACTS
@@ -41,7 +44,7 @@ if TYPE_CHECKING:
     from services.portal.desk.tasks import Task
     from services.portal.desk.unit_files import UnitFiles
     from services.reporting.progress import Board, BoardRow, Cell, PendingStep
-    from services.reporting.projections.ranking import Ranking
+    from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.rows import Row
 
 _OFFICER_EVENTS: Final = frozenset(

@@ -9,23 +9,23 @@ from services.portal.desk.criterion_sections import criterion_notes
 from services.portal.desk.remedies import FINAL_RESULTS, correction_task_label
 from services.portal.desk.resubmission import RESUBMISSION_TITLES, position_of_replaced_submission
 from services.reporting.name_order import sorted_by_name
-from services.reporting.projections.ballot_queries import list_ballots
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.conferences import conferences, list_conferences
-from services.reporting.projections.examples import list_good_practice_examples
+from services.reporting.projections.conference.conferences import conferences, list_conferences
 from services.reporting.projections.inspections import list_inspections
-from services.reporting.projections.pledge_queries import find_pledge
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.rules import title_names
-from services.reporting.projections.score_queries import read_unit_scores
-from services.reporting.projections.scores import protests
-from services.reporting.projections.ties import read_ties_by_ballot
-from services.reporting.projections.timeline import (
+from services.reporting.projections.log.timeline import (
     TimelineEntry,
     find_timeline_entry,
     timeline_entries_by_hash,
 )
+from services.reporting.projections.movement import list_good_practice_examples
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.reporting.projections.scoring.scores import protests
+from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.voting.ties import read_ties_by_ballot
 from thidua.clock import local_day
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c

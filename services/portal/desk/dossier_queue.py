@@ -7,9 +7,9 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 from services.portal.desk.form_parsing import FieldError
 from services.portal.desk.form_validation import build_event
 from services.portal.desk.tasks import Task
-from services.reporting.projections.cycles import cycles
 from services.reporting.projections.dossiers import dossiers
-from services.reporting.projections.requirements import missing_required_documents
+from services.reporting.projections.rulebook.requirements import missing_required_documents
+from services.reporting.projections.year.cycles import cycles
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer

@@ -14,8 +14,8 @@ from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.documents.dossier import MAX_DOSSIER_BYTES, uploaded_files
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.cycles import find_cycle
-from services.reporting.projections.file_signatures import read_signature_findings
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.year.cycles import find_cycle
 from thidua.contracts.units import DossierRequirementsSet
 
 if TYPE_CHECKING:

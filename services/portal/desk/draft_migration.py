@@ -15,7 +15,7 @@ from services.portal.desk.initial_values import initial_input
 from services.portal.desk.request_context import EDIT_FIELD, SANDBOX_TIME
 from services.portal.desk.secret_drafts import ELECTION_DRAFTED
 from services.portal.desk.tasks import task_name
-from services.reporting.projections.rules import find_rulebook
+from services.reporting.projections.rulebook.rules import find_rulebook
 from thidua.contracts import EventData
 from thidua.contracts.pledges import PledgeDraftedV2
 from thidua.contracts.units import RulebookAdoptedV3

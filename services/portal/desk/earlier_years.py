@@ -20,7 +20,7 @@ from thidua.tlog.tiles import WIDTH
 if TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
-    from services.reporting.projections.subject_index import SubjectIndex
+    from services.reporting.projections.log.subject_index import SubjectIndex
     from services.reporting.withholding import TextMask
     from thidua.contracts import Event
     from thidua.deciding import Judge

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from services.portal.desk.field_specs import COMMITMENTS
 from services.portal.desk.thresholds import format_proportion
-from services.reporting.projections.pledge_queries import target_names
-from services.reporting.projections.rules import find_rulebook
+from services.reporting.projections.pledge.pledge_queries import target_names
+from services.reporting.projections.rulebook.rules import find_rulebook
 from thidua.contracts._declared import ABOUT
 from thidua.contracts.units import PeriodReportedV2, ReportSubmittedV3, UnitRegisteredV2
 from thidua.words.codes import WORDS

@@ -6,11 +6,14 @@ import json
 from datetime import date
 from typing import TYPE_CHECKING
 
-from services.reporting.projections.cycles import find_cycle
-from services.reporting.projections.organisations import read_cluster_terminology
-from services.reporting.projections.pledge_queries import Pledge, find_pledge
-from services.reporting.projections.rules import cycle_regulation, find_rulebook
-from services.reporting.projections.unit_queries import get_name_lookup, list_cluster_members
+from services.reporting.projections.pledge.pledge_queries import Pledge, find_pledge
+from services.reporting.projections.registry.organisations import read_cluster_terminology
+from services.reporting.projections.registry.unit_queries import (
+    get_name_lookup,
+    list_cluster_members,
+)
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
+from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import LOCAL, parse_instant
 from thidua.contracts import pledges as p
 from thidua.excel.rules import Kind, Named, Rules, RulesMissingError, rules_of

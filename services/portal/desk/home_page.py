@@ -24,8 +24,8 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.paging import PageNumber, paginate
-from services.reporting.projections.invitations import find_invitations
-from services.reporting.projections.timeline import timeline_entries
+from services.reporting.projections.keys.invitations import find_invitations
+from services.reporting.projections.log.timeline import timeline_entries
 from thidua.clock import local_day
 
 if TYPE_CHECKING:

@@ -9,7 +9,7 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, Any, Final, Literal, NamedTuple
 
 from services.portal.importing import awards, units
-from services.reporting.projections.timeline import timeline
+from services.reporting.projections.log.timeline import timeline
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.excel._layout import normalise_words

@@ -17,8 +17,8 @@ from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.page_route import request_address
 from services.portal.rendering.paging import PageNumber, paginate
-from services.reporting.projections.invitations import find_invitations, invitations
-from services.reporting.projections.unit_queries import get_name_lookup
+from services.reporting.projections.keys.invitations import find_invitations, invitations
+from services.reporting.projections.registry.unit_queries import get_name_lookup
 from services.units.queries import needs_confirmation
 from thidua.clock import format_instant, local_day
 from thidua.contracts.units import InvitationIssued
@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from services.portal.desk.request_context import DeskRequest
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.projections.invitations import Invitation
+    from services.reporting.projections.keys.invitations import Invitation
 
 JOIN_PATH: Final = "/tham-gia"
 SETUP_PATH: Final = "/cai-dat"

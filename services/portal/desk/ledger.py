@@ -19,7 +19,7 @@ from services.pledges import queries as pledges
 from services.portal.desk.earlier_years import LazyCycleStateLoader
 from services.portal.rendering.errors import LogLoadingError
 from services.portal.sealed_entries import read_archived_entry_bytes
-from services.reporting.projections.subject_index import subject_index
+from services.reporting.projections.log.subject_index import subject_index
 from services.reporting.snapshot import NoReadModelsError, read_snapshot
 from services.reporting.withholding import TextMask, load_mask
 from services.units import queries as units

@@ -13,7 +13,7 @@ from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.progress import OUTSTANDING
-from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.year.cycles import find_cycle
 from thidua.contracts.ballots import ClusterReportSubmitted
 from thidua.contracts.pledges import ShortcomingMended
 from thidua.contracts.units import CrossCheckRecordedV3

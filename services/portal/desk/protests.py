@@ -5,7 +5,7 @@ from __future__ import annotations
 from decimal import Decimal
 from typing import TYPE_CHECKING, Any, NamedTuple
 
-from services.reporting.projections.score_queries import ScoredCriterion, read_unit_scores
+from services.reporting.projections.scoring.score_queries import ScoredCriterion, read_unit_scores
 from thidua.contracts.base import format_points
 from thidua.contracts.scoring import AdjustmentProtested
 from thidua.contracts.units import ScoreProtestedV3

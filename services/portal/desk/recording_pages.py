@@ -37,9 +37,9 @@ from services.portal.desk.tasks import Task
 from services.portal.desk.year_checklist import next_item, year_checklist
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.board import milestone_position
-from services.reporting.projections.records import read_paper_records
-from services.reporting.projections.timeline import timeline_entries_at_positions
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.recording.records import read_paper_records
+from services.reporting.projections.year.board import milestone_position
 from thidua.clock import format_instant
 from thidua.contracts.recording import (
     DisputeAnswered,
@@ -59,7 +59,7 @@ if TYPE_CHECKING:
     from services.portal.desk.request_context import DeskRequest
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.projections.timeline import TimelineEntry
+    from services.reporting.projections.log.timeline import TimelineEntry
     from services.reporting.snapshot import ReadSnapshot
 
 OVERVIEW: Final = f"{ROOT}/{{code}}/nhap-thay/{{authority}}/{{cluster}}/{{year}}"

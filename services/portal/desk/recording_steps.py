@@ -21,8 +21,8 @@ from services.portal.desk.record_source import (
     paper_record_attributes,
     source_field_for_refusal,
 )
-from services.reporting.projections.board import read_progress_board
-from services.reporting.projections.pledge_queries import find_pledge
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.year.board import read_progress_board
 from services.units.queries import (
     is_scoring_closed,
     punctuality_point_changes,

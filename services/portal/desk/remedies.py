@@ -13,7 +13,7 @@ from services.portal.desk.dry_run import try_event
 from services.portal.desk.field_specs import field_specs
 from services.portal.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.desk.tasks import OriginalEvent, Task
-from services.reporting.projections.corrections import latest_event_per_item, recorded_item_key
+from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Role, service_of
 from thidua.contracts._declared import ABOUT
 from thidua.contracts.ballots import BallotOpened

@@ -20,8 +20,8 @@ from services.portal.desk.remedies import (
 from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.corrections import latest_event_per_item
-from services.reporting.projections.timeline import (
+from services.reporting.projections.log.corrections import latest_event_per_item
+from services.reporting.projections.log.timeline import (
     find_timeline_entry,
     timeline_entries,
     timeline_entries_at_positions,
@@ -38,7 +38,7 @@ if TYPE_CHECKING:
     from services.portal.desk.tasks import Task
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.projections.timeline import TimelineEntry
+    from services.reporting.projections.log.timeline import TimelineEntry
     from thidua.contracts.base import Role
 
 _PAGE_SIZE: Final = 20

@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.documents.blocks import Heading, OfficialDocument, Paragraph, Title
 from services.portal.documents.packing import reproducible_zip
-from services.reporting.projections.scores import evidence
+from services.reporting.projections.scoring.scores import evidence
 from thidua.clock import parse_instant
 from thidua.text import search_form
 

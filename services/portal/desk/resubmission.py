@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Any, Final
 
-from services.reporting.projections.ballot_queries import ballot_details
-from services.reporting.projections.ballots import votes
-from services.reporting.projections.scores import reports, sheets
+from services.reporting.projections.scoring.scores import reports, sheets
+from services.reporting.projections.voting.ballot_queries import ballot_details
+from services.reporting.projections.voting.ballots import votes
 from thidua.contracts.ballots import HandsRecorded
 from thidua.contracts.units import ReportSubmittedV3, ScoreSheetSubmittedV3
 

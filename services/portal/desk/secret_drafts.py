@@ -9,10 +9,10 @@ from typing import TYPE_CHECKING, Final, get_args
 
 from services.portal.desk.form_parsing import format_input, to_form_input
 from services.portal.desk.form_validation import input_field_specs
-from services.reporting.projections.ballot_queries import list_nominations
-from services.reporting.projections.conferences import list_conferences
-from services.reporting.projections.eligibility import list_eligibility_results
-from services.reporting.projections.secret_queries import reusable_keys
+from services.reporting.projections.conference.conferences import list_conferences
+from services.reporting.projections.nominations import list_eligibility_results
+from services.reporting.projections.secret_ballots.secret_queries import reusable_keys
+from services.reporting.projections.voting.ballot_queries import list_nominations
 from thidua.clock import format_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
@@ -25,8 +25,8 @@ if TYPE_CHECKING:
     from services.portal.desk.form_parsing import FormInput
     from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
-    from services.reporting.projections.conferences import Conference
-    from services.reporting.projections.secret_queries import ReusableKeys
+    from services.reporting.projections.conference.conferences import Conference
+    from services.reporting.projections.secret_ballots.secret_queries import ReusableKeys
     from services.reporting.snapshot import ReadSnapshot
     from thidua.deciding.offers import Offer
 

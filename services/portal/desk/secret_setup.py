@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, Literal, NamedTuple
 
-from services.reporting.projections.secret_queries import (
+from services.reporting.projections.secret_ballots.secret_queries import (
     list_key_generation_messages,
     upcoming_elections,
 )
@@ -12,7 +12,7 @@ from services.reporting.projections.secret_queries import (
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from services.reporting.projections.secret_queries import TrusteeShare
+    from services.reporting.projections.secret_ballots.secret_queries import TrusteeShare
     from services.reporting.snapshot import ReadSnapshot
 
 TrusteeStep = Literal["makes", "waits", "tries", "ready"]

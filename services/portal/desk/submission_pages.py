@@ -24,13 +24,13 @@ from services.portal.documents.provenance import Provenance
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.formatting import Formatter
-from services.reporting.projections.cycles import find_cycle
-from services.reporting.projections.scores import evidence
+from services.reporting.projections.scoring.scores import evidence
 from services.reporting.projections.takedowns import (
     files_taken_down,
     is_file_attached_to_an_event,
     read_entry_takedowns,
 )
+from services.reporting.projections.year.cycles import find_cycle
 
 if TYPE_CHECKING:
     from services.portal.desk.ledger import LiveLedger

@@ -6,9 +6,9 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.desk.event_fields import cited_files, describe_event, document_kind
 from services.reporting.name_order import name_key
-from services.reporting.projections.period_reports import period_reports
-from services.reporting.projections.scores import reports
-from services.reporting.projections.timeline import timeline_entries_at_positions
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.reports.period_reports import period_reports
+from services.reporting.projections.scoring.scores import reports
 from thidua.contracts import CONTRACTS
 from thidua.contracts.remedies import REMEDIES, Remedy
 
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
     from services.portal.desk.event_fields import CitedFile, EventField
     from services.portal.desk.ledger import LiveLedger
     from services.portal.rendering.formatting import Formatter
-    from services.reporting.projections.timeline import TimelineEntry
+    from services.reporting.projections.log.timeline import TimelineEntry
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import EventData
 

@@ -15,7 +15,7 @@ from services.portal.desk.request_context import EDIT_FIELD, ROOT, DeskPages, re
 from services.portal.desk.submissions import submissions_at_positions
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
-from services.reporting.projections.timeline import find_timeline_entry
+from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import units as u
 from thidua.contracts.base import Reason
 from thidua.contracts.remedies import identifying_fields
@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from services.portal.desk.request_context import DeskRequest
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.projections.timeline import TimelineEntry
+    from services.reporting.projections.log.timeline import TimelineEntry
     from thidua.contracts import EventData
 
 _REASON: Final[TypeAdapter[str]] = TypeAdapter(Reason)

@@ -15,7 +15,7 @@ from services.portal.desk.secret_drafts import (
 )
 from services.portal.desk.tasks import Task
 from services.portal.desk.unfinished_work import unfinished_work
-from services.reporting.projections.timeline import find_timeline_entry
+from services.reporting.projections.log.timeline import find_timeline_entry
 from thidua.contracts import upcast
 from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.contracts.units import ScoringClosed

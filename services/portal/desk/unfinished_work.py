@@ -8,9 +8,9 @@ from services.portal.desk.display_names import task_title
 from services.portal.desk.step_tasks import task_for_step
 from services.portal.desk.tasks import available_tasks, publisher_source_uri
 from services.reporting.progress import OUTSTANDING
-from services.reporting.projections.awards import proposals
-from services.reporting.projections.board import read_progress_board
-from services.reporting.projections.cycles import list_milestones
+from services.reporting.projections.awards.awards import proposals
+from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.cycles import list_milestones
 from thidua.contracts.units import CycleClosed
 
 if TYPE_CHECKING:

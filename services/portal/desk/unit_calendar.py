@@ -9,9 +9,9 @@ from services.portal.desk.cycle_view import CycleView, registries_and_cycles_of_
 from services.portal.desk.request_context import ROOT
 from services.portal.documents.calendar_file import CalendarEntry
 from services.reporting.progress import OUTSTANDING
-from services.reporting.projections.conferences import conferences
+from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.inspections import inspections
-from services.reporting.projections.rules import cycle_regulation
+from services.reporting.projections.rulebook.rules import cycle_regulation
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p

@@ -6,16 +6,16 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.desk.dossiers import proposed_units
 from services.portal.documents.dossier import uploaded_files
-from services.reporting.projections.awards import proposals
-from services.reporting.projections.file_signatures import read_signature_findings
-from services.reporting.projections.signed_papers import list_signed_documents
+from services.reporting.projections.awards.awards import proposals
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.evidence.signed_papers import list_signed_documents
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
     from services.portal.desk.dossiers import ProposedUnit
     from services.portal.desk.request_context import DeskRequest
-    from services.reporting.projections.signed_papers import SignedPaper
+    from services.reporting.projections.evidence.signed_papers import SignedPaper
 
 
 class UnitFiles(NamedTuple):

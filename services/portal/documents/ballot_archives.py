@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from services.reporting.projections.secret_ballots import secret_votes
-from services.reporting.projections.timeline import timeline
+from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.secret_ballots.secret_ballots import secret_votes
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import wire_names

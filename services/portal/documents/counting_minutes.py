@@ -12,17 +12,21 @@ from dataclasses import dataclass
 from datetime import date
 from typing import TYPE_CHECKING, Any, Literal
 
-from services.reporting.projections.ballot_queries import Ballot, BallotDetails, ballot_details
-from services.reporting.projections.conferences import Conference, list_conferences
-from services.reporting.projections.rules import cycle_regulation, find_rulebook
-from services.reporting.projections.secret_queries import (
+from services.reporting.projections.conference.conferences import Conference, list_conferences
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook
+from services.reporting.projections.secret_ballots.secret_queries import (
     CheckedTrackers,
     count_voter_confirmed_votes,
     find_secret_election,
     list_key_generation_messages,
     list_vote_trackers,
 )
-from services.reporting.projections.unit_queries import get_name_lookup
+from services.reporting.projections.voting.ballot_queries import (
+    Ballot,
+    BallotDetails,
+    ballot_details,
+)
 from thidua.clock import LOCAL, parse_instant
 
 if TYPE_CHECKING:

@@ -18,16 +18,16 @@ from services.portal.documents.blocks import (
 from services.portal.documents.files import File, render_files
 from services.portal.documents.packing import reproducible_zip
 from services.portal.documents.papers import DOCUMENT_KINDS
-from services.reporting.projections.awards import read_awards
+from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.dossiers import list_dossiers
-from services.reporting.projections.requirements import (
+from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.rulebook.requirements import (
     missing_required_documents,
     required_documents,
 )
-from services.reporting.projections.scores import evidence
+from services.reporting.projections.scoring.scores import evidence
 from services.reporting.projections.takedowns import files_taken_down
-from services.reporting.projections.timeline import last_arrival_time
-from services.reporting.projections.unit_queries import get_name_lookup
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Sequence

@@ -21,16 +21,16 @@ from services.portal.rendering.qr_codes import qr_code
 from services.portal.sealed_entries import read_archived_entry_with_proof
 from services.reporting.fingerprint import FingerprintSnapshot, is_built_by_this_release
 from services.reporting.projections import ALL
-from services.reporting.projections.corrections import list_corrections
-from services.reporting.projections.parked import parked_entries
-from services.reporting.projections.refused import find_refused_event
-from services.reporting.projections.takedowns import read_entry_takedowns
-from services.reporting.projections.timeline import (
+from services.reporting.projections.log.corrections import list_corrections
+from services.reporting.projections.log.parked import parked_entries
+from services.reporting.projections.log.refused import find_refused_event
+from services.reporting.projections.log.timeline import (
     count_entries_by_outcome,
     find_timeline_entry,
     timeline_entries,
     timeline_entries_at_positions,
 )
+from services.reporting.projections.takedowns import read_entry_takedowns
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog

@@ -14,48 +14,51 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.progress import STEPS
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.ballot_queries import (
-    ballot_details,
-    list_ballots,
-    list_nominations,
-)
-from services.reporting.projections.board import reached_milestones, read_progress_board
+from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.conferences import list_conferences
-from services.reporting.projections.cycles import find_cycle, list_milestones
+from services.reporting.projections.conference.conferences import list_conferences
 from services.reporting.projections.dossiers import list_dossiers
-from services.reporting.projections.eligibility import list_eligibility_results
-from services.reporting.projections.examples import (
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.inspections import list_inspections
+from services.reporting.projections.log.timeline import (
+    timeline_entries,
+    timeline_entries_at_positions,
+)
+from services.reporting.projections.movement import (
     filter_good_practices,
     list_good_practice_examples,
 )
-from services.reporting.projections.file_signatures import read_signature_findings
-from services.reporting.projections.inspections import list_inspections
-from services.reporting.projections.leadership import acting_officers
-from services.reporting.projections.officers import read_officers
-from services.reporting.projections.outdated import outdated_results
-from services.reporting.projections.period_reports import list_period_reports
-from services.reporting.projections.pledge_queries import find_campaign_launch, find_pledge
-from services.reporting.projections.ranking import find_ranking, ranking_versions
-from services.reporting.projections.record_summary import record_summary
-from services.reporting.projections.records import read_paper_records
-from services.reporting.projections.requirements import required_documents
-from services.reporting.projections.rules import awarding_bodies_by_title, find_rulebook
-from services.reporting.projections.score_queries import (
+from services.reporting.projections.nominations import list_eligibility_results
+from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.recording.record_summary import record_summary
+from services.reporting.projections.recording.records import read_paper_records
+from services.reporting.projections.registry.unit_queries import find_unit
+from services.reporting.projections.reports.period_reports import list_period_reports
+from services.reporting.projections.rulebook.requirements import required_documents
+from services.reporting.projections.rulebook.rules import awarding_bodies_by_title, find_rulebook
+from services.reporting.projections.scoring.ranking import find_ranking, ranking_versions
+from services.reporting.projections.scoring.score_queries import (
     list_evidence_files,
     list_reports,
     read_unit_scores,
 )
-from services.reporting.projections.secret_queries import upcoming_elections
-from services.reporting.projections.timeline import timeline_entries, timeline_entries_at_positions
-from services.reporting.projections.tracker_search import (
+from services.reporting.projections.secret_ballots.secret_queries import upcoming_elections
+from services.reporting.projections.secret_ballots.tracker_search import (
     MIN_PREFIX_LENGTH,
     find_tracker,
     parse_tracker_prefix,
 )
-from services.reporting.projections.unit_queries import find_unit
+from services.reporting.projections.voting.ballot_queries import (
+    ballot_details,
+    list_ballots,
+    list_nominations,
+)
+from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.projections.year.board import reached_milestones, read_progress_board
+from services.reporting.projections.year.cycles import find_cycle, list_milestones
 from services.reporting.snapshot import ReadSnapshot
 from services.reporting.stages import cycle_stages
 

@@ -11,9 +11,9 @@ from services.portal.pages.home_page import CLUSTERS_PER_PAGE, YearFilter
 from services.portal.rendering.navigation import DECIDED_RESULTS
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.paging import PageNumber, paginate
-from services.reporting.projections.awards import awards, read_awards
-from services.reporting.projections.outdated import outdated_results
-from services.reporting.projections.ranking import find_ranking, rankings
+from services.reporting.projections.awards.awards import awards, read_awards
+from services.reporting.projections.scoring.ranking import find_ranking, rankings
+from services.reporting.projections.voting.outdated import outdated_results
 
 if TYPE_CHECKING:
     from services.portal.history_cache import ReadModelProvider

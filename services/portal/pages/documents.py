@@ -21,11 +21,11 @@ from services.portal.documents.provenance import provenance_at_position
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.qr_codes import qr_code
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.cycles import find_cycle
-from services.reporting.projections.file_signatures import read_signature_findings
-from services.reporting.projections.signed_papers import list_signed_documents
-from services.reporting.projections.unit_queries import get_name_lookup
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.evidence.signed_papers import list_signed_documents
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.year.cycles import find_cycle
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog

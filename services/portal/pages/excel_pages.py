@@ -22,7 +22,7 @@ from services.portal.desk.excel_rules import form_rules
 from services.portal.importing.parsers import FormValidationResult, check_form_of_any_kind
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.paging import PageNumber, paginate
-from services.reporting.projections.cycles import all_cycles
+from services.reporting.projections.year.cycles import all_cycles
 from thidua.excel.checking import Report
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import WorkbookError

@@ -11,20 +11,20 @@ from services.portal.rendering.page_route import PageRoute, request_address
 from services.portal.rendering.paging import PageNumber, paginate
 from services.reporting.name_order import name_key
 from services.reporting.progress import STEPS
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.board import read_progress_board
-from services.reporting.projections.cycles import all_cycles, cycles, find_cycle, milestones
-from services.reporting.projections.outdated import outdated_results
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.timeline import timeline_entries
-from services.reporting.projections.units import clusters
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.log.timeline import timeline_entries
+from services.reporting.projections.registry.units import clusters
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.voting.outdated import outdated_results
+from services.reporting.projections.year.board import read_progress_board
+from services.reporting.projections.year.cycles import all_cycles, cycles, find_cycle, milestones
 
 if TYPE_CHECKING:
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.projections.awards import Award
-    from services.reporting.projections.cycles import Cycle
-    from services.reporting.projections.ranking import Ranking
+    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.scoring.ranking import Ranking
+    from services.reporting.projections.year.cycles import Cycle
     from services.reporting.snapshot import ReadSnapshot
 
 CLUSTERS_PER_PAGE: Final = 5

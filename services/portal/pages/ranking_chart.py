@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 if TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from services.reporting.projections.ranking import RankedUnit
+    from services.reporting.projections.scoring.ranking import RankedUnit
 
 _MAX_INTERVALS: Final = 5
 

@@ -20,28 +20,28 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute
 from services.portal.rendering.paging import PageNumber, paginate
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.cycles import all_cycles
-from services.reporting.projections.imported_awards import list_imported_awards
-from services.reporting.projections.officers import officers_by_year
-from services.reporting.projections.organisations import read_shared_terminology
-from services.reporting.projections.parked import parked_entries
-from services.reporting.projections.ranking import RankedUnit, find_ranking
-from services.reporting.projections.refused import refused_events
-from services.reporting.projections.timeline import (
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.title_holders import current_title_holders
+from services.reporting.projections.log.parked import parked_entries
+from services.reporting.projections.log.refused import refused_events
+from services.reporting.projections.log.timeline import (
     recorded_event_types,
     timeline_entries,
 )
-from services.reporting.projections.title_holders import current_title_holders
-from services.reporting.projections.unit_queries import (
+from services.reporting.projections.officers.officers import officers_by_year
+from services.reporting.projections.registry.imported_awards import list_imported_awards
+from services.reporting.projections.registry.organisations import read_shared_terminology
+from services.reporting.projections.registry.unit_queries import (
     Unit,
     find_unit,
     get_name_lookup,
     unit_codes,
     unit_summaries,
 )
-from services.reporting.projections.units import clusters, memberships
-from services.reporting.projections.units import units as unit_table
+from services.reporting.projections.registry.units import clusters, memberships
+from services.reporting.projections.registry.units import units as unit_table
+from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
+from services.reporting.projections.year.cycles import all_cycles
 from thidua.text import collation_key
 from thidua.words.events import event_name
 from thidua.words.terms import CLUSTER
@@ -51,7 +51,7 @@ if TYPE_CHECKING:
     from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.projections.awards import Award
+    from services.reporting.projections.awards.awards import Award
     from services.reporting.snapshot import ReadSnapshot
 
 UNITS_PER_PAGE: Final = 100

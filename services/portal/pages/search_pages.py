@@ -13,14 +13,14 @@ from fastapi.responses import HTMLResponse
 
 from services.portal.documents.papers import DOCUMENT_KINDS, available_documents
 from services.portal.rendering.page_route import PageRoute
-from services.reporting.projections.cycles import all_cycles
-from services.reporting.projections.search_queries import (
+from services.reporting.projections.log.search_queries import (
     find_clusters,
     find_entries,
     find_units,
     has_search_index,
 )
-from services.reporting.projections.units import clusters, memberships
+from services.reporting.projections.registry.units import clusters, memberships
+from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.search_tokens import contains_phrase, parse_query, tokenise
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
@@ -33,7 +33,7 @@ if TYPE_CHECKING:
     from services.portal.documents.papers import DocumentKind
     from services.portal.history_cache import ReadModelProvider
     from services.portal.rendering.renderer import Renderer
-    from services.reporting.projections.search_queries import FoundEntries
+    from services.reporting.projections.log.search_queries import FoundEntries
     from services.reporting.rows import Row
     from services.reporting.search_tokens import SearchQuery
     from services.reporting.snapshot import ReadSnapshot

@@ -8,8 +8,8 @@ if TYPE_CHECKING:
     from collections.abc import Callable
 
     from services.portal.rendering.formatting import Formatter
-    from services.reporting.projections.ballot_queries import Ballot
-    from services.reporting.projections.ties import Tie
+    from services.reporting.projections.voting.ballot_queries import Ballot
+    from services.reporting.projections.voting.ties import Tie
 
 
 def describe_ballot_outcome(

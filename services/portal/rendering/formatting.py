@@ -14,16 +14,16 @@ from urllib.parse import quote, urlencode
 from markupsafe import Markup, escape
 
 from services.portal.rendering.conclusion import describe_ballot_outcome, describe_vote_threshold
-from services.reporting.projections.ballot_queries import ballot_names
-from services.reporting.projections.cycles import find_cycle
-from services.reporting.projections.organisations import (
+from services.reporting.projections.log.timeline_sentences import publisher_display_name
+from services.reporting.projections.recording.records import Record, read_paper_records
+from services.reporting.projections.registry.organisations import (
     read_cluster_terminology,
     read_shared_terminology,
 )
-from services.reporting.projections.records import Record, read_paper_records
-from services.reporting.projections.rules import title_names
-from services.reporting.projections.timeline_sentences import publisher_display_name
-from services.reporting.projections.unit_queries import get_name_lookup
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.voting.ballot_queries import ballot_names
+from services.reporting.projections.year.cycles import find_cycle
 from thidua.clock import LOCAL, format_instant, parse_instant, parse_rfc3339
 from thidua.refusals import CATALOGUE, Code
 from thidua.text import display_date, display_number
@@ -33,7 +33,7 @@ from thidua.words.terms import CLUSTER
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-    from services.reporting.projections.ballot_queries import Ballot
+    from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.snapshot import ReadSnapshot
 
 NOTHING: Final = "–"

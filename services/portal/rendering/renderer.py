@@ -17,8 +17,8 @@ from services.portal.rendering.branding import LOGO_URL, Branding
 from services.portal.rendering.formatting import Formatter
 from services.portal.rendering.navigation import CYCLE_PAGES, VERIFICATION_PAGES, site_pages
 from services.portal.rendering.page_route import current_address
-from services.reporting.projections.timeline import last_arrival_time
-from services.reporting.projections.units import authorities
+from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.registry.units import authorities
 from thidua.clock import format_instant
 from thidua.contracts._declared import BY_WORD
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError

@@ -1,49 +1,52 @@
-"""The read models. Each module defines one model's tables, event handlers and queries."""
+"""The read models, by topic. Each module defines one model's tables, event handlers or queries."""
 
 from __future__ import annotations
 
 from services.reporting.projection import Projection
-from services.reporting.projections.awards import AWARDS
-from services.reporting.projections.ballots import BALLOTS
+from services.reporting.projections.awards.awards import AWARDS
 from services.reporting.projections.classes import CLASSES
-from services.reporting.projections.cluster_rules import CLUSTER_RULES
 from services.reporting.projections.commendations import COMMENDATIONS
-from services.reporting.projections.conference_records import CONFERENCE_RECORDS
-from services.reporting.projections.conferences import CONFERENCES
-from services.reporting.projections.corrections import CORRECTIONS
-from services.reporting.projections.cycles import CYCLES
+from services.reporting.projections.conference.conference_records import CONFERENCE_RECORDS
+from services.reporting.projections.conference.conferences import CONFERENCES
 from services.reporting.projections.dossiers import DOSSIERS
-from services.reporting.projections.eligibility import ELIGIBILITY
-from services.reporting.projections.examples import EXAMPLES
-from services.reporting.projections.file_signatures import FILE_SIGNATURES, SIGNATURE_CHECKS
-from services.reporting.projections.imported_awards import IMPORTED_AWARDS
+from services.reporting.projections.evidence.file_signatures import (
+    FILE_SIGNATURES,
+    SIGNATURE_CHECKS,
+)
+from services.reporting.projections.evidence.signed_papers import SIGNED_PAPERS
 from services.reporting.projections.inspections import INSPECTIONS
-from services.reporting.projections.invitations import INVITATIONS
-from services.reporting.projections.keys import KEYS
-from services.reporting.projections.leadership import LEADING
-from services.reporting.projections.letterheads import LETTERHEADS
-from services.reporting.projections.officers import OFFICERS
-from services.reporting.projections.organisations import ORGANISATIONS
-from services.reporting.projections.outdated import ANNULMENTS
-from services.reporting.projections.parked import PARKED
-from services.reporting.projections.period_reports import PERIOD_REPORTS
-from services.reporting.projections.pledge_terms import PLEDGE_TERMS
-from services.reporting.projections.pledges import PLEDGES
-from services.reporting.projections.ranking import RANKING
-from services.reporting.projections.records import RECORDS
-from services.reporting.projections.refused import REFUSED
-from services.reporting.projections.requirements import REQUIREMENTS
-from services.reporting.projections.rules import RULES, WORKED_DAYS
-from services.reporting.projections.score_projection import SCORES
-from services.reporting.projections.search_index import SEARCH
-from services.reporting.projections.secret_ballots import SECRET_BALLOTS
-from services.reporting.projections.sent_reports import SENT_REPORTS
-from services.reporting.projections.signed_papers import SIGNED_PAPERS
+from services.reporting.projections.keys.invitations import INVITATIONS
+from services.reporting.projections.keys.keys import KEYS
+from services.reporting.projections.log.corrections import CORRECTIONS
+from services.reporting.projections.log.parked import PARKED
+from services.reporting.projections.log.refused import REFUSED
+from services.reporting.projections.log.search_index import SEARCH
+from services.reporting.projections.log.timeline import TIMELINE
+from services.reporting.projections.movement import EXAMPLES
+from services.reporting.projections.nominations import ELIGIBILITY
+from services.reporting.projections.officers.leadership import LEADING
+from services.reporting.projections.officers.officers import OFFICERS
+from services.reporting.projections.pledge.pledge_terms import PLEDGE_TERMS
+from services.reporting.projections.pledge.pledges import PLEDGES
+from services.reporting.projections.recording.records import RECORDS
+from services.reporting.projections.registry.imported_awards import IMPORTED_AWARDS
+from services.reporting.projections.registry.letterheads import LETTERHEADS
+from services.reporting.projections.registry.organisations import ORGANISATIONS
+from services.reporting.projections.registry.unit_kinds import UNIT_KINDS
+from services.reporting.projections.registry.units import UNITS
+from services.reporting.projections.reports.period_reports import PERIOD_REPORTS
+from services.reporting.projections.reports.sent_reports import SENT_REPORTS
+from services.reporting.projections.rulebook.cluster_rules import CLUSTER_RULES
+from services.reporting.projections.rulebook.requirements import REQUIREMENTS
+from services.reporting.projections.rulebook.rules import RULES, WORKED_DAYS
+from services.reporting.projections.scoring.ranking import RANKING
+from services.reporting.projections.scoring.score_projection import SCORES
+from services.reporting.projections.secret_ballots.secret_ballots import SECRET_BALLOTS
 from services.reporting.projections.takedowns import CITATIONS, TAKEDOWNS
-from services.reporting.projections.ties import TIES
-from services.reporting.projections.timeline import TIMELINE
-from services.reporting.projections.unit_kinds import UNIT_KINDS
-from services.reporting.projections.units import UNITS
+from services.reporting.projections.voting.ballots import BALLOTS
+from services.reporting.projections.voting.outdated import ANNULMENTS
+from services.reporting.projections.voting.ties import TIES
+from services.reporting.projections.year.cycles import CYCLES
 
 __all__ = ["ALL"]
 

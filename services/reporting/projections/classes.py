@@ -19,7 +19,7 @@ from services.reporting.columns import (
     timestamp_column,
 )
 from services.reporting.projection import Projection
-from services.reporting.projections.ranking import find_ranking
+from services.reporting.projections.scoring.ranking import find_ranking
 from thidua.contracts import classes as c
 
 if TYPE_CHECKING:

@@ -18,15 +18,15 @@ from services.reporting.columns import (
 )
 from services.reporting.projected_entry import format_log_time
 from services.reporting.projection import Projection
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.board import last_valid_day
-from services.reporting.projections.rules import (
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.rulebook.rules import (
     calendar_years,
     cycle_regulation,
     holidays,
     make_up_workdays,
 )
-from services.reporting.projections.timeline import last_arrival_time
+from services.reporting.projections.year.board import last_valid_day
 from thidua.clock import local_day, parse_instant
 from thidua.contracts import ballots as b
 from thidua.deciding.working_days import add_working_days, unpublished_year

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.outdated import outdated_results
+from services.reporting.projections.voting.outdated import outdated_results
 from thidua.contracts import ballots as b
 from thidua.contracts import service_of
 from thidua.contracts import units as u

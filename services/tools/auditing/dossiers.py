@@ -13,7 +13,7 @@ from services.portal.documents.dossier import (
     render_cluster_wide_drafts,
 )
 from services.portal.documents.provenance import provenance_at_position
-from services.reporting.projections.awards import read_awards
+from services.reporting.projections.awards.awards import read_awards
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.replaying import replay_read_models
 from thidua.client.evidence import sha256_of

@@ -5,8 +5,8 @@ from __future__ import annotations
 import base64
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.records import Record, open_disputes
-from services.reporting.projections.timeline import timeline_entries_at_positions
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.recording.records import Record, open_disputes
 from services.tools.auditing.awarding import explain_award
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.caveats import find_caveats

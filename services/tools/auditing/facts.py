@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import TYPE_CHECKING, Generic, NamedTuple, TypeVar, cast
 
-from services.reporting.projections.corrections import (
+from services.reporting.projections.log.corrections import (
     TRACKED,
     recorded_item_key,
     replaces_earlier_event_of_same_type,

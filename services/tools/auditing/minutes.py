@@ -15,7 +15,7 @@ from services.portal.documents.counting_minutes import CountingMinutes, build_co
 from services.portal.documents.papers import DOCUMENT_KINDS, build_document
 from services.portal.documents.provenance import provenance_at_position
 from services.portal.documents.word import to_word
-from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.replaying import replay_read_models
 from thidua.errors import RejectError
 from thidua.words.codes import in_both

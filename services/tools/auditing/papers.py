@@ -12,7 +12,7 @@ from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.files import render_files
 from services.portal.documents.papers import DOCUMENT_KINDS
 from services.portal.documents.provenance import provenance_at_position
-from services.reporting.projections.cycles import find_cycle
+from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.minutes import write_document
 from services.tools.auditing.replaying import replay_read_models
 from thidua.errors import RejectError

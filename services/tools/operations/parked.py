@@ -41,7 +41,7 @@ def read_parked_entries() -> list[dict[str, Any]]:
     from sqlalchemy.exc import SQLAlchemyError  # noqa: PLC0415 - slow imports that the status does not need
 
     from services.reporting.database import open_engine  # noqa: PLC0415 - as above
-    from services.reporting.projections.parked import parked_entries  # noqa: PLC0415 - as above
+    from services.reporting.projections.log.parked import parked_entries  # noqa: PLC0415 - as above
     from services.reporting.snapshot import read_snapshot  # noqa: PLC0415 - as above
 
     engine = open_engine(_DatabaseSettings.from_environment().database_url.get_secret_value())

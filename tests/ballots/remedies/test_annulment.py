@@ -7,10 +7,10 @@ from datetime import date
 import pytest
 
 from services.pledges.domain import JUDGE as PLEDGES
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.ballot_queries import list_ballots
-from services.reporting.projections.officers import read_officers
-from services.reporting.projections.outdated import outdated_results
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.voting.outdated import outdated_results
 from services.units.domain import JUDGE as UNITS_JUDGE
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, question

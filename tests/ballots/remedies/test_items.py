@@ -7,12 +7,12 @@ from datetime import date
 
 import pytest
 
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.ballot_queries import ballot_details, list_nominations
+from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.conferences import cluster_report, list_conferences
+from services.reporting.projections.conference.conferences import cluster_report, list_conferences
 from services.reporting.projections.dossiers import list_dossiers
-from services.reporting.projections.officers import read_officers
+from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.voting.ballot_queries import ballot_details, list_nominations
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, OF_BOARD
 from tests.ballots.decisions import year_2020 as year

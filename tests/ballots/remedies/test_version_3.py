@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from services.ballots.queries import commendation_titles
-from services.reporting.projections.ballot_queries import list_ballots
+from services.reporting.projections.voting.ballot_queries import list_ballots
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, question
 from tests.ballots.decisions import year_2020 as year

@@ -12,7 +12,7 @@ from lxml import html
 
 from services.portal.desk import tasks as task_module
 from services.reporting.authority_work import count_pending_authority_tasks
-from services.reporting.projections.cycles import all_cycles
+from services.reporting.projections.year.cycles import all_cycles
 from services.reporting.snapshot import read_snapshot
 from services.tools.scenarios.format import read_scenario
 from tests.bench.province import AUTHORITY as DEPARTMENT

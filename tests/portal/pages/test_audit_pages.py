@@ -26,7 +26,7 @@ from services.portal.history_cache import (
     ReadModelProvider,
     capture_as_of_parameter,
 )
-from services.reporting.projections.timeline import timeline
+from services.reporting.projections.log.timeline import timeline
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page
 from tests.portal.pages.test_pages import ALIKE, kind_of

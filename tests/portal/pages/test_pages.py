@@ -17,7 +17,7 @@ from hypothesis import strategies as st
 from services.archive.check_results import INDICATOR_CHECKS
 from services.portal.rendering.formatting import Formatter
 from services.reporting.progress import STEPS
-from services.reporting.projections.cycles import MILESTONES
+from services.reporting.projections.year.cycles import MILESTONES
 from services.reporting.projector import Projector
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING
 
 import pytest
 
-from services.reporting.projections.board import read_progress_board
+from services.reporting.projections.year.board import read_progress_board
 from services.reporting.snapshot import read_snapshot
 from tests.portal.pages.conftest import followed, site_on
 from tests.portal.pages.html import Page

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import httpx
 import pytest
 
-from services.reporting.projections.tracker_search import MIN_PREFIX_LENGTH
+from services.reporting.projections.secret_ballots.tracker_search import MIN_PREFIX_LENGTH
 from services.reporting.settings import ArchiveReaderSettings
 from tests.ballots.decisions.year_2020 import UNITS, accept
 from tests.ballots.secret.phieu_kin import NAME, VOTED, is_open

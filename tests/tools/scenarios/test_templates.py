@@ -18,10 +18,10 @@ from services.portal.documents import blocks as a
 from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.papers import available_documents, build_document
 from services.reporting.database import open_engine
-from services.reporting.projections.pledge_queries import find_pledge
-from services.reporting.projections.pledge_terms import Term
-from services.reporting.projections.rules import awarding_bodies_by_title
-from services.reporting.projections.unit_queries import all_units
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.pledge.pledge_terms import Term
+from services.reporting.projections.registry.unit_queries import all_units
+from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
 from services.tools.auditing.chain import Explanation

@@ -26,12 +26,12 @@ from services.portal.documents.papers.counting import build_counting_minutes_doc
 from services.portal.documents.papers.facts import DocumentData
 from services.portal.rendering.formatting import Formatter
 from services.reporting.projections.commendations import commendations
-from services.reporting.projections.conferences import conferences
-from services.reporting.projections.cycles import steps
+from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.inspections import inspections
-from services.reporting.projections.pledges import launches
-from services.reporting.projections.scores import reports as report_rows
-from services.reporting.projections.scores import sheets, teams
+from services.reporting.projections.pledge.pledges import launches
+from services.reporting.projections.scoring.scores import reports as report_rows
+from services.reporting.projections.scoring.scores import sheets, teams
+from services.reporting.projections.year.cycles import steps
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Iterator

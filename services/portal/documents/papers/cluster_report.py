@@ -22,11 +22,11 @@ from services.portal.documents.papers.movement import (
     describe_shortcomings,
 )
 from services.portal.documents.papers.scoring import ranking_table, tie_notes
-from services.reporting.projections import conferences
+from services.reporting.projections.conference import conferences
 from services.reporting.projections.inspections import list_inspections
-from services.reporting.projections.pledge_queries import find_campaign_launch, find_pledge
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.score_queries import list_reports
+from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.score_queries import list_reports
 
 if TYPE_CHECKING:
     from collections.abc import Callable

@@ -18,12 +18,12 @@ from services.portal.documents.papers.facts import (
     format_time,
     list_with_introduction,
 )
-from services.reporting.projections.conferences import list_conferences
+from services.reporting.projections.conference.conferences import list_conferences
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.conferences import Conference
+    from services.reporting.projections.conference.conferences import Conference
 
 
 def find_conference(facts: DocumentData) -> Conference | None:

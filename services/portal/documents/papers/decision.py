@@ -7,12 +7,12 @@ from typing import TYPE_CHECKING
 
 from services.portal.documents.blocks import SHORT_BLANK, Annex, Column, Paragraph, Table
 from services.portal.documents.papers.facts import list_with_introduction
-from services.reporting.projections.rules import awarding_bodies_by_title
+from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.awards import Award
+    from services.reporting.projections.awards.awards import Award
 
 
 def decision_codes(facts: DocumentData) -> list[str]:

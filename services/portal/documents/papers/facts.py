@@ -26,16 +26,19 @@ from services.portal.documents.blocks import (
 )
 from services.portal.documents.papers.signers import signer_title_for_organisation
 from services.reporting.name_order import name_key
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.ballot_queries import list_nominations
-from services.reporting.projections.conferences import cluster_report
-from services.reporting.projections.cycles import steps
-from services.reporting.projections.leadership import ActingOfficers, acting_officers
-from services.reporting.projections.letterheads import letterhead
-from services.reporting.projections.ranking import Ranking, find_ranking, rankings
-from services.reporting.projections.rules import cycle_regulation, find_rulebook, rulebooks
-from services.reporting.projections.timeline import last_arrival_time
-from services.reporting.projections.unit_queries import get_name_lookup, list_cluster_members
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.conference.conferences import cluster_report
+from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.officers.leadership import ActingOfficers, acting_officers
+from services.reporting.projections.registry.letterheads import letterhead
+from services.reporting.projections.registry.unit_queries import (
+    get_name_lookup,
+    list_cluster_members,
+)
+from services.reporting.projections.rulebook.rules import cycle_regulation, find_rulebook, rulebooks
+from services.reporting.projections.scoring.ranking import Ranking, find_ranking, rankings
+from services.reporting.projections.voting.ballot_queries import list_nominations
+from services.reporting.projections.year.cycles import steps
 from thidua.clock import LOCAL, local_day, parse_instant, start_of_local_day
 from thidua.contracts.base import next_year
 from thidua.text import document_date
@@ -46,10 +49,10 @@ if TYPE_CHECKING:
 
     from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.rendering.formatting import Formatter
-    from services.reporting.projections.awards import Award
-    from services.reporting.projections.pledge_queries import PledgeTarget
-    from services.reporting.projections.rules import Rulebook
-    from services.reporting.projections.unit_queries import UnitNameLookup
+    from services.reporting.projections.awards.awards import Award
+    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
+    from services.reporting.projections.registry.unit_queries import UnitNameLookup
+    from services.reporting.projections.rulebook.rules import Rulebook
     from services.reporting.rows import Row
     from services.reporting.snapshot import ReadSnapshot
     from thidua.contracts import units as u

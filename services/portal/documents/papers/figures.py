@@ -8,15 +8,15 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.documents.blocks import Column, Paragraph, Table
 from services.portal.rendering.formatting import NOTHING
-from services.reporting.projections.pledge_queries import find_pledge, meets_target
-from services.reporting.projections.score_queries import list_reports
+from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
+from services.reporting.projections.scoring.score_queries import list_reports
 
 if TYPE_CHECKING:
     from collections.abc import Callable, Collection, Mapping
 
     from services.portal.documents.blocks import Block
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.pledge_queries import PledgeTarget
+    from services.reporting.projections.pledge.pledge_queries import PledgeTarget
 
 _HUNDREDTH: Final = Decimal("0.01")
 

@@ -22,15 +22,15 @@ from services.portal.documents.papers.facts import (
     signature_block,
     split_paragraphs,
 )
-from services.reporting.projections.board import last_valid_day
-from services.reporting.projections.pledge_queries import find_campaign_launch, find_pledge
-from services.reporting.projections.records import paper_records_at_positions
+from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.recording.records import paper_records_at_positions
+from services.reporting.projections.year.board import last_valid_day
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.pledge_queries import Pledge
-    from services.reporting.projections.pledge_queries import Signature as PledgeSignature
+    from services.reporting.projections.pledge.pledge_queries import Pledge
+    from services.reporting.projections.pledge.pledge_queries import Signature as PledgeSignature
 
 
 def build_campaign_plan(facts: DocumentData) -> OfficialDocument | None:

@@ -35,21 +35,21 @@ from services.portal.documents.papers.minutes_votes import (
     winners,
 )
 from services.portal.documents.papers.scoring import ranking_table, tie_notes
-from services.reporting.projections.ballot_queries import list_ballots
-from services.reporting.projections.conferences import conferences
-from services.reporting.projections.corrections import list_corrections
-from services.reporting.projections.outdated import outdated_results
-from services.reporting.projections.pledge_queries import find_pledge
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.timeline import timeline_entries_at_positions
+from services.reporting.projections.conference.conferences import conferences
+from services.reporting.projections.log.corrections import list_corrections
+from services.reporting.projections.log.timeline import timeline_entries_at_positions
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.voting.outdated import outdated_results
 from thidua.clock import local_day
 from thidua.text import display_date
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.ballot_queries import Ballot
-    from services.reporting.projections.conferences import Conference
+    from services.reporting.projections.conference.conferences import Conference
+    from services.reporting.projections.voting.ballot_queries import Ballot
 
 
 class _AgendaItem(NamedTuple):

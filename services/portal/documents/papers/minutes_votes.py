@@ -8,12 +8,12 @@ from services.portal.documents.blocks import Column, Paragraph, Table
 from services.portal.documents.counting_minutes import format_percentage
 from services.portal.documents.papers.facts import end_with_full_stop
 from services.portal.rendering.conclusion import describe_ballot_outcome
-from services.reporting.projections.ballot_queries import ballot_details
+from services.reporting.projections.voting.ballot_queries import ballot_details
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.ballot_queries import Ballot
+    from services.reporting.projections.voting.ballot_queries import Ballot
 
 
 def is_election(ballot: Ballot) -> bool:

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 from services.portal.documents.blocks import DOTS, Paragraph
 from services.portal.documents.papers.facts import end_with_full_stop, list_with_introduction
 from services.reporting.projections.commendations import list_commendations
-from services.reporting.projections.examples import list_good_practice_examples
 from services.reporting.projections.inspections import list_inspections
+from services.reporting.projections.movement import list_good_practice_examples
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block

@@ -18,16 +18,16 @@ from services.portal.documents.blocks import (
     Table,
 )
 from services.portal.documents.papers.facts import end_with_full_stop, format_date, signature_block
-from services.reporting.projections.awards import read_awards
-from services.reporting.projections.ballot_queries import list_ballots
+from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.classes import read_performance_classes
 from services.reporting.projections.dossiers import list_dossiers
-from services.reporting.projections.rules import awarding_bodies_by_title
+from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
+from services.reporting.projections.voting.ballot_queries import list_ballots
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.awards import Award
+    from services.reporting.projections.awards.awards import Award
 
 _YEARS_BACK: Final = 5
 

@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING
 
 from services.portal.documents.blocks import BulletList, Paragraph
 from services.portal.documents.papers.subjects import YEAR
-from services.reporting.projections.officers import read_officers
+from services.reporting.projections.officers.officers import read_officers
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.officers import OfficerStep
+    from services.reporting.projections.officers.officers import OfficerStep
 
 
 def year_if_officers_elected(facts: DocumentData) -> list[str]:

@@ -11,17 +11,17 @@ from typing import TYPE_CHECKING, TypeAlias
 
 from services.portal.documents.blocks import Note
 from services.portal.documents.papers.facts import DocumentData, format_date
-from services.reporting.projections.ballot_queries import list_ballots
-from services.reporting.projections.conferences import conferences
-from services.reporting.projections.cycles import steps
-from services.reporting.projections.pledge_queries import find_pledge
-from services.reporting.projections.records import read_paper_records
-from services.reporting.projections.scores import reports
+from services.reporting.projections.conference.conferences import conferences
+from services.reporting.projections.pledge.pledge_queries import find_pledge
+from services.reporting.projections.recording.records import read_paper_records
+from services.reporting.projections.scoring.scores import reports
+from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.year.cycles import steps
 
 if TYPE_CHECKING:
     from sqlalchemy import Table
 
-    from services.reporting.projections.records import Record
+    from services.reporting.projections.recording.records import Record
 
 Sources: TypeAlias = Callable[[DocumentData], Iterable[int | None]]
 

@@ -22,13 +22,13 @@ from services.portal.documents.papers.movement import (
     describe_good_practices,
     describe_shortcomings,
 )
-from services.reporting.projections.pledge_queries import find_pledge, meets_target
-from services.reporting.projections.score_queries import list_reports
+from services.reporting.projections.pledge.pledge_queries import find_pledge, meets_target
+from services.reporting.projections.scoring.score_queries import list_reports
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.pledge_queries import PledgeTarget, TargetResult
+    from services.reporting.projections.pledge.pledge_queries import PledgeTarget, TargetResult
 
 _HEADINGS_BY_KIND: Final = {
     "half-year": ("Sơ kết công tác thi đua 6 tháng đầu năm", "Phương hướng 6 tháng cuối năm"),

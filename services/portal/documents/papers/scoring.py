@@ -24,14 +24,14 @@ from services.portal.documents.papers.facts import (
 )
 from services.portal.rendering.formatting import NOTHING
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.ranking import find_ranking
-from services.reporting.projections.score_queries import read_unit_scores
-from services.reporting.projections.scores import point_changes, sheets, teams
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.score_queries import read_unit_scores
+from services.reporting.projections.scoring.scores import point_changes, sheets, teams
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import OfficialDocument
     from services.portal.documents.papers.facts import DocumentData
-    from services.reporting.projections.ranking import Ranking
+    from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.rows import Row
     from thidua.contracts.rulebook import CriterionV3, ScoringTableV3
 

@@ -9,13 +9,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.reporting.projections.ballots import ballots
-from services.reporting.projections.conferences import conferences
-from services.reporting.projections.cycles import steps
+from services.reporting.projections.conference.conferences import conferences
 from services.reporting.projections.dossiers import dossiers
-from services.reporting.projections.pledges import launches, pledges
-from services.reporting.projections.ranking import rankings
-from services.reporting.projections.scores import sheets, teams
+from services.reporting.projections.pledge.pledges import launches, pledges
+from services.reporting.projections.scoring.ranking import rankings
+from services.reporting.projections.scoring.scores import sheets, teams
+from services.reporting.projections.voting.ballots import ballots
+from services.reporting.projections.year.cycles import steps
 
 if TYPE_CHECKING:
     from collections.abc import Iterable

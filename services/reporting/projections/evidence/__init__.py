@@ -1,0 +1,1 @@
+"""The read models of signed files and papers."""

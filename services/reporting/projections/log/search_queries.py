@@ -1,0 +1,146 @@
+"""Queries on the search read model. Results that contain the whole query as a phrase come first."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import TYPE_CHECKING, NamedTuple
+
+from sqlalchemy import case, func, select
+
+from services.reporting.full_text import build_match_condition
+from services.reporting.name_order import name_key
+from services.reporting.projections.log.search_index import search_entries, search_names
+from services.reporting.projections.log.timeline import timeline, timeline_entries_at_positions
+from services.reporting.projections.registry.units import clusters, unit_names
+from services.reporting.search_tokens import contains_phrase, event_type_token, tokenise
+from thidua.words.events import EVENTS, event_name
+
+if TYPE_CHECKING:
+    from collections.abc import Collection
+
+    from sqlalchemy import ColumnElement, Table
+
+    from services.reporting.full_text import Phrase
+    from services.reporting.projections.log.timeline import TimelineEntry
+    from services.reporting.rows import Row
+    from services.reporting.search_tokens import SearchQuery
+    from services.reporting.snapshot import ReadSnapshot
+
+
+class FoundEntry(NamedTuple):
+    """A log entry that matches a query, with its free text."""
+
+    entry: TimelineEntry
+    text: str
+
+
+class FoundEntries(NamedTuple):
+    """One page of matching entries, and the number of matches on all pages."""
+
+    total: int
+    page: list[FoundEntry]
+
+
+def has_search_index(read: ReadSnapshot) -> bool:
+    """Return whether the live read models have the index. Those built by an older release do not."""
+    return read.has_table(search_entries)
+
+
+def find_units(read: ReadSnapshot, query: SearchQuery) -> list[str]:
+    """Return the codes of the units with a matching present or former name."""
+    return list(dict.fromkeys(row["unit"] for row in _find_names(read, query, unit_names)))
+
+
+def find_clusters(read: ReadSnapshot, query: SearchQuery) -> list[Row]:
+    """Return the clusters with a matching name."""
+    return _find_names(read, query, clusters)
+
+
+def _find_names(read: ReadSnapshot, query: SearchQuery, named: Table) -> list[Row]:
+    index, table = read.table(search_names), read.table(named)
+    # The join leaves out the names that were corrected or withdrawn.
+    statement = (
+        select(table, index.c.words)
+        .join_from(table, index, table.c.position == index.c.position)
+        .where(
+            build_match_condition(read.connection, index, [[phrase] for phrase in query.phrases])
+        )
+    )
+    return sorted(
+        (
+            read.mask.mask_row(named, dict(row))
+            for row in read.connection.execute(statement).mappings()
+        ),
+        key=lambda row: (
+            not contains_phrase(tuple(row["words"].split()), query.whole),
+            name_key(row.get("short_vi") or row["name_vi"]),
+        ),
+    )
+
+
+def find_entries(
+    read: ReadSnapshot,
+    query: SearchQuery,
+    *,
+    types: Collection[str] = (),
+    offset: int = 0,
+    limit: int,
+) -> FoundEntries:
+    """
+    Return matching entries, newest first among equally good matches, optionally only those of some *types*.
+
+    A phrase may occur in the entry's free text, its unit's name, its year or the name of its event type.
+    """
+    index, connection = read.table(search_entries), read.connection
+    conditions = [
+        build_match_condition(connection, index, [_with_event_types(p) for p in query.phrases])
+    ]
+    if types:
+        conditions.append(index.c.type.in_(types))
+    if read.mask:
+        conditions.append(index.c.position.not_in(withheld_positions_in_index(read, *conditions)))
+    total = connection.execute(
+        select(func.count()).select_from(index).where(*conditions)
+    ).scalar_one()
+    is_phrase = build_match_condition(connection, index, [_with_event_types(query.whole)])
+    rows = connection.execute(
+        select(index.c.position, index.c.text)
+        .where(*conditions)
+        .order_by(case((is_phrase, 0), else_=1), index.c.position.desc())
+        .offset(offset)
+        .limit(limit)
+    ).all()
+    entries = timeline_entries_at_positions(read, (position for position, _ in rows))
+    return FoundEntries(total, [FoundEntry(entries[position], text) for position, text in rows])
+
+
+def withheld_positions_in_index(read: ReadSnapshot, *conditions: ColumnElement[bool]) -> list[int]:
+    """Return the log positions of the matching search index rows that contain text hidden by an authority, or a copy of such text."""
+    index, entries = read.table(search_entries), read.table(timeline)
+    statement = (
+        select(index.c.position, index.c.text, entries.c.subject, entries.c.unit)
+        .join_from(index, entries, index.c.position == entries.c.position)
+        .where(index.c.text != "", *conditions)
+    )
+    positions = []
+    for position, text, subject, unit in read.connection.execute(statement):
+        texts = [text, *text.split("\n")]
+        if position in read.mask.entries or read.mask.apply(texts, subject, unit) != texts:
+            positions.append(position)
+    return positions
+
+
+def _with_event_types(phrase: Phrase) -> list[Phrase]:
+    """Return the search alternatives for *phrase*: the phrase itself, and the index tokens of event types whose names contain it."""
+    named = (
+        (token,) for token, name in _event_type_names().items() if contains_phrase(name, phrase)
+    )
+    return [phrase, *named]
+
+
+@cache
+def _event_type_names() -> dict[str, Phrase]:
+    return {
+        event_type_token(kind): tokenise(f"{event_name(kind, 'vi')} {event_name(kind, 'en')}")
+        for kind in EVENTS
+    }

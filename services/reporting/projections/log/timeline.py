@@ -1,0 +1,378 @@
+"""The timeline read model: one row per log entry, with the facts needed to describe the entry in a sentence."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+from decimal import Decimal
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from sqlalchemy import (
+    ColumnElement,
+    Index,
+    Table,
+    Text,
+    column,
+    exists,
+    func,
+    literal_column,
+    select,
+    values,
+)
+
+from services.reporting.columns import (
+    code_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    json_column,
+    mark_log_order_dependent,
+    position_column,
+    text_column,
+    timestamp_column,
+)
+from services.reporting.projected_entry import format_log_time
+from services.reporting.projection import Projection
+from services.reporting.projections.keys.keys import keys
+from services.reporting.projections.log.corrections import Replacement, replacements_at_positions
+from services.reporting.projections.log.parked import parked
+from services.reporting.projections.log.refused import refusals
+from services.reporting.projections.log.timeline_sentences import (
+    describe_recorded_entry,
+    describe_refused_entry,
+)
+from services.reporting.projections.pledge.pledge_queries import target_names
+from services.reporting.projections.pledge.pledges import drafts
+from services.reporting.projections.recording.records import Record, paper_records_at_positions
+from services.reporting.projections.registry.organisations import (
+    read_cluster_terminology,
+    read_shared_terminology,
+)
+from services.reporting.projections.registry.unit_queries import UnitNameLookup, get_name_lookup
+from services.reporting.projections.rulebook.cluster_rules import extensions
+from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.secret_ballots.secret_ballots import elections
+from services.reporting.projections.voting.ballot_queries import ballot_names
+from services.reporting.projections.voting.ballots import ballots
+from thidua.clock import format_instant, parse_instant
+from thidua.contracts import CONTRACTS
+from thidua.contracts.base import format_points
+from thidua.words.events import EVENTS
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping
+
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import BufferedRows, Row
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+    from thidua.words.terms import Terms
+
+timeline = define_table(
+    "timeline",
+    "Mọi mục của nhật ký",
+    "Every entry of the log",
+    position_column(key=True),
+    timestamp_column("rx"),
+    timestamp_column("time", "thời điểm bên gửi ghi", "time the publisher states"),
+    code_column("outcome"),
+    code_column("type", index=True),
+    code_column("subject", index=True),
+    code_column("unit"),
+    text_column("source"),
+    code_column("kid"),
+    mark_log_order_dependent(integer_column("seq")),
+    mark_log_order_dependent(text_column("id")),
+    code_column("code"),
+    json_column("facts"),
+    event_hash_column(),
+    appended=True,
+)
+_HASH_PREFIX_LENGTH: Final = 4
+"""
+The number of leading hash characters that are indexed.
+
+Hashes arrive in random order, so each batch rewrites pages across the whole index. A short prefix keeps the
+index small.
+"""
+
+
+def _hash_prefix(table: Table) -> ColumnElement[str]:
+    # Use literals, not bound parameters: the database matches an expression index by its text.
+    return func.substr(table.c.hash, literal_column("1"), literal_column(str(_HASH_PREFIX_LENGTH)))
+
+
+Index("ix_timeline_hash_begins", _hash_prefix(timeline))
+
+TIMELINE = Projection("timeline", "Dòng sự kiện", "Timeline", 1, timeline)
+
+_FACT_NAMES: Final = {kind: words.facts for kind, words in EVENTS.items()}
+
+
+@TIMELINE.on_all
+def _add_timeline_row(entry: ProjectedEntry, data: EventData | None, rows: BufferedRows) -> None:
+    facts: dict[str, Any] | None = None
+    if entry.outcome == "recorded":
+        fact_names = _FACT_NAMES.get(entry.type, ())
+        facts = (
+            {name: _to_json_value(getattr(data, name)) for name in fact_names}
+            if fact_names
+            else None
+        )
+    source = entry.source
+    if entry.outcome == "said" and (key := rows.get(keys, entry.kid)):
+        source = key["owner"]
+    rows.put(
+        timeline,
+        position=entry.position,
+        rx=entry.rx,
+        time=entry.time,
+        outcome=entry.outcome,
+        type=entry.type,
+        subject=entry.subject,
+        unit=getattr(data, "unit", None)
+        or entry.onbehalfof
+        or (source[7:] if source.startswith("/units/") else None),
+        source=source,
+        kid=entry.kid,
+        seq=entry.seq,
+        id=entry.id,
+        code=entry.code,
+        facts=facts,
+        hash=entry.hash,
+    )
+
+
+def _to_json_value(fact: object) -> str | int | bool | list[str] | None:
+    if fact is None or isinstance(fact, (str, int)):
+        return fact
+    if isinstance(fact, Decimal):
+        return format_points(fact)
+    if isinstance(fact, date):
+        return format_log_time(fact)
+    if isinstance(fact, dict):
+        return list(fact)
+    if isinstance(fact, tuple):
+        return [
+            item if isinstance(item, str) else str(getattr(item, "unit", item)) for item in fact
+        ]
+    return str(fact)
+
+
+@dataclass(frozen=True, slots=True)
+class TimelineEntry:
+    """
+    A log entry as shown on the timeline, with a description in Vietnamese and English.
+
+    ``facts`` holds the values quoted in the descriptions. The other fields identify what the pages link to.
+    """
+
+    position: int
+    rx: str
+    time: str
+    outcome: str
+    type: str
+    subject: str
+    unit: str | None
+    source: str
+    kid: str
+    seq: int
+    id: str
+    code: str | None
+    hash: str
+    facts: dict[str, Any]
+    vi: str
+    en: str
+    replaced: Replacement | None = None
+    """The correction, withdrawal or later event that ended this event's validity."""
+    replaces: Replacement | None = None
+    """The replacement of an earlier event by this one."""
+    record: Record | None = None
+    """Who recorded the event from paper; ``source`` is then the recorder and not the acting unit."""
+
+
+def timeline_entries(
+    read: ReadSnapshot,
+    *,
+    subject: str | None = None,
+    unit: str | None = None,
+    type: str | None = None,  # noqa: A002 - the CloudEvents attribute name
+    source: str | None = None,
+    most: int = 100,
+    before: int | None = None,
+) -> list[TimelineEntry]:
+    """Return the most recent timeline entries that match the filters, newest first, optionally *before* a position."""
+    arguments = {"subject": subject, "unit": unit, "type": type, "source": source}
+    filters = {name: value for name, value in arguments.items() if value is not None}
+    rows = read.newest_rows(timeline, "position", most=most, before=before, **filters)
+    return _describe_rows(read, rows)
+
+
+def find_timeline_entry(
+    read: ReadSnapshot, *, position: int | None = None, event: str | None = None
+) -> TimelineEntry | None:
+    """Return the timeline entry with this position or event hash, or ``None`` if there is none."""
+    if event is not None:
+        table = read.table(timeline)
+        # Compare the full hash in Python: if it is part of the query, SQLite does not use the index.
+        same_prefix = select(table.c.position, table.c.hash).where(
+            _hash_prefix(table) == event[:_HASH_PREFIX_LENGTH]
+        )
+        candidates = read.connection.execute(same_prefix)
+        position = min(
+            (candidate for candidate, full_hash in candidates if full_hash == event), default=0
+        )
+    row = read.first(timeline, position=position)
+    return None if row is None else _describe_rows(read, [row])[0]
+
+
+def timeline_entries_at_positions(
+    read: ReadSnapshot, positions: Iterable[int]
+) -> dict[int, TimelineEntry]:
+    """Return the timeline entries at *positions*, by position, looking up each cycle's display names only once."""
+    described = _describe_rows(read, read.preload(timeline, "position", positions))
+    return {entry.position: entry for entry in described}
+
+
+def timeline_entries_by_hash(
+    read: ReadSnapshot, subject: str, hashes: Collection[str]
+) -> dict[str, TimelineEntry]:
+    """Return the timeline entries of one cycle or registry that have the given event hashes, by hash."""
+    rows = read.values(timeline, "hash", "position", subject=subject) if hashes else []
+    first = {event: position for event, position in sorted(rows, reverse=True) if event in hashes}
+    entries = timeline_entries_at_positions(read, first.values())
+    return {event: entries[position] for event, position in first.items()}
+
+
+class RecordedId(NamedTuple):
+    """The id, log position and hash of a recorded event."""
+
+    id: str
+    position: int
+    hash: str
+
+
+def find_events_by_id_prefix(
+    read: ReadSnapshot, source: str, subject: str, wire_type: str, prefix: str
+) -> list[RecordedId]:
+    """Return a publisher's logged events of one type in one cycle or registry whose ids start with *prefix*, in log order."""
+    columns = read.table(timeline).c
+    query = select(columns.id, columns.position, columns.hash).where(
+        columns.subject == subject,
+        columns.type == wire_type,
+        columns.source == source,
+        columns.outcome == "recorded",
+        columns.id.startswith(prefix, autoescape=True),
+    )
+    return [RecordedId(*row) for row in read.connection.execute(query.order_by(columns.position))]
+
+
+def last_arrival_time(read: ReadSnapshot) -> datetime | None:
+    """Return the arrival time of the last log entry, which the read models treat as the current time."""
+    row = read.newest_rows(timeline, "position", most=1)
+    return parse_instant(row[0]["rx"]) if row else None
+
+
+def log_position_at_time(read: ReadSnapshot, moment: datetime) -> int:
+    """Return the position just before the first entry that arrived after *moment*."""
+    table = read.table(timeline)
+    later = select(func.min(table.c.position)).where(table.c.rx > format_instant(moment))
+    first = read.connection.execute(later).scalar_one()
+    return read.position if first is None else int(first) - 1
+
+
+def subjects_after_position(read: ReadSnapshot, position: int) -> set[str]:
+    """Return the cycles and registries that have an accepted event after the given log position."""
+    columns = read.table(timeline).c
+    query = select(columns.subject).where(
+        columns.position > position, columns.outcome == "recorded"
+    )
+    return set(read.connection.execute(query).scalars())
+
+
+def recorded_event_types(read: ReadSnapshot) -> list[str]:
+    """Return the event types that have been recorded at least once."""
+    table = read.table(timeline)
+    known = values(column("type", Text), name="known").data([(name,) for name in CONTRACTS]).cte()
+    # Look up each type in the index instead of scanning the whole table.
+    recorded = exists().where(table.c.type == known.c.type, table.c.outcome == "recorded")
+    return [*read.connection.execute(select(known.c.type).where(recorded)).scalars()]
+
+
+def count_entries_by_outcome(read: ReadSnapshot) -> dict[str, int]:
+    """Return the number of entries that were recorded, were refused by a rule, and failed schema validation."""
+    # Nearly all entries are recorded, and each is either in the timeline or parked, so count the others and
+    # subtract.
+    refused, malformed = (read.count(refusals, outcome=outcome) for outcome in ("refused", "said"))
+    recorded = read.position - read.count(parked) - refused - malformed
+    return {"recorded": recorded, "refused": refused, "said": malformed}
+
+
+def _describe_rows(read: ReadSnapshot, rows: list[Row]) -> list[TimelineEntry]:
+    display_names, default_names = (
+        get_name_lookup(read),
+        _CycleDisplayNames({}, {}, {}, read_shared_terminology(read)),
+    )
+    years: dict[tuple[str, str], _CycleDisplayNames] = {}
+    cycles = {row["subject"] for row in rows if "/" in (row["subject"] or "")}
+    for table in (ballots, elections, drafts, extensions):
+        read.preload(table, "cycle", cycles)
+    display_names.load({row["unit"] for row in rows if row["unit"]})
+    found = replacements_at_positions(read, [row["position"] for row in rows]) if rows else []
+    replaced, replaces = (
+        {item.original: item for item in found},
+        {item.position: item for item in found},
+    )
+    records = paper_records_at_positions(read, [row["position"] for row in rows])
+    entries = (
+        _describe_row(
+            read,
+            {**row, "record": records.get(row["position"])},
+            display_names,
+            years,
+            default_names,
+        )
+        for row in rows
+    )
+    return [
+        replace(entry, replaced=replaced.get(entry.position), replaces=replaces.get(entry.position))
+        for entry in entries
+    ]
+
+
+class _CycleDisplayNames(NamedTuple):
+    """The display names of one cycle's titles, ballots and pledge targets, by code, and its cluster's terminology."""
+
+    titles: Mapping[str, str]
+    ballots: Mapping[str, str]
+    targets: Mapping[str, str]
+    terms: Terms
+
+
+def _describe_row(
+    read: ReadSnapshot,
+    row: Row,
+    display_names: UnitNameLookup,
+    years: dict[tuple[str, str], _CycleDisplayNames],
+    default_names: _CycleDisplayNames,
+) -> TimelineEntry:
+    subject = row["subject"]
+    sentences: dict[str, Any] = {}
+    for language in ("vi", "en"):
+        if "/" in subject and (subject, language) not in years:
+            english = language == "en"
+            years[subject, language] = _CycleDisplayNames(
+                title_names(read, subject, english=english),
+                ballot_names(read, subject, english=english),
+                target_names(read, subject),
+                read_cluster_terminology(read, subject),
+            )
+        year_names = years.get((subject, language), default_names)
+        if row["outcome"] == "recorded":
+            sentences[language] = describe_recorded_entry(row, display_names, *year_names, language)
+        else:
+            sentences[language] = describe_refused_entry(
+                row, display_names, year_names.terms, language
+            )
+    fields = {name: row[name] for name in TimelineEntry.__slots__ if name in row}
+    return TimelineEntry(**{**fields, "facts": row["facts"] or {}}, **sentences)

@@ -1,0 +1,1 @@
+"""The read models of chairs and deputies."""

@@ -1,0 +1,273 @@
+"""The read model of each year's chair and deputies: when they were elected or appointed, and recognised or refused."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Any
+
+from services.reporting.columns import (
+    code_column,
+    date_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    position_column,
+    text_column,
+    timestamp_column,
+)
+from services.reporting.projected_entry import format_log_time
+from services.reporting.projection import Projection
+from services.reporting.projections.registry.organisations import find_cluster_organisation
+from thidua.contracts import ballots as b
+from thidua.contracts.base import next_year
+from thidua.contracts.organisation import UNSAID
+from thidua.deciding.evolve import with_officer
+from thidua.deciding.registry import Frame, Officer
+
+if TYPE_CHECKING:
+    from datetime import date
+
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import BufferedRows
+    from services.reporting.snapshot import ReadSnapshot
+
+officer_steps = define_table(
+    "officer_steps",
+    "Cụm trưởng, Cụm phó qua các bước",
+    "Status changes of chairs and deputies",
+    code_column("cycle", key=True),
+    code_column("office", key=True),
+    position_column(key=True),
+    code_column("unit"),
+    code_column("status"),
+    date_column("on"),
+    text_column("basis"),
+    code_column("ballot"),
+    integer_column("votes", "số phiếu", "votes"),
+    code_column("elected_in", "năm thi đua bầu ra", "cycle of the election"),
+    timestamp_column("rx"),
+    event_hash_column(),
+)
+
+OFFICERS = Projection("officers", "Cụm trưởng, Cụm phó", "Officers", 2, officer_steps)
+
+
+@OFFICERS.on(b.OfficerCarriedOver)
+def _on_incumbent_officer_registered(
+    entry: ProjectedEntry, data: b.OfficerCarriedOver, rows: BufferedRows
+) -> None:
+    on, basis = format_log_time(data.elected_on), data.basis
+    _put_officer_status_change(
+        entry, rows, entry.subject, data.office, data.unit, "carried-over", on=on, basis=basis
+    )
+
+
+@OFFICERS.on(b.ChairElected, b.DeputyElected)
+def _on_officer_elected(entry: ProjectedEntry, data: b.Elected, rows: BufferedRows) -> None:
+    office = "chair" if isinstance(data, b.ChairElected) else "deputy"
+    cycle = next_year(entry.subject, data.for_year)
+    columns = {"ballot": data.ballot, "votes": data.votes, "elected_in": entry.subject}
+    _put_officer_status_change(
+        entry,
+        rows,
+        cycle,
+        office,
+        data.unit,
+        "elected",
+        on=entry.effective_date.isoformat(),
+        **columns,
+    )
+
+
+@OFFICERS.on(b.OfficerRecognised)
+def _on_officer_recognised(
+    entry: ProjectedEntry, data: b.OfficerRecognised, rows: BufferedRows
+) -> None:
+    on, basis = format_log_time(data.decided_on), data.decision
+    _put_officer_status_change(
+        entry, rows, entry.subject, data.office, data.unit, "recognised", on=on, basis=basis
+    )
+
+
+@OFFICERS.on(b.RecognitionRefused)
+def _on_recognition_refused(
+    entry: ProjectedEntry, data: b.RecognitionRefused, rows: BufferedRows
+) -> None:
+    on, basis = format_log_time(data.decided_on), data.reason
+    _put_officer_status_change(
+        entry, rows, entry.subject, data.office, data.unit, "refused", on=on, basis=basis
+    )
+
+
+@OFFICERS.on(b.OfficerElectionAnnulled, fills=False)
+def _on_election_annulled(
+    entry: ProjectedEntry, data: b.OfficerElectionAnnulled, rows: BufferedRows
+) -> None:
+    _delete_officer_status_changes(
+        rows, next_year(entry.subject, data.for_year), data.office, data.unit, "elected"
+    )
+
+
+@OFFICERS.on_withdrawn(b.OfficerCarriedOver)
+def _on_appointment_withdrawn(
+    entry: ProjectedEntry, item: b.OfficerCarriedOver, rows: BufferedRows
+) -> None:
+    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "carried-over")
+
+
+@OFFICERS.on_withdrawn(b.OfficerRecognised)
+def _on_recognition_withdrawn(
+    entry: ProjectedEntry, item: b.OfficerRecognised, rows: BufferedRows
+) -> None:
+    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "recognised")
+
+
+@OFFICERS.on_withdrawn(b.RecognitionRefused)
+def _on_recognition_refusal_withdrawn(
+    entry: ProjectedEntry, item: b.RecognitionRefused, rows: BufferedRows
+) -> None:
+    _delete_officer_status_changes(rows, entry.subject, item.office, item.unit, "refused")
+
+
+def _status_change_positions_since(
+    rows: BufferedRows, cycle: str, office: str, unit: str, status: str
+) -> list[int]:
+    """
+    Return the log positions of an officer's status changes since the officer last entered the given status.
+
+    The change to that status is included.
+    """
+    steps = rows.where(officer_steps, cycle=cycle, office=office, unit=unit)
+    first = max((step["position"] for step in steps if step["status"] == status), default=None)
+    return (
+        []
+        if first is None
+        else sorted(step["position"] for step in steps if step["position"] >= first)
+    )
+
+
+def _delete_officer_status_changes(
+    rows: BufferedRows, cycle: str, office: str, unit: str, status: str
+) -> None:
+    for step in _status_change_positions_since(rows, cycle, office, unit, status):
+        rows.delete(officer_steps, cycle, office, step)
+
+
+def _put_officer_status_change(
+    entry: ProjectedEntry,
+    rows: BufferedRows,
+    cycle: str,
+    office: str,
+    unit: str,
+    status: str,
+    **columns: object,
+) -> None:
+    if entry.correction is not None:
+        for original in _status_change_positions_since(rows, cycle, office, unit, status)[:1]:
+            rows.upsert(officer_steps, cycle, office, original, **columns)
+        return
+    rows.put(
+        officer_steps,
+        cycle=cycle,
+        office=office,
+        position=entry.position,
+        unit=unit,
+        status=status,
+        rx=entry.effective_time,
+        hash=entry.hash,
+        **columns,
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class OfficerStep:
+    """One status change of a chair or deputy in a year. ``basis`` is the decision, or the reason for a refusal."""
+
+    cycle: str
+    office: str
+    unit: str
+    status: str
+    on: str | None
+    basis: str | None
+    ballot: str | None
+    votes: int | None
+    elected_in: str | None
+    rx: str
+    hash: str
+    position: int
+
+
+@dataclass(frozen=True, slots=True)
+class Officers:
+    """
+    The chair and deputies of one year, with the history of their appointment.
+
+    ``chair`` and ``deputy`` are ``None`` while the office is vacant. ``deputy`` is the most recently
+    appointed deputy, and ``deputies`` lists all of them in order of appointment.
+    """
+
+    cycle: str
+    year: int
+    chair: OfficerStep | None
+    deputy: OfficerStep | None
+    history: list[OfficerStep]
+    deputies: list[OfficerStep]
+
+
+def read_officers(read: ReadSnapshot, cycle: str) -> Officers:
+    """Return the chair and deputies of a cycle."""
+    authority, cluster, year = cycle.split("/")
+    organised = find_cluster_organisation(read, cluster, int(year), authority) or UNSAID
+    history = [
+        _with_display_status(step, organised.leadership)
+        for step in _read_officer_status_changes(read, cycle)
+    ]
+    chair, deputy = (
+        next((s for s in reversed(history) if s.office == office), None)
+        for office in ("chair", "deputy")
+    )
+    frame = read_officers_as_cycle_state(read, cycle)
+    further = [officer.unit for officer in frame.further if officer.status != "refused"]
+    units = [*further[len(further) - organised.deputies + 1 :], deputy.unit] if deputy else []
+    newest = {step.unit: step for step in history if step.office == "deputy"}
+    return Officers(cycle, int(year), chair, deputy, history, [newest[unit] for unit in units])
+
+
+def read_officers_as_cycle_state(
+    read: ReadSnapshot, cycle: str, until: date | None = None
+) -> Frame:
+    """Return a year's chair and deputies, optionally on an earlier day, in the form that the decision rules use."""
+    frame = Frame(cycle)
+    for step in _read_officer_status_changes(read, cycle):
+        if until is not None and (step.on or "") > until.isoformat():
+            continue
+        status: Any = step.status  # this read model uses the same status codes as the judges
+        frame = with_officer(frame, step.office, Officer(step.unit, status, step.hash))
+    return frame
+
+
+def _read_officer_status_changes(read: ReadSnapshot, cycle: str) -> list[OfficerStep]:
+    steps = [
+        OfficerStep(**{name: row[name] for name in OfficerStep.__slots__})
+        for row in read.rows(officer_steps, cycle=cycle)
+    ]
+    return sorted(steps, key=lambda step: step.position)
+
+
+def _with_display_status(step: OfficerStep, leadership: str) -> OfficerStep:
+    """
+    Return an officer's status change with the status that pages should display.
+
+    If the cluster does not elect its officers, the status ``carried-over`` (kept from the previous year) is
+    replaced by the way in which the officer was appointed.
+    """
+    unvoted = step.status == "carried-over" and leadership != "vote"
+    return replace(step, status=leadership) if unvoted else step
+
+
+def officers_by_year(read: ReadSnapshot, authority: str, cluster: str) -> list[Officers]:
+    """Return a cluster's officers for every year, newest first."""
+    prefix = f"{authority}/{cluster}/"
+    cycles = {row["cycle"] for row in read.rows(officer_steps)}
+    by_year = [read_officers(read, cycle) for cycle in cycles if cycle.startswith(prefix)]
+    return sorted(by_year, key=lambda officers: -officers.year)

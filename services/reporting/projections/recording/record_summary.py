@@ -1,0 +1,48 @@
+"""The query that summarises how many of a cycle's events were entered by others on the units' behalf."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+
+from services.reporting.projections.log.timeline import timeline
+from services.reporting.projections.recording.records import open_disputes, paper_records
+
+if TYPE_CHECKING:
+    from services.reporting.snapshot import ReadSnapshot
+
+
+@dataclass(frozen=True, slots=True)
+class RecordSummary:
+    """
+    A summary of the events entered on units' behalf in a cycle: who entered them, and which units have an open dispute.
+
+    ``is_everything`` is true if no other unit signed any event itself.
+    """
+
+    recorders: list[str]
+    disputing: list[str]
+    is_everything: bool
+
+
+def record_summary(read: ReadSnapshot, cycle: str) -> RecordSummary | None:
+    """Return a summary of the events entered on units' behalf in a cycle, or ``None`` if there are none."""
+    rows = read.rows(paper_records, subject=cycle)
+    if not rows:
+        return None
+    recorders = sorted({row["recorder"] for row in rows})
+    columns = read.table(timeline).c
+    signed_by_others = select(columns.position).where(
+        columns.subject == cycle,
+        columns.outcome == "recorded",
+        columns.source.startswith("/units/"),
+        columns.source.not_in([f"/units/{recorder}" for recorder in recorders]),
+    )
+    return RecordSummary(
+        recorders,
+        sorted({record.unit or "" for record in open_disputes(read, cycle)}),
+        any(row["unit"] for row in rows)
+        and read.connection.execute(signed_by_others.limit(1)).first() is None,
+    )

@@ -1,0 +1,286 @@
+"""Queries on the units read model: a unit with its history, names on a given date, and a cluster's members."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from dataclasses import dataclass
+from datetime import date
+from functools import cached_property
+from operator import itemgetter
+from typing import TYPE_CHECKING, Any, Final
+
+from services.reporting.name_order import name_key
+from services.reporting.projections.registry.unit_kinds import kinds_of_units
+from services.reporting.projections.registry.units import (
+    authorities,
+    clusters,
+    delegates,
+    memberships,
+    unit_changes,
+    unit_names,
+    units,
+)
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from sqlalchemy import Table
+
+    from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
+
+_MAX_PARTIAL_LOADS: Final = 3
+
+
+@dataclass(frozen=True, slots=True)
+class UnitName:
+    """A unit's names, valid from a given date."""
+
+    name_vi: str
+    short_vi: str
+    name_en: str | None
+    valid_from: str
+    basis: str
+    position: int
+
+
+@dataclass(frozen=True, slots=True)
+class UnitChange:
+    """One change in a unit's history, such as a merger. *others* lists the other units involved."""
+
+    change: str
+    on: str
+    basis: str
+    others: list[str]
+    position: int
+
+
+@dataclass(frozen=True, slots=True)
+class Membership:
+    """A unit's membership of a cluster. ``last_day`` is ``None`` while the membership is open-ended."""
+
+    authority: str
+    cluster: str
+    unit: str
+    valid_from: str
+    last_day: str | None
+    position: int
+
+    def is_active_on(self, day: date) -> bool:
+        """Return whether the membership is in effect on *day*."""
+        iso_day = day.isoformat()
+        return self.valid_from <= iso_day and (self.last_day is None or iso_day <= self.last_day)
+
+
+@dataclass(frozen=True, slots=True)
+class Unit:
+    """A unit (an organisation that can join a cluster) with its names, changes, memberships and delegates."""
+
+    unit: str
+    authority: str
+    kind: str
+    province: str
+    valid_from: str
+    ended: str | None
+    into: list[str]
+    predecessors: list[str]
+    names: list[UnitName]
+    changes: list[UnitChange]
+    memberships: list[Membership]
+    delegates: list[dict[str, Any]]
+    kind_vi: str | None = None
+
+
+class UnitNameLookup:
+    """
+    A lookup of the display names of units, clusters and authorities. An unregistered code is returned unchanged.
+
+    Names are loaded when first asked for, a cluster's units at a time. A page that names units of many
+    clusters gets all names with one query.
+    """
+
+    def __init__(self, read: ReadSnapshot) -> None:
+        self._read = read
+        self._units: dict[str, list[Row]] = {}
+        self._loads = 0
+
+    @cached_property
+    def _authority_and_cluster_names(self) -> dict[str, tuple[str, str | None]]:
+        formed = self._read.values(clusters, "authority", "cluster", "name_vi", "name_en")
+        uses = Counter(row[1] for row in formed)
+        rows = (
+            *((f"{authority}/{code}", vi, en) for authority, code, vi, en in formed),
+            *((code, vi, en) for _, code, vi, en in formed if uses[code] == 1),
+            *self._read.values(authorities, "authority", "name_vi", "name_en"),
+        )
+        return {code: (vietnamese, english) for code, vietnamese, english in rows}
+
+    def load(self, codes: Iterable[str]) -> None:
+        """Load the names of several units with one query."""
+        missing = [code for code in codes if code not in self._units]
+        self._units |= {code: [] for code in missing}
+        for row in self._read.preload(unit_names, "unit", missing):
+            self._units[row["unit"]].append(row)
+
+    def _load_all(self) -> None:
+        columns = ("unit", "valid_from", "name_vi", "short_vi", "name_en")
+        self._units = {}
+        for row in sorted(self._read.values(unit_names, *columns), key=itemgetter(1)):
+            self._units.setdefault(row[0], []).append(dict(zip(columns, row, strict=True)))
+
+    def _load_names_of_related_units(self, code: str) -> None:
+        self._loads += 1
+        if self._loads > _MAX_PARTIAL_LOADS:
+            self._load_all()
+            return
+        joined = {row["cluster"] for row in self._read.rows(memberships, unit=code)}
+        peers = self._read.preload(memberships, "cluster", joined)
+        self.load({code, *(row["unit"] for row in peers)})
+
+    def _name_row_for_date(self, code: str, day: date | None) -> Row | None:
+        if "/" in code:
+            return None
+        if code not in self._units and self._loads <= _MAX_PARTIAL_LOADS:
+            # A cluster can have the same code as a unit, in which case the unit's name is meant.
+            if code in self._authority_and_cluster_names:
+                self.load(other for other in self._authority_and_cluster_names if "/" not in other)
+            else:
+                self._load_names_of_related_units(code)
+        names = self._units.get(code)
+        if not names:
+            return None
+        if day is None:
+            return names[-1]
+        in_effect = [name for name in names if name["valid_from"] <= day.isoformat()]
+        return in_effect[-1] if in_effect else names[0]
+
+    def full_name(self, code: str, day: date | None = None, *, english: bool = False) -> str:
+        """Return the full name on *day*, or the latest name if *day* is omitted."""
+        name_row = self._name_row_for_date(code, day)
+        if name_row is None:
+            return self.authority_or_cluster_name(code, english=english)
+        return str((english and name_row["name_en"]) or name_row["name_vi"])
+
+    def short_name(self, code: str, day: date | None = None) -> str:
+        """Return the short Vietnamese name on *day*, or the latest name if *day* is omitted."""
+        name_row = self._name_row_for_date(code, day)
+        return (
+            self.authority_or_cluster_name(code) if name_row is None else str(name_row["short_vi"])
+        )
+
+    def sort_by_name(self, codes: Iterable[str]) -> list[str]:
+        """Return the codes of units or clusters, sorted by their latest short names."""
+        codes = list(codes)
+        self.load(codes)
+        return sorted(codes, key=lambda code: (name_key(self.short_name(code)), code))
+
+    def authority_or_cluster_name(self, code: str, *, english: bool = False) -> str:
+        """
+        Return the name of an authority, or of a cluster given as ``<authority>/<cluster>``.
+
+        A cluster's code alone is understood only if no other authority uses it. Other text is returned whole,
+        because callers also pass free text, such as the decision number ``12/QĐ-BNV``.
+        """
+        known = self._authority_and_cluster_names
+        fallback = code.rpartition("/")[2] if code.partition("/")[0] in known else code
+        vietnamese, in_english = known.get(code, (fallback, None))
+        return (english and in_english) or vietnamese
+
+
+def get_name_lookup(read: ReadSnapshot) -> UnitNameLookup:
+    """Return the snapshot's lookup of display names."""
+    return read.memoise(UnitNameLookup)
+
+
+def find_unit(read: ReadSnapshot, code: str) -> Unit | None:
+    """Return a unit with its history, or ``None`` if it was never registered."""
+    return next(iter(_read_units(read, unit=code)), None)
+
+
+def all_units(read: ReadSnapshot) -> list[Unit]:
+    """Return every unit ever registered, sorted by its latest short name."""
+    return sorted(
+        _read_units(read), key=lambda unit: name_key(unit.names[-1].short_vi if unit.names else "")
+    )
+
+
+def unit_codes(read: ReadSnapshot) -> list[str]:
+    """Return the code of every unit ever registered, sorted by its latest short name."""
+    history = sorted(read.values(unit_names, "valid_from", "position", "unit", "short_vi"))
+    latest = {code: name for _, _, code, name in history}
+    return sorted(latest, key=lambda code: name_key(latest[code]))
+
+
+def unit_summaries(read: ReadSnapshot, codes: Iterable[str]) -> list[Row]:
+    """Return the database rows of the given units, in the given order, each with the name of the unit's kind."""
+    kinds = kinds_of_units(read)
+    return [
+        {**row, "kind_vi": kinds.get(row["unit"])} for row in read.preload(units, "unit", codes)
+    ]
+
+
+def _read_units(read: ReadSnapshot, **equals: str) -> list[Unit]:
+    """Return the matching units, with one query per table however many units there are."""
+
+    def rows_by_unit(table: Table) -> defaultdict[str, list[Row]]:
+        grouped = defaultdict(list)
+        for row in read.rows(table, **equals):
+            grouped[row["unit"]].append(row)
+        return grouped
+
+    name_rows, changes, joined, appointed = map(
+        rows_by_unit, (unit_names, unit_changes, memberships, delegates)
+    )
+    kinds = kinds_of_units(read)
+    columns = ("name_vi", "short_vi", "name_en", "valid_from", "basis", "position")
+    return [
+        Unit(
+            unit=row["unit"],
+            authority=row["authority"],
+            kind=row["kind"],
+            province=row["province"],
+            valid_from=row["valid_from"],
+            ended=row["ended"],
+            into=row["into"] or [],
+            predecessors=row["predecessors"] or [],
+            names=[UnitName(*(n[c] for c in columns)) for n in name_rows[row["unit"]]],
+            changes=[
+                UnitChange(c["change"], c["on"], c["basis"], c["others"], c["position"])
+                for c in changes[row["unit"]]
+            ],
+            memberships=[_build_membership(membership) for membership in joined[row["unit"]]],
+            delegates=[dict(delegate) for delegate in appointed[row["unit"]]],
+            kind_vi=kinds.get(row["unit"]),
+        )
+        for row in read.rows(units, **equals)
+    ]
+
+
+def list_cluster_members(read: ReadSnapshot, authority: str, cluster: str, day: date) -> list[str]:
+    """Return the sorted codes of the units that exist and belong to the cluster on *day*."""
+    joined = [
+        row for row in read.rows(memberships, cluster=cluster) if row["authority"] == authority
+    ]
+    of_members = read.preload(units, "unit", (row["unit"] for row in joined))
+    ended = {row["unit"]: row["ended"] for row in of_members}
+    return sorted(
+        m.unit
+        for m in map(_build_membership, joined)
+        if m.is_active_on(day) and (ended.get(m.unit) is None or day.isoformat() < ended[m.unit])
+    )
+
+
+def all_clusters(read: ReadSnapshot) -> list[dict[str, Any]]:
+    """Return every cluster with its names and memberships, sorted by name."""
+    joined = defaultdict(list)
+    for row in read.rows(memberships):
+        joined[row["authority"], row["cluster"]].append(_build_membership(row))
+    return [
+        {**row, "memberships": joined[row["authority"], row["cluster"]]}
+        for row in sorted(read.rows(clusters), key=lambda row: name_key(row["name_vi"]))
+    ]
+
+
+def _build_membership(row: Row) -> Membership:
+    columns = ("authority", "cluster", "unit", "valid_from", "last_day", "position")
+    return Membership(*(row[c] for c in columns))

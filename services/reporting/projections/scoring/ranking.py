@@ -1,0 +1,276 @@
+"""The ranking read model: each version's self-assessed and verified points, bonuses, deductions and ranks."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, cast
+
+from services.reporting.columns import (
+    code_column,
+    decimal_column,
+    define_table,
+    event_hash_column,
+    integer_column,
+    json_column,
+    position_column,
+    text_column,
+    timestamp_column,
+)
+from services.reporting.projection import Projection
+from services.reporting.projections.recording.records import open_disputes
+from services.reporting.projections.scoring.scores import adjustments, deductions, findings
+from thidua.contracts import ballots as b
+from thidua.contracts import scoring as s
+from thidua.contracts import units as u
+from thidua.contracts.base import format_points
+
+if TYPE_CHECKING:
+    from services.reporting.projected_entry import ProjectedEntry
+    from services.reporting.rows import BufferedRows
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts import EventData
+
+rankings = define_table(
+    "rankings",
+    "Các bản xếp hạng",
+    "Versions of the ranking",
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    integer_column("rulebook"),
+    json_column("left_out", "đơn vị không xếp hạng", "units not ranked"),
+    timestamp_column("rx"),
+    timestamp_column("accepted", "lúc hội nghị chấp nhận", "when accepted"),
+    timestamp_column("approved", "lúc thông qua", "when approved"),
+    timestamp_column("reopened", "lúc mở lại việc chấm điểm", "when scoring was reopened"),
+    text_column(
+        "change_reason", "lý do mở lại hoặc thay thế", "reason for reopening or replacing it"
+    ),
+    position_column("changed_at", "mục mở lại hoặc thay thế", "log position of that reason"),
+    event_hash_column(),
+    position_column(),
+    position_column("accepted_at", "mục ghi việc chấp nhận", "log position of the acceptance"),
+    position_column("approved_at", "mục thông qua", "log position of the approval"),
+)
+standings = define_table(
+    "standings",
+    "Thứ hạng từng đơn vị",
+    "Lines of the ranking",
+    code_column("cycle", key=True),
+    integer_column("version", key=True),
+    code_column("unit", key=True),
+    integer_column("rank", "hạng", "rank"),
+    decimal_column("self_score", "điểm tự chấm", "self-score"),
+    decimal_column("base", "điểm chấm chéo", "verified points"),
+    decimal_column("bonus", "điểm thưởng", "bonus points"),
+    decimal_column("minus", "điểm trừ", "minus points"),
+    decimal_column("total"),
+    code_column("tie", "phân định khi bằng điểm", "tie-break method"),
+    json_column("groups", "điểm theo nhóm tiêu chí", "points by group"),
+)
+
+RANKING = Projection("ranking", "Xếp hạng", "Ranking", 2, rankings, standings)
+_Decision = u.ScoreCorrectedV3 | s.ScoreReviewed | s.PointsDeducted
+_DECISIONS: tuple[type[_Decision], ...] = (u.ScoreCorrectedV3, s.ScoreReviewed, s.PointsDeducted)
+
+
+@RANKING.on(u.RankingConsolidatedV2)
+def _on_ranking_consolidated(
+    entry: ProjectedEntry, data: u.RankingConsolidatedV2, rows: BufferedRows
+) -> None:
+    rows.put(
+        rankings,
+        cycle=entry.subject,
+        version=data.version,
+        rulebook=data.rulebook,
+        left_out=list(data.left_out),
+        rx=entry.effective_time,
+        hash=entry.hash,
+        position=entry.position,
+    )
+    for line in data.rows:
+        rows.put(
+            standings,
+            cycle=entry.subject,
+            version=data.version,
+            unit=line.unit,
+            rank=line.rank,
+            self_score=format_points(line.self_score),
+            base=format_points(line.base),
+            bonus=format_points(line.bonus),
+            minus=format_points(line.minus),
+            total=format_points(line.total),
+            tie=line.tie,
+            groups={group: format_points(points) for group, points in line.groups.items()},
+        )
+
+
+@RANKING.on_withdrawn(u.ScoringClosed)
+def _on_scoring_reopened(entry: ProjectedEntry, _: u.ScoringClosed, rows: BufferedRows) -> None:
+    _store_change_reason(
+        entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason, reopened=entry.effective_time
+    )
+
+
+@RANKING.on(*_DECISIONS, fills=False)
+def _on_points_changed(entry: ProjectedEntry, data: _Decision, rows: BufferedRows) -> None:
+    _store_change_reason(entry, rows, entry.correction or data.reason)
+
+
+@RANKING.on_withdrawn(s.ScoreReviewed, s.PointsDeducted)
+def _on_score_review_withdrawn(entry: ProjectedEntry, _: EventData, rows: BufferedRows) -> None:
+    _store_change_reason(entry, rows, cast("u.CycleEventWithdrawn", entry.data).reason)
+
+
+def _store_change_reason(
+    entry: ProjectedEntry, rows: BufferedRows, reason: str, reopened: str | None = None
+) -> None:
+    """Store the reason that the latest ranking is being replaced, unless an earlier log entry already gave one."""
+    published = (row for row in rows.where(rankings, cycle=entry.subject) if row["rx"] is not None)
+    latest = max(published, key=lambda row: row["version"], default=None)
+    if latest is not None and latest["changed_at"] is None:
+        change = {"reopened": reopened, "change_reason": reason, "changed_at": entry.position}
+        rows.put(rankings, **{**latest, **change})
+
+
+@RANKING.on(b.ScoresAccepted)
+def _on_scores_accepted(entry: ProjectedEntry, data: b.ScoresAccepted, rows: BufferedRows) -> None:
+    rows.upsert(
+        rankings,
+        entry.subject,
+        data.ranking,
+        accepted=entry.effective_time,
+        accepted_at=entry.position,
+    )
+
+
+@RANKING.on_withdrawn(b.ScoresAccepted)
+def _on_score_acceptance_withdrawn(
+    entry: ProjectedEntry, item: b.ScoresAccepted, rows: BufferedRows
+) -> None:
+    rows.upsert(rankings, entry.subject, item.ranking, accepted=None, accepted_at=None)
+
+
+@RANKING.on_withdrawn(b.RankingApproved)
+def _on_ranking_approval_withdrawn(
+    entry: ProjectedEntry, item: b.RankingApproved, rows: BufferedRows
+) -> None:
+    rows.upsert(rankings, entry.subject, item.ranking, approved=None, approved_at=None)
+
+
+@RANKING.on(b.RankingApproved)
+def _on_ranking_approved(
+    entry: ProjectedEntry, data: b.RankingApproved, rows: BufferedRows
+) -> None:
+    rows.upsert(
+        rankings,
+        entry.subject,
+        data.ranking,
+        approved=entry.effective_time,
+        approved_at=entry.position,
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class RankedUnit:
+    """One unit's row in the ranking. *reasons* lists the changes to its points (kind, points, reason, position)."""
+
+    unit: str
+    rank: int
+    self_score: str
+    base: str
+    bonus: str
+    minus: str
+    total: str
+    tie: str | None
+    groups: dict[str, str]
+    reasons: list[dict[str, Any]]
+
+
+@dataclass(frozen=True, slots=True)
+class Ranking:
+    """
+    One version of a cycle's ranking. *newest* is false if a later version supersedes it.
+
+    *reopened* is when the authority reopened scoring after this version. *change_reason* says why scoring was
+    reopened or this version replaced, and *changed_at* is the log position of that entry.
+    """
+
+    cycle: str
+    version: int
+    newest: bool
+    rulebook: int
+    rx: str
+    accepted: str | None
+    approved: str | None
+    left_out: list[str]
+    rows: list[RankedUnit]
+    hash: str
+    position: int
+    reopened: str | None = None
+    change_reason: str | None = None
+    changed_at: int | None = None
+    contested: bool = False
+    """Whether a unit disputes something that was recorded on its behalf, and has no answer yet."""
+
+
+def find_ranking(read: ReadSnapshot, cycle: str, version: int | None = None) -> Ranking | None:
+    """Return *version* of a cycle's ranking (default: the latest), or ``None`` if it does not exist."""
+    all_versions = [row for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
+    matching = [row for row in all_versions if version is None or row["version"] == version]
+    if not matching:
+        return None
+    head = matching[-1]
+    lines = read.rows(standings, cycle=cycle, version=head["version"])
+    reasons = _point_changes_by_unit(read, cycle)
+    columns = ("unit", "rank", "self_score", "base", "bonus", "minus", "total", "tie", "groups")
+    return Ranking(
+        cycle=cycle,
+        version=head["version"],
+        newest=head is all_versions[-1],
+        rulebook=head["rulebook"],
+        rx=head["rx"],
+        accepted=head["accepted"],
+        approved=head["approved"],
+        left_out=head["left_out"],
+        rows=[
+            RankedUnit(**{c: line[c] for c in columns}, reasons=reasons.get(line["unit"], []))
+            for line in sorted(lines, key=lambda line: (line["rank"], line["unit"]))
+        ],
+        hash=head["hash"],
+        position=head["position"],
+        reopened=head["reopened"],
+        change_reason=head["change_reason"],
+        changed_at=head["changed_at"],
+        contested=bool(open_disputes(read, cycle)),
+    )
+
+
+def ranking_versions(read: ReadSnapshot, cycle: str) -> list[int]:
+    """Return the version numbers of a cycle's ranking."""
+    return [row["version"] for row in read.rows(rankings, cycle=cycle) if row["rx"] is not None]
+
+
+def _point_changes_by_unit(read: ReadSnapshot, cycle: str) -> dict[str, list[dict[str, Any]]]:
+    reasons: dict[str, list[dict[str, Any]]] = {}
+    deducted = ({**row, "kind": "deduction"} for row in read.rows(deductions, cycle=cycle))
+    for row in (*read.rows(adjustments, cycle=cycle), *deducted):
+        reasons.setdefault(row["unit"], []).append(
+            {
+                "kind": row["kind"],
+                "criterion": None,
+                "points": row["points"],
+                "reason": row["reason"],
+                "position": row["position"],
+            }
+        )
+    for row in read.rows(findings, cycle=cycle):
+        reasons.setdefault(row["unit"], []).append(
+            {
+                "kind": row["ground"],
+                "criterion": row["criterion"],
+                "points": row["points"],
+                "reason": row["reason"],
+                "position": row["position"],
+            }
+        )
+    return reasons

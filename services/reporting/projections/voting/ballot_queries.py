@@ -1,0 +1,208 @@
+"""Queries on the ballots read model: ballots, their votes and counts, and nominations."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from operator import itemgetter
+from typing import TYPE_CHECKING, Any, Literal
+
+from services.reporting.projections.conference.conference_records import (
+    VoteRecord,
+    read_vote_records,
+)
+from services.reporting.projections.registry.organisations import read_cluster_terminology
+from services.reporting.projections.rulebook.rules import title_names
+from services.reporting.projections.secret_ballots.secret_ballots import elections
+from services.reporting.projections.secret_ballots.secret_queries import (
+    CheckedTrackers,
+    TrackedVote,
+    count_voter_confirmed_votes,
+    find_secret_election,
+    list_vote_trackers,
+)
+from services.reporting.projections.voting.ballots import ballots, counts, nominations, votes
+from services.reporting.projections.voting.ties import Tie, read_ties_by_ballot
+from thidua.words.codes import WORDS
+
+if TYPE_CHECKING:
+    from services.reporting.rows import Row
+    from services.reporting.snapshot import ReadSnapshot
+
+
+def ballot_names(read: ReadSnapshot, cycle: str, *, english: bool = False) -> dict[str, str]:
+    """Return the display name of each ballot in a cycle, by ballot code, based on the title or office voted on."""
+    titles, language = title_names(read, cycle, english=english), "en" if english else "vi"
+    terms = read_cluster_terminology(read, cycle)
+    names: dict[str, str] = {}
+    opened = {row["ballot"]: row for row in read.rows(ballots, cycle=cycle)}
+    # Secret ballots that were prepared but never opened are numbered last, after those that were held.
+    drafts = [row for row in read.rows(elections, cycle=cycle) if row["ballot"] not in opened]
+    by_position = itemgetter("position")
+    for row in (*sorted(opened.values(), key=by_position), *sorted(drafts, key=by_position)):
+        office = WORDS["office"].get(row["about"])
+        name = (
+            terms.say(office.inside(language))
+            if office
+            else str(titles.get(row["about"], row["about"]))
+        )
+        if row.get("for_year"):
+            year = terms.span(row["for_year"]) if english else f"năm {terms.year(row['for_year'])}"
+            name = f"{name} {year}"
+        repeats = sum(other == name or other.startswith(f"{name}, ") for other in names.values())
+        round_label = "ballot" if english else "lần"
+        names[row["ballot"]] = f"{name}, {round_label} {repeats + 1}" if repeats else name
+    return names
+
+
+@dataclass(frozen=True, slots=True)
+class Ballot:
+    """
+    The current state of a ballot.
+
+    ``state`` is ``open``, ``closed``, ``tallied``, ``decided`` or ``void``. ``votes`` is the number of yes
+    votes per nominee, and ``needed`` is the threshold in votes, computed from ``base``. ``seal_set`` and
+    ``seal_broken`` are the times at which the paper ballot box was sealed and opened. Fields are empty until
+    known. ``passed`` lists the nominees chosen by the votes and the ranking. ``tie`` describes a tie that
+    neither resolved, and any nominees chosen to resolve it. ``tie_round`` marks a re-vote among tied nominees,
+    to which the threshold does not apply. ``annulled`` is the time at which the authority made the ballot void.
+    ``recorded`` is set if only the finished count was entered; the ballot's times are then those of that entry.
+    """
+
+    ballot: str
+    state: str
+    about: str
+    mode: str
+    conference: str | None
+    for_year: int | None
+    round: int
+    previous: str | None
+    tie_round: bool
+    nominees: list[str]
+    roll: list[str]
+    opened: str
+    closes: str | None
+    closed: str | None
+    closed_by: str | None
+    void_reason: str | None
+    annulled: str | None
+    box: str | None
+    seal_set: str | None
+    seal_broken: str | None
+    slips: dict[str, Any] | None
+    issued: int | None
+    returned: int | None
+    valid: int | None
+    invalid: dict[str, int]
+    written: int | None
+    marks: dict[str, dict[str, int]]
+    rulebook: int | None
+    members: int | None
+    participants: int | None
+    quorum: int | None
+    base_of: str | None
+    base: int | None
+    share: str | None
+    needed: int | None
+    places: int | None
+    votes: dict[str, int]
+    reached: list[str]
+    passed: list[str]
+    tie_by: str | None
+    next: str | None
+    revote: dict[str, Any] | None
+    decided: str | None
+    hash: str
+    position: int
+    decided_at: int | None
+    tie: Tie | None
+    recorded: VoteRecord | None = None
+
+    def nominee_outcome(
+        self, nominee: str
+    ) -> Literal["passed", "tied", "again", "reached", "not-passed"] | None:
+        """Return the ballot's result for *nominee*, or ``None`` if the ballot is not decided yet."""
+        if self.state != "decided":
+            return None
+        if nominee in self.passed or (self.tie is not None and nominee in self.tie.chosen):
+            return "passed"
+        if self.tie is not None and nominee in self.tie.among and not self.tie.chosen:
+            return "tied"
+        if self.revote is not None and nominee in self.revote["among"]:
+            return "again"
+        return "reached" if nominee in self.reached and not self.tie_round else "not-passed"
+
+
+@dataclass(frozen=True, slots=True)
+class BallotDetails:
+    """
+    A ballot with the units that have voted, the counts, and (once it is closed) the roll-call votes.
+
+    A secret ballot also has its election fingerprint, the trackers of the votes cast, and the number of
+    trackers checked. ``hands`` contains the show-of-hands votes that count, by unit, as the secretary
+    recorded them. They are shown immediately so that each unit can check its own.
+    """
+
+    ballot: Ballot
+    answered: list[str]
+    votes: list[dict[str, Any]]
+    counts: list[dict[str, Any]]
+    fingerprint: str | None
+    trackers: list[TrackedVote]
+    checked: CheckedTrackers | None
+    hands: dict[str, dict[str, str]]
+
+
+_LIST_FIELDS = frozenset({"nominees", "roll", "reached", "passed"})
+_MAPPING_FIELDS = frozenset({"invalid", "marks", "votes"})
+
+
+def list_ballots(read: ReadSnapshot, cycle: str) -> list[Ballot]:
+    """Return the ballots of a cycle in the order in which they were opened."""
+    results = [_build_ballot(read, row) for row in read.rows(ballots, cycle=cycle)]
+    return sorted(results, key=lambda ballot: ballot.position)
+
+
+def ballot_details(read: ReadSnapshot, cycle: str, ballot: str) -> BallotDetails | None:
+    """Return a ballot with its votes and counts. Signed votes are listed once the ballot has closed."""
+    row = read.first(ballots, cycle=cycle, ballot=ballot)
+    if row is None:
+        return None
+    vote_rows = read.rows(votes, cycle=cycle, ballot=ballot)
+    secret = find_secret_election(read, cycle, ballot)
+    box = list_vote_trackers(read, cycle, ballot) or []
+    visible_votes = [] if row["state"] == "open" else [dict(vote) for vote in vote_rows]
+    signed = {vote["unit"] for vote in vote_rows if vote["kind"] in {"cast", "corrected"}}
+    hands = (vote for vote in vote_rows if vote["kind"] == "hands" and vote["unit"] not in signed)
+    return BallotDetails(
+        _build_ballot(read, row),
+        sorted({vote["unit"] for vote in vote_rows} | {vote.unit for vote in box}),
+        visible_votes,
+        [dict(count) for count in read.rows(counts, cycle=cycle, ballot=ballot)],
+        None if secret is None else secret.fingerprint,
+        box,
+        count_voter_confirmed_votes(read, cycle, ballot),
+        {vote["unit"]: vote["marks"] for vote in hands},
+    )
+
+
+def list_nominations(read: ReadSnapshot, cycle: str) -> list[dict[str, Any]]:
+    """Return a cycle's nominations: the nominee, the title or office, and the nominator."""
+    return [dict(row) for row in read.rows(nominations, cycle=cycle)]
+
+
+def _build_ballot(read: ReadSnapshot, row: Row) -> Ballot:
+    cycle, ballot = row["cycle"], row["ballot"]
+    fields: dict[str, Any] = {
+        "tie": read_ties_by_ballot(read, cycle).get(ballot),
+        "recorded": read_vote_records(read, cycle).get(ballot),
+    }
+    for name in Ballot.__slots__:
+        if name in fields:
+            continue
+        value = row[name]
+        if value is None and name in _LIST_FIELDS:
+            value = []
+        elif value is None and name in _MAPPING_FIELDS:
+            value = {}
+        fields[name] = value
+    return Ballot(**fields)

@@ -1,0 +1,1 @@
+"""The read models of a cluster's year and its progress."""

@@ -1,0 +1,133 @@
+"""The queries that load progress boards; :mod:`services.reporting.progress` computes them."""
+
+from __future__ import annotations
+
+from datetime import date
+from typing import TYPE_CHECKING
+
+from services.reporting.progress import Board, CycleRecords, Extension, cycle_progress
+from services.reporting.projections import inspections
+from services.reporting.projections.awards.awards import proposals
+from services.reporting.projections.evidence.signed_papers import signed_papers
+from services.reporting.projections.log.timeline import last_arrival_time
+from services.reporting.projections.registry.organisations import find_cluster_organisation
+from services.reporting.projections.registry.unit_queries import (
+    get_name_lookup,
+    list_cluster_members,
+)
+from services.reporting.projections.registry.units import memberships, unit_names, units
+from services.reporting.projections.reports.period_reports import period_reports
+from services.reporting.projections.rulebook.cluster_rules import extensions
+from services.reporting.projections.rulebook.rules import cycle_regulation
+from services.reporting.projections.scoring.scores import reports, teams
+from services.reporting.projections.year.cycles import milestones, steps, suspensions
+from thidua.clock import local_day
+from thidua.contracts.organisation import UNSAID
+from thidua.contracts.rulebook import Deadlines
+
+if TYPE_CHECKING:
+    from collections.abc import Collection, Sequence
+    from datetime import datetime
+
+    from services.reporting.snapshot import ReadSnapshot
+    from thidua.contracts.base import Deadline
+
+
+def last_valid_day(deadline: Deadline | None) -> date | None:
+    """Return the last day that meets *deadline*, or ``None`` if there is no deadline."""
+    return None if deadline is None else deadline.last_day
+
+
+def read_progress_board(read: ReadSnapshot, cycle: str, now: datetime | None = None) -> Board:
+    """Return a cycle's progress board at *now*, which defaults to the time of the last log entry."""
+    return read_progress_boards(read, [cycle], now)[0]
+
+
+def read_progress_boards(
+    read: ReadSnapshot, cycles: Sequence[str], now: datetime | None = None
+) -> list[Board]:
+    """Return the progress boards of several cycles, with one query per table however many there are."""
+    for table in (
+        steps, milestones, suspensions, proposals, extensions, teams, period_reports,
+        inspections.inspections, inspections.remedies,
+    ):  # fmt: skip
+        read.preload(table, "cycle", cycles)
+    clusters = [cycle.split("/")[1] for cycle in cycles]
+    codes = [row["unit"] for row in read.preload(memberships, "cluster", clusters)]
+    read.preload(units, "unit", codes)
+    read.preload(unit_names, "unit", codes)
+    moment, empty = now or last_arrival_time(read), _empty_report_positions(read, cycles)
+    results = []
+    for cycle in cycles:
+        today = local_day(moment) if moment else date(int(cycle.rpartition("/")[2]), 1, 1)
+        results.append(cycle_progress(_load_cycle_records(read, cycle, today, empty), today))
+    return results
+
+
+def reached_milestones(read: ReadSnapshot, cycle: str) -> dict[str, str]:
+    """Return the time at which a cycle first reached each of its milestones."""
+    return {row["milestone"]: row["first"] for row in read.rows(milestones, cycle=cycle)}
+
+
+def milestone_position(read: ReadSnapshot, cycle: str, milestone: str) -> int | None:
+    """Return the log position at which a cycle last reached a milestone, or ``None`` if it has not."""
+    return next(
+        (row["last_at"] for row in read.rows(milestones, cycle=cycle, milestone=milestone)), None
+    )
+
+
+def _empty_report_positions(read: ReadSnapshot, cycles: Sequence[str]) -> set[int]:
+    """Return the log positions of the reports that have no summary, figures, files or signed copy."""
+    empty = read.values(
+        reports, "hash", "position", cycle=set(cycles), summary=None, figures={}, evidence=[]
+    )
+    signed = read.values(signed_papers, "event", cycle=set(cycles)) if empty else []
+    return {position for event, position in empty if (event,) not in signed}
+
+
+def _load_cycle_records(
+    read: ReadSnapshot, cycle: str, today: date, empty: Collection[int]
+) -> CycleRecords:
+    authority, cluster, digits = cycle.split("/")
+    year, rules = int(digits), cycle_regulation(read, cycle)
+    organised = find_cluster_organisation(read, cluster, year, authority) or UNSAID
+    done = {(row["unit"], row["step"]): row for row in read.rows(steps, cycle=cycle)}
+    day = min(max(today, date(year, organised.first_month, 1)), organised.terms.last_day(year))
+    codes = {*list_cluster_members(read, authority, cluster, day), *(unit for unit, _ in done)}
+    return CycleRecords(
+        cycle,
+        members=get_name_lookup(read).sort_by_name(codes),
+        deadlines=rules.deadlines if rules else Deadlines(),
+        organisation=organised,
+        steps=done,
+        period_reports={
+            (row["unit"], row["period"]): row for row in read.rows(period_reports, cycle=cycle)
+        },
+        milestones=reached_milestones(read, cycle),
+        teams=read.rows(teams, cycle=cycle),
+        empty_reports=empty,
+        proposed={row["unit"] for row in read.rows(proposals, cycle=cycle)},
+        suspended={
+            row["unit"]
+            for row in read.rows(suspensions, cycle=cycle)
+            if row["state"] == "suspended"
+        },
+        shortcomings=_uncorrected_shortcomings(read, cycle),
+        extensions=[
+            Extension(row["deadline"], row["last_day"], row["reason"], row["position"])
+            for row in read.rows(extensions, cycle=cycle)
+        ],
+    )
+
+
+def _uncorrected_shortcomings(read: ReadSnapshot, cycle: str) -> list[tuple[str, str | None]]:
+    corrected = {
+        (row["inspection"], row["shortcoming"])
+        for row in read.rows(inspections.remedies, cycle=cycle)
+    }
+    return [
+        (found["of"], found["until"])
+        for row in read.rows(inspections.inspections, cycle=cycle)
+        for found in row["shortcomings"] or ()
+        if (row["inspection"], found["shortcoming"]) not in corrected
+    ]
