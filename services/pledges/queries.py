@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.pledges.domain import JUDGE
-from services.pledges.domain.derived_events import pledge_members
+from services.pledges.domain.context import pledge_members
 from thidua.clock import local_day
 
 if TYPE_CHECKING:

@@ -22,7 +22,7 @@ ROOT = Path(__file__).parents[2]
 
 
 def judged(service: str) -> tuple[type[EventData], ...]:
-    """The event types, or what several extend, that the dispatch of *service* asks for by class."""
+    """The event types, or what several extend, that the dispatch of *service* asks for by class or hands to a topic."""
     module = import_module(f"services.{service}.domain.judge")
     nodes = [*ast.walk(ast.parse(Path(module.__file__ or "").read_text(encoding="utf-8")))]
     cases = [node.cls for node in nodes if isinstance(node, ast.MatchClass)]
@@ -32,7 +32,8 @@ def judged(service: str) -> tuple[type[EventData], ...]:
         if isinstance(node, ast.Call) and ast.unparse(node.func) == "isinstance"
     ]
     found = [reduce(getattr, ast.unparse(one).split("."), module) for one in (*cases, *asked)]
-    return tuple(kind for at, kind in enumerate(found) if at < len(cases) or hasattr(kind, "TYPE"))
+    own = (kind for at, kind in enumerate(found) if at < len(cases) or hasattr(kind, "TYPE"))
+    return (*own, *getattr(module, "TOPIC_OF", ()))
 
 
 @pytest.mark.parametrize("service", SERVICES)

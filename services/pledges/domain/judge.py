@@ -1,28 +1,29 @@
-"""The judge (decider) of the pledges service: rules for movements and pledges, and the events derived from them."""
+"""The judge of the pledges service: the checks common to all events, after which their topic decides."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import datetime
-from typing import Final, assert_never, cast
+from typing import Final, cast
 
-from services.pledges.domain import movement, pledge, remedies
-from services.pledges.domain.derived_events import (
-    due_derived_events,
-    next_timer_deadline,
-    pledge_members,
+from services.pledges.domain import movement
+from services.pledges.domain.context import (
+    Context,
 )
-from services.pledges.domain.offers import available_actions
+from services.pledges.domain.pledge.derived_events import due_derived_events, next_timer_deadline
+from services.pledges.domain.pledge.targets import cycle_with_targets
 from services.pledges.domain.state import (
+    TOPIC_OF,
+    TOPICS,
     TRACKED_EVENTS,
     Cycle,
-    cycle_with_targets,
-    cycle_without_event,
     evolve_cycle_state,
     initial_cycle,
 )
-from thidua.contracts import Event
+from thidua.clock import local_day
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts import pledges as p
-from thidua.contracts.base import OwnEvent
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import (
     Judge,
     Judgement,
@@ -32,15 +33,17 @@ from thidua.deciding import (
     merged_fault,
     naming_officers,
     role_fault,
-    role_required,
-    stale_fault,
 )
 from thidua.deciding._recording import with_on_behalf_recording
-from thidua.deciding.corrections import check_correction_allowed, unknown_item_refusal
+from thidua.deciding.corrections import (
+    check_correction_allowed,
+    check_publisher_may_withdraw,
+    unknown_item_refusal,
+)
 from thidua.deciding.judge_versions import NEWEST
+from thidua.deciding.offers import Offer, may_too
 from thidua.deciding.registry import (
-    Registry,
-    local_day,
+    acting_chair,
     roles_held,
 )
 from thidua.refusals import Code
@@ -59,7 +62,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     data = cast("p.PledgesEvent", event.data)
     if isinstance(data, p.MovementApproved):
         roles = roles_held(event.source, registry, None, None, local_day(rx))
-        return role_fault(event, roles, None) or _validate_campaign_approval(
+        return role_fault(event, roles, None) or movement.validate_campaign_approval(
             data, event, registry, rx, view.version
         )
     cycle = cycle_with_targets(view, event.subject)
@@ -76,76 +79,41 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
         or _check_publisher_acts_for_own_unit(event)
     )
     if isinstance(data, p.PledgeEventWithdrawn):
-        judgement = judgement or remedies.judge_withdrawal(data, event, cycle, roles)
+        judgement = judgement or _judge_withdrawal(data, event, cycle, roles)
     else:
-        rule = _validate_cycle_event if event.correction is None else _validate_correction
-        judgement = judgement or rule(data, cycle, view, rx)
+        rule = TOPIC_OF[type(data)].decide if event.correction is None else _validate_correction
+        judgement = judgement or rule(data, Context(cycle, view, rx))
     return naming_officers(judgement, registry, cycle.frame, before, day, version)
 
 
-def _validate_campaign_approval(
-    data: p.MovementApproved, event: Event, registry: Registry, rx: datetime, version: int
-) -> Judgement:
-    if event.correction is not None and data.year not in registry.movements:
-        return unknown_item_refusal(data)
-    if event.correction is None and data.year in registry.movements:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.MOVEMENT_OF_YEAR(data.year)})
-    return (
-        pledge.check_date_not_in_future(data.decided_on, rx)
-        or stale_fault(data.decided_on, data.year, version)
-        or Recorded()
-    )
-
-
-def _validate_correction(
-    data: p.PledgesCycleEvent, cycle: Cycle, view: View[Cycle], rx: datetime
-) -> Judgement:
+def _validate_correction(data: EventData, context: Context) -> Judgement:
     """Validate a correction like a new event of its type, as if the event that it corrects had not been recorded."""
-    rest = cycle_without_event(cycle, data)
+    topic = TOPIC_OF[type(data)]
+    rest = topic.undo(context.cycle, data)
     if rest is None:
         return unknown_item_refusal(data)
-    if isinstance(data, p.PledgeSent) and data.version == cycle.pledge_version:
-        # The original was already checked against the deadline and the answers.
-        return Recorded()
-    judgement = remedies.check_inspection_has_no_dependent_events(
-        data, cycle
-    ) or _validate_cycle_event(data, rest, view, rx)
+    judgement = topic.check_change(data, context.cycle, is_withdrawal=False) or topic.decide(
+        data, Context(rest, context.view, context.rx)
+    )
     # A corrected answer does not conclude the pledge a second time.
     return Recorded() if isinstance(judgement, Recorded) else judgement
 
 
-def _validate_cycle_event(  # noqa: PLR0911 - one line per event
-    data: p.PledgesCycleEvent, cycle: Cycle, view: View[Cycle], rx: datetime
+def _judge_withdrawal(
+    data: p.PledgeEventWithdrawn, event: Event, cycle: Cycle, roles: frozenset[Role]
 ) -> Judgement:
-    registry, version = view.registry(cycle.frame.subject), view.version
-    match data:
-        case p.MovementLaunched():
-            return _duplicate_action_refusal(Fact.MOVEMENT) if cycle.launched else Recorded()
-        case p.PledgeDraftedV2():
-            return pledge.validate_pledge_draft(data, cycle, view, rx)
-        case p.PledgeSigned() | p.PledgeDeclined():
-            return pledge.validate_pledge_signature_or_decline(data, cycle, registry, rx, version)
-        case p.PledgeSent():
-            return pledge.validate_pledge_submission(data, cycle, registry, rx, version)
-        case p.TargetRevisedV2():
-            return pledge.validate_target_revision(data, cycle, registry, rx, version)
-        case p.TargetResultReportedV2():
-            return pledge.validate_target_result(data, cycle, registry, rx, version)
-        case p.ExampleReported():
-            return movement.validate_good_practice_report(data, cycle)
-        case p.ExampleFollowed() | p.ExampleAdopted():
-            return movement.validate_good_practice_follow_up(data, cycle)
-        case p.InspectionPlanned():
-            members = pledge_members(registry, cycle.frame, local_day(rx), version)
-            return movement.validate_inspection_planned_event(data, cycle, members)
-        case p.InspectionRecorded():
-            return movement.validate_inspection_recorded_event(data, cycle, local_day(rx))
-        case p.ShortcomingMended():
-            return movement.validate_shortcoming_fixed_event(data, cycle)
-        case OwnEvent() | p.PledgeEventWithdrawn():
-            return role_required(data.ROLES, frozenset())
-        case _:
-            assert_never(data)
+    """
+    Validate the withdrawal of a recorded event.
+
+    The event must still be in force. It cannot be withdrawn if the ranking or a later event depends on it.
+    """
+    item = cast("EventData", withdrawn_event_data(data))
+    if refusal := check_publisher_may_withdraw(event, item, roles):
+        return refusal
+    topic = TOPIC_OF.get(type(item))
+    if topic is None or topic.undo(cycle, item) is None:
+        return unknown_item_refusal(item)
+    return topic.check_change(item, cycle, is_withdrawal=True) or Recorded()
 
 
 def _check_publisher_acts_for_own_unit(event: Event) -> Refused | None:
@@ -158,8 +126,24 @@ def _check_publisher_acts_for_own_unit(event: Event) -> Refused | None:
     )
 
 
-def _duplicate_action_refusal(what: str) -> Refused:
-    return Refused(Code.ALREADY_DONE, {"what": what})
+def available_actions(
+    view: View[Cycle], subject: str, source: str, rx: datetime
+) -> Iterator[Offer]:
+    """Yield the actions that the unit or authority *source* might take in the cycle or registry *subject*."""
+    today = local_day(rx)
+    if "/" not in subject:
+        yield from movement.available_campaign_actions(subject, today)
+        return
+    cycle = cycle_with_targets(view, subject)
+    if not cycle.frame.opened or cycle.frame.closed or not source.startswith("/units/"):
+        return
+    context, unit = Context(cycle, view, rx), source.removeprefix("/units/")
+    for topic in TOPICS.values():
+        yield from topic.member_actions(context, unit)
+    before = view.cycle(cycle.frame.before).frame
+    chair = acting_chair(context.registry, cycle.frame, before, today, view.version)
+    chair_offers = (offer for topic in TOPICS.values() for offer in topic.chair_actions(context))
+    yield from chair_offers if unit == chair else may_too(chair_offers)
 
 
 def is_cycle_closed(cycle: Cycle) -> bool:

@@ -1,17 +1,86 @@
-"""Rules for an emulation movement's activities during the year: good examples, inspections and corrective actions."""
+"""An emulation movement: its approval, its launch and its good examples."""
 
 from __future__ import annotations
 
-from datetime import date
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date, datetime
 from typing import TYPE_CHECKING
 
+from services.pledges.domain.context import (
+    Context,
+    SharedState,
+    check_date_not_in_future,
+    check_scoring_open,
+    unknown_reference_refusal,
+)
+from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
-from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding import (
+    Judgement,
+    Recorded,
+    Refused,
+    stale_fault,
+    state_fault,
+)
+from thidua.deciding.corrections import (
+    unknown_item_refusal,
+)
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.deciding.registry import (
+    Registry,
+)
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
+
+
+Events = p.MovementLaunched | p.ExampleReported | p.ExampleFollowed | p.ExampleAdopted
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """
+    The state of the movement.
+
+    ``examples`` holds the good examples by name. ``followed`` pairs an example with each stage of its
+    follow-up, and ``adopted`` with each unit that adopted it.
+    """
+
+    launched: bool = False
+    examples: Mapping[str, p.ExampleReported] = field(default_factory=dict)
+    followed: frozenset[tuple[str, str]] = frozenset()
+    adopted: frozenset[tuple[str, str]] = frozenset()
+
+
+def decide(data: Events, context: Context) -> Judgement:
+    cycle = context.cycle
+    match data:
+        case p.MovementLaunched() if cycle.launched:
+            return Refused(Code.ALREADY_DONE, {"what": Fact.MOVEMENT})
+        case p.MovementLaunched():
+            return Recorded()
+        case p.ExampleReported():
+            return validate_good_practice_report(data, cycle)
+        case p.ExampleFollowed() | p.ExampleAdopted():
+            return validate_good_practice_follow_up(data, cycle)
+
+
+def validate_campaign_approval(
+    data: p.MovementApproved, event: Event, registry: Registry, rx: datetime, version: int
+) -> Judgement:
+    if event.correction is not None and data.year not in registry.movements:
+        return unknown_item_refusal(data)
+    if event.correction is None and data.year in registry.movements:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.MOVEMENT_OF_YEAR(data.year)})
+    return (
+        check_date_not_in_future(data.decided_on, rx)
+        or stale_fault(data.decided_on, data.year, version)
+        or Recorded()
+    )
 
 
 def validate_good_practice_report(data: p.ExampleReported, cycle: Cycle) -> Judgement:
@@ -32,80 +101,87 @@ def validate_good_practice_follow_up(
     """
     example = cycle.examples.get(data.example)
     if example is None:
-        return _unknown_reference_refusal(Fact.GOOD_EXAMPLE, data.example)
+        return unknown_reference_refusal(Fact.GOOD_EXAMPLE, data.example)
     if isinstance(data, p.ExampleAdopted) and data.unit == example.unit:
         return state_fault(Fact.OWN_EXAMPLE, Fact.EXAMPLE_OF_ANOTHER)
     return Recorded()
 
 
-def validate_inspection_planned_event(
-    data: p.InspectionPlanned, cycle: Cycle, members: tuple[str, ...]
-) -> Judgement:
-    """
-    Validate an inspection plan: members inspect other members, never themselves.
-
-    A later plan replaces an earlier one until the result is recorded.
-    """
-    inspection = cycle.inspections.get(data.inspection)
-    if inspection is not None and inspection.record is not None:
-        return Refused(Code.ALREADY_DONE, {"what": p.InspectionRecorded.word()})
-    for unit in (data.lead, *data.members, *data.inspected):
-        if unit not in members:
-            return Refused(Code.NOT_MEMBER, {"unit": unit, "year": str(cycle.frame.year)})
-    if data.lead not in data.members:
-        return _unknown_reference_refusal(Fact.MEMBER_OF_TEAM(data.inspection), data.lead)
-    if self_inspecting := sorted(set(data.members).intersection(data.inspected)):
-        return Refused(Code.TEAM_OVERLAP, {"unit": self_inspecting[0]})
-    return Recorded()
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    data = event.data
+    match data:
+        case p.MovementLaunched():
+            return replace(cycle, launched=True)
+        case p.ExampleReported(example=name):
+            return replace(cycle, examples={**cycle.examples, name: data})
+        case p.ExampleFollowed(example=name, stage=stage):
+            return replace(cycle, followed=cycle.followed | {(name, stage)})
+        case p.ExampleAdopted(example=name, unit=unit):
+            return replace(cycle, adopted=cycle.adopted | {(name, unit)})
+        case _:
+            return cycle
 
 
-def validate_inspection_recorded_event(
-    data: p.InspectionRecorded, cycle: Cycle, today: date
-) -> Judgement:
-    """
-    Validate the result of an inspection.
-
-    A member of the inspection team must report it, on or after the planned date. It may only concern the
-    inspected units.
-    """
-    inspection = cycle.inspections.get(data.inspection)
-    if inspection is None or data.unit not in inspection.plan.members:
-        return _unknown_reference_refusal(Fact.INSPECTION_OF_TEAM, data.inspection)
-    if inspection.mended:
-        return Refused(Code.ALREADY_DONE, {"what": p.ShortcomingMended.word()})
-    if data.held_on > today:
-        expected = Fact.DAY_OR_EARLIER(today)
-        return Refused(Code.DATE_INVALID, {"given": str(data.held_on), "expected": expected})
-    if data.held_on < inspection.plan.starts:
-        expected = Fact.DAY_OR_LATER(inspection.plan.starts)
-        return Refused(Code.DATE_INVALID, {"given": str(data.held_on), "expected": expected})
-    names = [item.shortcoming for item in data.shortcomings]
-    if len(set(names)) != len(names):
-        return Refused(Code.OVERLAP, {"what": Fact.SHORTCOMING})
-    not_inspected = [
-        item.of for item in data.shortcomings if item.of not in inspection.plan.inspected
-    ]
-    return (
-        _unknown_reference_refusal(Fact.INSPECTED_UNIT, not_inspected[0])
-        if not_inspected
-        else Recorded()
-    )
+def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+    match item:
+        case p.MovementLaunched() if cycle.launched:
+            return replace(cycle, launched=False)
+        case p.ExampleReported(example=name) if (
+            name in cycle.examples and cycle.examples[name].unit == item.unit
+        ):
+            examples = omit(cycle.examples, name)
+            followed = frozenset(note for note in cycle.followed if note[0] != name)
+            return replace(cycle, examples=examples, followed=followed)
+        case p.ExampleFollowed(example=name, stage=stage) if (name, stage) in cycle.followed:
+            return replace(cycle, followed=cycle.followed - {(name, stage)})
+        case p.ExampleAdopted(example=name, unit=unit) if (name, unit) in cycle.adopted:
+            return replace(cycle, adopted=cycle.adopted - {(name, unit)})
+        case _:
+            return None
 
 
-def validate_shortcoming_fixed_event(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
-    """Validate a unit's report that it fixed a shortcoming found by an inspection; a later report replaces it."""
-    inspection = cycle.inspections.get(data.inspection)
-    shortcomings = (
-        inspection.record.shortcomings
-        if inspection is not None and inspection.record is not None
-        else ()
-    )
-    if not any(
-        (item.shortcoming, item.of) == (data.shortcoming, data.unit) for item in shortcomings
-    ):
-        return _unknown_reference_refusal(Fact.SHORTCOMING, data.shortcoming)
-    return Recorded()
+def check_change(item: Events, cycle: Cycle, *, is_withdrawal: bool) -> Judgement | None:
+    match item:
+        case p.ExampleAdopted() if is_withdrawal:
+            return check_scoring_open(cycle)
+        case p.ExampleReported(example=name) if is_withdrawal:
+            if adopters := sorted(unit for example, unit in cycle.adopted if example == name):
+                return state_fault(Fact.EXAMPLE_ADOPTED_BY(adopters[0]), Fact.WITHDRAWN_FIRST)
+            return None
+        case _:
+            return None
 
 
-def _unknown_reference_refusal(what: str, given: str) -> Refused:
-    return Refused(Code.REFERENCE_UNKNOWN, {"what": what, "given": given})
+def available_campaign_actions(authority: str, today: date) -> Iterator[Offer]:
+    """Yield the authority's actions that approve the emulation movement for this year and the next."""
+    for year in (today.year, today.year + 1):
+        approved = p.MovementApproved(
+            year=year, theme=TEXT, contents=(), basis=TEXT, decided_on=today
+        )
+        yield Offer(approved, authority, frozenset({"theme", "contents", "basis", "decided_on"}))
+
+
+def member_actions(context: Context, unit: str) -> Iterator[Offer]:
+    """Yield the actions with which a unit reports a good practice, updates its earlier report, or adopts another unit's practice."""
+    cycle, subject = context.cycle, context.cycle.frame.subject
+    input_fields = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
+    name = free_name(unit.lower(), cycle.examples)
+    new = p.ExampleReported(
+        unit=unit, example=name, name_vi=TEXT, field=TEXT, place=TEXT, who=TEXT, done=TEXT, result=TEXT
+    )  # fmt: skip
+    yield Offer(new, subject, input_fields)
+    for name, example in cycle.examples.items():
+        if example.unit == unit:
+            yield Offer(example, subject, input_fields)
+            continue
+        adopted = p.ExampleAdopted(unit=unit, example=name, done=TEXT)
+        yield Offer(adopted, subject, frozenset({"done", "result", "figures", "evidence"}))
+
+
+def chair_actions(context: Context) -> Iterator[Offer]:
+    subject = context.cycle.frame.subject
+    launched = p.MovementLaunched(theme=TEXT, contents=())
+    yield Offer(launched, subject, frozenset({"theme", "contents", "waves", "place"}))
+    for name in context.cycle.examples:
+        followed = p.ExampleFollowed(example=name, stage="noted", note=TEXT)
+        yield Offer(followed, subject, frozenset({"stage", "note"}))

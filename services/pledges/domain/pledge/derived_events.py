@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from datetime import date, datetime, timedelta
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
-from services.pledges.domain.state import Cycle
-from thidua.clock import start_of_local_day
+from services.pledges.domain.context import (
+    pledge_members,
+)
+from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
 from thidua.deciding import (
     Own,
@@ -16,9 +18,11 @@ from thidua.deciding.registry import (
     Frame,
     Registry,
     acting_chair,
-    local_day,
-    members_in_cycle_year,
 )
+
+if TYPE_CHECKING:
+    from services.pledges.domain.state import Cycle
+
 
 REVISED_RULES: Final = 3
 """The judge version from which a pledge can be replaced, and signed by a member that joins later."""
@@ -77,17 +81,6 @@ def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
     )
     first = next(days_without_waiting, None)
     return None if first is None else start_of_local_day(first)
-
-
-def pledge_members(registry: Registry, frame: Frame, day: date, version: int) -> tuple[str, ...]:
-    """
-    Return the units that can take part in the year's pledge on *day*.
-
-    These are the year's members that have not been merged or dissolved, including units that only come into
-    existence when the year starts.
-    """
-    members = members_in_cycle_year(registry, frame, day, version)
-    return tuple(unit for unit in members if day < (registry.units[unit].ended or date.max))
 
 
 def _multi_year_continuation_events(

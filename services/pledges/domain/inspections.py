@@ -1,0 +1,246 @@
+"""Inspections of a movement: their plans, findings and corrective actions."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from itertools import pairwise
+from typing import TYPE_CHECKING
+
+from services.pledges.domain.context import (
+    Context,
+    SharedState,
+    unknown_reference_refusal,
+)
+from thidua.contracts import Event, EventData
+from thidua.contracts import pledges as p
+from thidua.contracts.base import Deadline
+from thidua.deciding import (
+    Judgement,
+    Recorded,
+    Refused,
+    state_fault,
+)
+from thidua.deciding.frozen import replace
+from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.pledges.domain.state import Cycle
+
+
+Events = p.InspectionPlanned | p.InspectionRecorded | p.ShortcomingMended
+
+
+@dataclass(frozen=True)
+class Inspection:
+    """The state of an inspection: its plan, its recorded result, and the shortcomings that have been fixed."""
+
+    plan: p.InspectionPlanned
+    record: p.InspectionRecorded | None = None
+    mended: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    inspections: Mapping[str, Inspection] = field(default_factory=dict)
+
+
+def decide(data: Events, context: Context) -> Judgement:
+    match data:
+        case p.InspectionPlanned():
+            return validate_inspection_planned_event(data, context.cycle, context.members)
+        case p.InspectionRecorded():
+            return validate_inspection_recorded_event(data, context.cycle, context.today)
+        case p.ShortcomingMended():
+            return validate_shortcoming_fixed_event(data, context.cycle)
+
+
+def validate_inspection_planned_event(
+    data: p.InspectionPlanned, cycle: Cycle, members: tuple[str, ...]
+) -> Judgement:
+    """
+    Validate an inspection plan: members inspect other members, never themselves.
+
+    A later plan replaces an earlier one until the result is recorded.
+    """
+    inspection = cycle.inspections.get(data.inspection)
+    if inspection is not None and inspection.record is not None:
+        return Refused(Code.ALREADY_DONE, {"what": p.InspectionRecorded.word()})
+    for unit in (data.lead, *data.members, *data.inspected):
+        if unit not in members:
+            return Refused(Code.NOT_MEMBER, {"unit": unit, "year": str(cycle.frame.year)})
+    if data.lead not in data.members:
+        return unknown_reference_refusal(Fact.MEMBER_OF_TEAM(data.inspection), data.lead)
+    if self_inspecting := sorted(set(data.members).intersection(data.inspected)):
+        return Refused(Code.TEAM_OVERLAP, {"unit": self_inspecting[0]})
+    return Recorded()
+
+
+def validate_inspection_recorded_event(
+    data: p.InspectionRecorded, cycle: Cycle, today: date
+) -> Judgement:
+    """
+    Validate the result of an inspection.
+
+    A member of the inspection team must report it, on or after the planned date. It may only concern the
+    inspected units.
+    """
+    inspection = cycle.inspections.get(data.inspection)
+    if inspection is None or data.unit not in inspection.plan.members:
+        return unknown_reference_refusal(Fact.INSPECTION_OF_TEAM, data.inspection)
+    if inspection.mended:
+        return Refused(Code.ALREADY_DONE, {"what": p.ShortcomingMended.word()})
+    if data.held_on > today:
+        expected = Fact.DAY_OR_EARLIER(today)
+        return Refused(Code.DATE_INVALID, {"given": str(data.held_on), "expected": expected})
+    if data.held_on < inspection.plan.starts:
+        expected = Fact.DAY_OR_LATER(inspection.plan.starts)
+        return Refused(Code.DATE_INVALID, {"given": str(data.held_on), "expected": expected})
+    names = [item.shortcoming for item in data.shortcomings]
+    if len(set(names)) != len(names):
+        return Refused(Code.OVERLAP, {"what": Fact.SHORTCOMING})
+    not_inspected = [
+        item.of for item in data.shortcomings if item.of not in inspection.plan.inspected
+    ]
+    return (
+        unknown_reference_refusal(Fact.INSPECTED_UNIT, not_inspected[0])
+        if not_inspected
+        else Recorded()
+    )
+
+
+def validate_shortcoming_fixed_event(data: p.ShortcomingMended, cycle: Cycle) -> Judgement:
+    """Validate a unit's report that it fixed a shortcoming found by an inspection; a later report replaces it."""
+    inspection = cycle.inspections.get(data.inspection)
+    shortcomings = (
+        inspection.record.shortcomings
+        if inspection is not None and inspection.record is not None
+        else ()
+    )
+    if not any(
+        (item.shortcoming, item.of) == (data.shortcoming, data.unit) for item in shortcomings
+    ):
+        return unknown_reference_refusal(Fact.SHORTCOMING, data.shortcoming)
+    return Recorded()
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    data = event.data
+    match data:
+        case p.InspectionPlanned(inspection=name):
+            return replace(cycle, inspections={**cycle.inspections, name: Inspection(data)})
+        case p.InspectionRecorded() | p.ShortcomingMended() if data.inspection in cycle.inspections:
+            inspections = {**cycle.inspections, data.inspection: _updated_inspection(cycle, data)}
+            return replace(cycle, inspections=inspections)
+        case _:
+            return cycle
+
+
+def _updated_inspection(
+    cycle: Cycle, data: p.InspectionRecorded | p.ShortcomingMended
+) -> Inspection:
+    inspection = cycle.inspections[data.inspection]
+    if isinstance(data, p.InspectionRecorded):
+        return replace(inspection, record=data)
+    return replace(inspection, mended=inspection.mended | {data.shortcoming})
+
+
+def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+    match item:
+        case p.InspectionPlanned() | p.InspectionRecorded() | p.ShortcomingMended() if (
+            item.inspection in cycle.inspections
+        ):
+            return _without_inspection_step(cycle, item)
+        case _:
+            return None
+
+
+def _without_inspection_step(
+    cycle: Cycle, item: p.InspectionPlanned | p.InspectionRecorded | p.ShortcomingMended
+) -> Cycle | None:
+    inspections = dict(cycle.inspections)
+    inspection = inspections.pop(item.inspection)
+    record = inspection.record
+    if isinstance(item, p.InspectionRecorded):
+        if record is None or record.unit != item.unit:
+            return None
+        inspections[item.inspection] = replace(inspection, record=None)
+    elif isinstance(item, p.ShortcomingMended):
+        found = (
+            {(finding.shortcoming, finding.of) for finding in record.shortcomings}
+            if record
+            else set()
+        )
+        if item.shortcoming not in inspection.mended or (item.shortcoming, item.unit) not in found:
+            return None
+        mended = inspection.mended - {item.shortcoming}
+        inspections[item.inspection] = replace(inspection, mended=mended)
+    return replace(cycle, inspections=inspections)
+
+
+def check_change(item: Events, cycle: Cycle, *, is_withdrawal: bool) -> Judgement | None:  # noqa: ARG001 - the same for both
+    """
+    Refuse to correct or withdraw an inspection step that a later step builds on.
+
+    The plan cannot change once the inspection has a result, and the result cannot change once a unit has
+    reported a fix.
+    """
+    match item:
+        case p.InspectionPlanned(inspection=name) if cycle.inspections[name].record is not None:
+            return state_fault(Fact.INSPECTION_HAS_RESULT, Fact.WITHDRAWN_FIRST)
+        case p.InspectionRecorded(inspection=name) if cycle.inspections[name].mended:
+            return state_fault(Fact.INSPECTION_HAS_FIX, Fact.WITHDRAWN_FIRST)
+        case _:
+            return None
+
+
+def member_actions(context: Context, unit: str) -> Iterator[Offer]:
+    """
+    Yield the actions that record an inspection's result or report that a shortcoming was fixed.
+
+    The report of a fix is due by the shortcoming's deadline.
+    """
+    cycle, subject, today = context.cycle, context.cycle.frame.subject, context.today
+    for name, inspection in cycle.inspections.items():
+        if unit in inspection.plan.members:
+            recorded = inspection.record or p.InspectionRecorded(
+                unit=unit, inspection=name, held_on=today, result=TEXT
+            )
+            input_fields = frozenset({"held_on", "result", "shortcomings", "document"})
+            prefilled = recorded.model_copy(update={"unit": unit})
+            yield Offer(prefilled, subject, input_fields, owed=inspection.record is None)
+        for shortcoming in inspection.record.shortcomings if inspection.record is not None else ():
+            if shortcoming.of != unit:
+                continue
+            fix = p.ShortcomingMended(
+                unit=unit, inspection=name, shortcoming=shortcoming.shortcoming, done=TEXT
+            )
+            until = (
+                None
+                if shortcoming.until is None
+                else Deadline(date=shortcoming.until, kind="at-latest")
+            )
+            owed = shortcoming.shortcoming not in inspection.mended
+            yield Offer(fix, subject, frozenset({"done", "evidence"}), until, owed=owed)
+
+
+def chair_actions(context: Context) -> Iterator[Offer]:
+    """Yield the action that plans the next inspection, prefilled with one member inspecting another."""
+    cycle, members, today = context.cycle, context.members, context.today
+    input_fields = frozenset(p.InspectionPlanned.model_fields) - {"inspection"}
+    for lead, other in pairwise(members[:2]):
+        yield Offer(
+            p.InspectionPlanned(
+                inspection=free_name("kiem-tra", cycle.inspections),
+                inspected=(other,),
+                lead=lead,
+                members=(lead,),
+                starts=today,
+                place=TEXT,
+            ),
+            cycle.frame.subject,
+            input_fields,
+        )

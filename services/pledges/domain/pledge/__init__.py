@@ -1,0 +1,1 @@
+"""The pledge (*giao ước thi đua*): its signing, its targets and the events that follow from them."""

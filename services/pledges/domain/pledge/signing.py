@@ -1,0 +1,389 @@
+"""The pledge's draft, the members' answers and its submission."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from decimal import Decimal
+from typing import TYPE_CHECKING
+
+from services.pledges.domain.context import (
+    Context,
+    SharedState,
+    check_scoring_open,
+    pledge_members,
+)
+from services.pledges.domain.pledge.derived_events import (
+    REVISED_RULES,
+    build_pledge_concluded_event,
+    units_yet_to_sign_or_decline,
+)
+from thidua.clock import local_day
+from thidua.contracts import Event, EventData
+from thidua.contracts import pledges as p
+from thidua.contracts.base import Deadline, OwnEvent, next_year
+from thidua.deciding import (
+    Judgement,
+    Own,
+    Recorded,
+    Refused,
+    View,
+    role_required,
+    state_fault,
+)
+from thidua.deciding.deadlines import missed_deadline_refusal
+from thidua.deciding.frozen import replace
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.registry import (
+    Frame,
+    Registry,
+    regulation_in_force,
+)
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.pledges.domain.state import Cycle
+
+
+Events = (
+    p.PledgeDraftedV2
+    | p.PledgeOpened
+    | p.PledgeContinued
+    | p.PledgeSigned
+    | p.PledgeDeclined
+    | p.PledgeConcluded
+    | p.PledgeSent
+)
+
+
+@dataclass(frozen=True)
+class Draft:
+    """A draft of the pledge, with the hash of the event that submitted it and its stated date, if it was recorded."""
+
+    data: p.PledgeDraftedV2
+    event: str
+    stated: date | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """
+    The state of the pledge.
+
+    ``opened`` is the event that opened the pledge for signing (or continued a multi-year pledge), with its
+    roll; ``opened_by`` is that event's hash. ``concluded`` is true once every unit that could answer has
+    signed or declined. ``replaced`` is true once a draft has replaced an opened pledge.
+    """
+
+    draft: Draft | None = None
+    opened: p.PledgeOpened | p.PledgeContinued | None = None
+    opened_by: str = ""
+    signed: tuple[str, ...] = ()
+    declined: tuple[str, ...] = ()
+    concluded: bool = False
+    sent: bool = False
+    replaced: bool = False
+
+    @property
+    def is_pledge_in_force(self) -> bool:
+        """Whether the pledge is in force: every member has answered, or it was submitted to the authority."""
+        return self.concluded or self.sent
+
+    @property
+    def pledge_version(self) -> int:
+        """The version number of the pledge opened for signing, or of the latest draft if none is open; 0 without a draft."""
+        if self.opened is not None:
+            return self.opened.version
+        return 0 if self.draft is None else self.draft.data.version
+
+    @property
+    def pledge_year_range(self) -> tuple[int, int]:
+        """The first and the last year covered by the opened pledge."""
+        if isinstance(self.opened, p.PledgeContinued):
+            return self.opened.first, self.opened.until
+        year = self.frame.year
+        return year, (self.draft.data.until if self.draft is not None else None) or year
+
+    @property
+    def responded_units(self) -> frozenset[str]:
+        """The units that have signed or declined the pledge."""
+        return frozenset((*self.signed, *self.declined))
+
+
+def decide(data: Events, context: Context) -> Judgement:
+    cycle, view, rx = context.cycle, context.view, context.rx
+    match data:
+        case p.PledgeDraftedV2():
+            return validate_pledge_draft(data, cycle, view, rx)
+        case p.PledgeSigned() | p.PledgeDeclined():
+            return validate_pledge_signature_or_decline(
+                data, cycle, context.registry, rx, view.version
+            )
+        case p.PledgeSent():
+            return validate_pledge_submission(data, cycle, context.registry, rx, view.version)
+        case OwnEvent():
+            return role_required(data.ROLES, frozenset())
+
+
+def validate_pledge_draft(
+    data: p.PledgeDraftedV2, cycle: Cycle, view: View[Cycle], rx: datetime
+) -> Judgement:
+    """Validate a draft of the pledge: its version number, its targets and its final year."""
+    registry, version = view.registry(cycle.frame.subject), view.version
+    if cycle.opened is not None and (refusal := _check_pledge_replaceable(cycle, view)):
+        return refusal
+    current = cycle.pledge_version
+    if data.version != current + 1:
+        return state_fault(Fact.DRAFT_VERSION(current), Fact.PLEDGE_VERSION(current + 1))
+    names = [target.target for target in data.targets]
+    if len(set(names)) != len(names):
+        return Refused(Code.OVERLAP, {"what": Fact.TARGETS})
+    members = pledge_members(registry, cycle.frame, local_day(rx), version)
+    for target in data.targets:
+        for unit in target.of:
+            if unit not in members:
+                return Refused(Code.NOT_MEMBER, {"unit": unit, "year": str(cycle.frame.year)})
+    if data.until is not None and data.until <= cycle.frame.year:
+        expected = Fact.LATER_YEAR_THAN(cycle.frame.year)
+        return Refused(Code.DATE_INVALID, {"given": str(data.until), "expected": expected})
+    return Recorded()
+
+
+def _check_pledge_replaceable(cycle: Cycle, view: View[Cycle]) -> Refused | None:
+    """
+    Refuse a new draft that would replace the pledge being signed, if anything already depends on that pledge.
+
+    The authority, the next year or a ranking may depend on the pledge.
+    """
+    if view.version < REVISED_RULES:
+        return state_fault(Fact.PLEDGE_OPENED, Fact.DRAFT)
+    following = view.cycle(next_year(cycle.frame.subject, cycle.frame.year + 1))
+    if isinstance(following.opened, p.PledgeContinued):
+        return state_fault(Fact.PLEDGE_CONTINUES_IN(following.frame.year), Fact.DRAFT_IN_LATER_YEAR)
+    if cycle.sent and isinstance(cycle.opened, p.PledgeOpened):
+        return state_fault(Fact.PLEDGE_IS_SENT, Fact.WITHDRAWN_FIRST)
+    return check_scoring_open(cycle)
+
+
+def validate_pledge_signature_or_decline(
+    data: p.PledgeSigned | p.PledgeDeclined,
+    cycle: Cycle,
+    registry: Registry,
+    rx: datetime,
+    version: int,
+) -> Judgement:
+    """
+    Validate a member's signature on the pledge, or its refusal to sign.
+
+    Each member answers once. The pledge is concluded when all units that were members at its opening have
+    answered. From version 3 of the decision rules, members may still answer after that, including those that
+    joined later.
+    """
+    opened, is_roll_final = cycle.opened, version < REVISED_RULES
+    if opened is None or (cycle.concluded and is_roll_final):
+        return Refused(
+            Code.PLEDGE_NOT_OPEN,
+            {"state": Fact.PLEDGE_CONCLUDED if opened is not None else Fact.PLEDGE_NOT_OPENED},
+        )
+    if data.version != opened.version:
+        return Refused(
+            Code.PLEDGE_TEXT_DIFFERS, {"given": data.version, "expected": opened.version}
+        )
+    if is_roll_final and data.unit not in opened.members:
+        return Refused(Code.NOT_ON_ROLL, {"unit": data.unit})
+    if data.unit in cycle.responded_units:
+        return Refused(Code.SIGNED_ALREADY, {"unit": data.unit})
+    if cycle.concluded or units_yet_to_sign_or_decline(cycle, registry, local_day(rx), version) - {
+        data.unit
+    }:
+        return Recorded()
+    signs = isinstance(data, p.PledgeSigned)
+    signed = (*cycle.signed, data.unit) if signs else cycle.signed
+    declined = cycle.declined if signs else (*cycle.declined, data.unit)
+    return Recorded(
+        (Own(build_pledge_concluded_event(opened, signed, declined), cycle.frame.subject),)
+    )
+
+
+def validate_pledge_submission(
+    data: p.PledgeSent, cycle: Cycle, registry: Registry, rx: datetime, version: int
+) -> Judgement:
+    """
+    Validate the submission of the concluded pledge to the authority before the year's deadline.
+
+    From judge version 2, the pledge may be submitted on the last day without every answer; the remaining
+    members may still sign.
+    """
+    deadline = _original_deadline(cycle, registry)
+    tomorrow = local_day(rx) + timedelta(days=1)
+    waits = version == 1 or (deadline is not None and not deadline.days_late(tomorrow))
+    if cycle.opened is None or not (cycle.concluded or (cycle.signed and not waits)):
+        return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
+    if cycle.sent:
+        return Refused(Code.ALREADY_DONE, {"what": p.PledgeSent.word()})
+    if data.version != cycle.opened.version:
+        return Refused(
+            Code.PLEDGE_TEXT_DIFFERS, {"given": data.version, "expected": cycle.opened.version}
+        )
+    regulation = regulation_in_force(registry, cycle.frame)
+    return missed_deadline_refusal(regulation, "pledge_sent", local_day(rx)) or Recorded()
+
+
+def _original_deadline(cycle: Cycle, registry: Registry) -> Deadline | None:
+    """
+    Return the deadline for submitting the pledge to the authority, ignoring extensions.
+
+    An extension must not make the cluster wait longer for its members' signatures.
+    """
+    regulation = regulation_in_force(registry, Frame(cycle.frame.subject))
+    return None if regulation is None else regulation.deadlines.pledge_sent
+
+
+def check_pledge_in_force(
+    cycle: Cycle, registry: Registry, rx: datetime, version: int
+) -> Refused | None:
+    """
+    Return a refusal if the pledge is not in force.
+
+    From version 3 of the decision rules, a pledge that is still open for signing counts as in force once its
+    submission deadline has passed.
+    """
+    if cycle.is_pledge_in_force:
+        return None
+    deadline = _original_deadline(cycle, registry) if version >= REVISED_RULES else None
+    if cycle.opened is not None and deadline is not None and deadline.days_late(local_day(rx)):
+        return None
+    return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    data = event.data
+    if event.correction is not None and isinstance(data, p.PledgeSigned | p.PledgeDeclined):
+        # The corrected answer would otherwise be listed twice.
+        cycle = undo(cycle, data) or cycle
+    match data:
+        case p.PledgeDraftedV2() if cycle.opened is not None:
+            # Nobody has agreed to the new text, so signing starts again.
+            return replace(
+                cycle,
+                draft=Draft(data, event.hash, event.stated),
+                replaced=True,
+                opened=None,
+                targets={},
+                revisions={},
+                signed=(),
+                declined=(),
+                concluded=False,
+                sent=False,
+            )
+        case p.PledgeDraftedV2():
+            return replace(cycle, draft=Draft(data, event.hash, event.stated))
+        case p.PledgeOpened():
+            targets = cycle.draft.data.targets if cycle.draft is not None else ()
+            return replace(
+                cycle,
+                opened=data,
+                opened_by=event.hash,
+                targets={target.target: target for target in targets},
+            )
+        case p.PledgeContinued(signed=signed):
+            # A continued pledge was already submitted to the authority in its first year.
+            return replace(cycle, opened=data, opened_by=event.hash, signed=signed, sent=True)
+        case p.PledgeSigned(unit=unit):
+            return replace(cycle, signed=(*cycle.signed, unit))
+        case p.PledgeDeclined(unit=unit):
+            return replace(cycle, declined=(*cycle.declined, unit))
+        case p.PledgeConcluded():
+            return replace(cycle, concluded=True)
+        case p.PledgeSent():
+            return replace(cycle, sent=True)
+        case _:
+            return cycle
+
+
+def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+    match item:
+        case p.PledgeSigned(unit=unit) if unit in cycle.signed:
+            return replace(cycle, signed=tuple(code for code in cycle.signed if code != unit))
+        case p.PledgeDeclined(unit=unit) if unit in cycle.declined:
+            return replace(cycle, declined=tuple(code for code in cycle.declined if code != unit))
+        case p.PledgeSent() if cycle.sent and isinstance(cycle.opened, p.PledgeOpened):
+            return replace(cycle, sent=False)
+        case _:
+            return None
+
+
+def check_change(item: Events, cycle: Cycle, *, is_withdrawal: bool) -> Judgement | None:
+    if is_withdrawal:
+        is_answer = isinstance(item, p.PledgeSigned | p.PledgeDeclined)
+        return check_scoring_open(cycle) if is_answer else None
+    # The original was already checked against the deadline and the answers.
+    is_same = isinstance(item, p.PledgeSent) and item.version == cycle.pledge_version
+    return Recorded() if is_same else None
+
+
+def member_actions(context: Context, unit: str) -> Iterator[Offer]:
+    return _available_sign_or_decline_actions(context.cycle, unit, _deadline(context))
+
+
+def chair_actions(context: Context) -> Iterator[Offer]:
+    cycle, until = context.cycle, _deadline(context)
+    before = context.view.cycle(cycle.frame.before)
+    yield _available_draft_action(cycle, before, context.members, until)
+    if cycle.opened is not None:
+        sent = p.PledgeSent(version=cycle.opened.version)
+        yield Offer(sent, cycle.frame.subject, frozenset({"document"}), until, owed=True)
+
+
+def _deadline(context: Context) -> Deadline | None:
+    regulation = regulation_in_force(context.registry, context.cycle.frame)
+    return None if regulation is None else regulation.deadlines.pledge_sent
+
+
+def _available_sign_or_decline_actions(
+    cycle: Cycle, unit: str, until: Deadline | None
+) -> Iterator[Offer]:
+    """
+    Yield the actions that sign or decline the pledge.
+
+    They are due on the day by which the chair must submit the pledge to the authority.
+    """
+    if cycle.opened is None:
+        return
+    subject, version = cycle.frame.subject, cycle.opened.version
+    signed = p.PledgeSigned(unit=unit, version=version, signer_role=TEXT)
+    yield Offer(signed, subject, frozenset({"signer_role", "signer"}), until, owed=True)
+    declined = p.PledgeDeclined(unit=unit, version=version, reason=TEXT)
+    yield Offer(declined, subject, frozenset({"reason"}), until)
+
+
+def _available_draft_action(
+    cycle: Cycle, before: Cycle, members: tuple[str, ...], until: Deadline | None
+) -> Offer:
+    """
+    Return the action that drafts the next version of the pledge.
+
+    It is prefilled with the current draft or, if there is none, with last year's pledge.
+    """
+    input_fields = frozenset({"theme", "text", "targets", "until"})
+    base = cycle.draft or before.draft
+    version = cycle.pledge_version + 1
+    if base is None:
+        target = p.TargetV2(
+            target="chi-tieu-1", name_vi=TEXT, measure=TEXT, value=Decimal(0), sense="at-least"
+        )
+        draft = p.PledgeDraftedV2(version=version, theme=TEXT, text=TEXT, targets=(target,))
+    else:
+        targets = tuple(
+            base_target.model_copy(
+                update={"of": tuple(unit for unit in base_target.of if unit in members)}
+            )
+            for base_target in base.data.targets
+        )
+        changed: dict[str, object] = {"version": version, "targets": targets}
+        if cycle.draft is None:
+            changed["until"] = None
+        draft = base.data.model_copy(update=changed)
+    return Offer(draft, cycle.frame.subject, input_fields, until, owed=cycle.pledge_version == 0)
