@@ -1,7 +1,7 @@
 """A failed self-check, an altered table and an unannounced restore show everywhere until they are resolved."""
 
 import json
-from dataclasses import replace
+from dataclasses import asdict, replace
 from datetime import UTC, datetime
 from html import unescape
 
@@ -113,6 +113,14 @@ def test_a_failed_self_check_fails_status(site, check, warns_readers):
     site.store_verification(**{check: "fails", "V07": "not-checked"})
     assert f"the self-check fails: {check};" in site.status_problems()
     assert (MISMATCH in site.page("/en/")) == warns_readers
+
+
+def test_one_offices_wrong_checkpoint_is_a_warning_that_names_it():
+    problems = asdict(IntegrityProblems(doubted_by=("LCA",)))
+    snapshot = replace(WELL, archive={**WELL.archive, "problems": problems})
+    report = assess_health(snapshot, snapshot, HOST)
+    assert not report.needs
+    assert any("LCA named a checkpoint" in warning for warning in report.warnings)
 
 
 def test_status_reads_the_metrics_while_the_pages_are_down():

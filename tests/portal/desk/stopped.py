@@ -28,7 +28,7 @@ if TYPE_CHECKING:
     from fastapi import FastAPI
     from sqlalchemy import Engine
 
-    from services.tools.scenarios.format import Line
+    from services.tools.scenarios.format import Line, Scenario
 
 
 @dataclass(frozen=True)
@@ -60,12 +60,15 @@ _STOPPED: Final[dict[Callable[[Line], bool], Stopped]] = {}
 def stopped_before(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
     """Return the seed year before the first line that matches *is_wanted*; the result is cached in the first caller's *home*."""
     if is_wanted not in _STOPPED:
-        _STOPPED[is_wanted] = _stopped(home, is_wanted)
+        _STOPPED[is_wanted] = stopped_in(home, is_wanted)
     return _STOPPED[is_wanted]
 
 
-def _stopped(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
-    lines, log, before = seed_year()
+def stopped_in(
+    home: Path, is_wanted: Callable[[Line], bool], year: Scenario | None = None
+) -> Stopped:
+    """Return *year* (default: the seed year) before the first line that matches *is_wanted*."""
+    lines, log, before = seed_year() if year is None else _play(year)
     at = next(place for place, line in enumerate(lines) if is_wanted(line))
     raw = log[: before[at]]
     archive = archive_in(home / "sealed")
@@ -81,7 +84,10 @@ def _stopped(home: Path, is_wanted: Callable[[Line], bool]) -> Stopped:
 @cache
 def seed_year() -> tuple[tuple[Line, ...], list[tuple[int, bytes]], list[int]]:
     """Return the seed year's lines, its log, and the number of entries before each line; the year is played only once."""
-    scenario = read_scenario(SEED)
+    return _play(read_scenario(SEED))
+
+
+def _play(scenario: Scenario) -> tuple[tuple[Line, ...], list[tuple[int, bytes]], list[int]]:
     with TemporaryDirectory() as keys:
         founding = plan_sandbox_log(scenario, Path(keys))
     door: Any = PureDoor(founding)

@@ -7,13 +7,16 @@ import html
 import io
 import json
 import re
+from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 import httpx
 import openpyxl
 import pytest
 
-from tests.portal.desk.stopped import Stopped, stopped_before
+from services.tools.scenarios.demo import SEED
+from services.tools.scenarios.format import read_scenario
+from tests.portal.desk.stopped import Stopped, stopped_before, stopped_in
 from tests.portal.desk.test_pages import form_of, sla_scores, to_be_signed
 from tests.shared.excel.workbooks import FIRST, column_of, edited, score_sheet
 from thidua.excel.book import open_book
@@ -86,6 +89,18 @@ async def test_a_units_own_template_comes_back_filled_and_is_ready_to_be_signed(
     review = await visitor.post(address, data=hidden_fields(answer.text))
     marks = to_be_signed(review.text)["data"]["marks"]
     assert [marks[0]["points"], len(marks)] == ["9.5", 12]
+
+
+async def test_a_workbook_completes_a_task_under_older_rules(tmp_path) -> None:
+    year = read_scenario(SEED)
+    year = replace(year, setup=year.setup.model_copy(update={"judge_version": 2}))
+    async with stopped_in(tmp_path, sla_scores, year).visitor() as visitor:
+        address = await form_of(visitor, SCORES)
+        template = await visitor.get(f"{address}/mau.xlsx")
+        answer = await dropped(visitor, address, filled(template.raise_for_status().content))
+        review = await visitor.post(address, data=hidden_fields(answer.text))
+
+    assert len(to_be_signed(review.text)["data"]["marks"]) == 12
 
 
 async def test_a_form_saved_as_text_needs_no_rules_of_its_own(visitor: httpx.AsyncClient) -> None:

@@ -178,3 +178,11 @@ async def test_every_table_is_open_data_and_its_columns_are_explained(
     meant = rows_of(await client.get("/du-lieu-mo/tu-dien.csv"))
     assert {row[1] for row in meant[1:]} == set(METADATA.tables)
     assert (await client.get("/du-lieu-mo/khong_co.csv")).status_code == 404
+
+
+async def test_the_home_page_downloads_its_years_and_the_latest_entries(client) -> None:
+    years, latest = [(await client.get(f"/?bang={n}.csv")).text.splitlines() for n in (1, 2)]
+
+    assert [line[:4] for line in years[1:]] == ["2020", "2021"]
+    assert "nộp muộn" in years[1]
+    assert (latest[0].endswith("Mục,Sự kiện,Lúc,Kết quả"), len(latest)) == (True, 11)

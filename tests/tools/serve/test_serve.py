@@ -13,6 +13,7 @@ import redis
 
 from services.notifications.address_book import Address, add_address
 from services.notifications.store import Store
+from services.tools.backup.manifest import read_manifest
 from tests.tools.serve.running import (
     AUTHORITY,
     IDENTITY,
@@ -138,6 +139,7 @@ def test_a_backup_restores_into_another_folder_which_can_be_backed_up_again(runn
 
     shutil.copytree(keys, served.data / "secrets")
     shutil.copy(backup / "configuration" / "settings.env", served.data)
+    assert read_manifest(backup).access == "public"
     succeeded(served.admin("restore", backup, "--reason", "Chuyển sang máy mới"))
     # The mail server is never contacted, because no mail is due.
     served.start(
