@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import fields, is_dataclass
+from dataclasses import fields, is_dataclass, replace
 from typing import TYPE_CHECKING, Any, Final
 
 from pydantic import BaseModel
 
 from tests.rules.mistakes.years import state
+from thidua.deciding.registry import Frame
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
@@ -25,6 +26,8 @@ _HISTORY: Final = frozenset(
         "version", "accepted", "approved", "reported", "ballot", "ballots", "consents", "revisions", "determined.ranking", "replaced",
         # Earlier values that are kept for a later withdrawal or erasure.
         "council_sessions", "former_delegates",
+        # The roll of the day on which the pledge was opened. A member that is entered later signs all the same.
+        "opened.members",
     }
 )  # fmt: skip
 """The fields in which a repaired year rightly differs from a clean one."""
@@ -41,6 +44,10 @@ def facts(year: Year, log: Together) -> dict[str, Any]:
 
 
 def _leaves(path: str, value: Any) -> Iterator[tuple[str, Any]]:
+    if isinstance(value, Frame):
+        # The field "deputy" only holds whichever deputy was entered last.
+        deputies = (value.deputy, *value.further) if value.deputy else value.further
+        value = replace(value, deputy=None, further=deputies)
     if is_dataclass(value) or isinstance(value, BaseModel):
         names = (
             [f.name for f in fields(value) if f.compare]
