@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from services.units.domain import JUDGE
 from services.units.domain.event_context import CycleContext, cycle_context
-from services.units.domain.invitations import needs_confirmation
+from services.units.domain.keys.invitations import needs_confirmation
 from services.units.domain.offers import available_actions_in_scope
 from services.units.domain.reports import points_for_report_punctuality
 from thidua.deciding.offers import NOTHING, said

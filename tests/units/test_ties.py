@@ -9,7 +9,7 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
-from services.units.domain.ranking import compute_ranking
+from services.units.domain.scoring.ranking import compute_ranking
 from services.units.domain.state import CrossCheckResult, Cycle, Participation, Report
 from tests.units import year_2020 as year
 from thidua.contracts import upcast

@@ -6,7 +6,10 @@ from datetime import timedelta
 from typing import TYPE_CHECKING, get_args
 
 from services.units.domain.classes import available_class_actions
-from services.units.domain.reviews import available_approval_actions, available_review_actions
+from services.units.domain.scoring.reviews import (
+    available_approval_actions,
+    available_review_actions,
+)
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Rule
 from thidua.deciding.offers import TEXT, Offer

@@ -13,7 +13,7 @@ from services.units.domain.event_context import (
     first_duplicate,
     publisher_roles,
 )
-from services.units.domain.score_checks import check_not_own_unit
+from services.units.domain.scoring.score_checks import check_not_own_unit
 from thidua.contracts import classes as c
 from thidua.contracts.base import Role
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault

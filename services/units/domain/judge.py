@@ -5,31 +5,10 @@ from __future__ import annotations
 from functools import partial
 from typing import TYPE_CHECKING, Final, assert_never, cast
 
-from services.units.domain import (
-    classes,
-    clusters,
-    crosscheck,
-    cycle_lifecycle,
-    departments,
-    erasure,
-    invitations,
-    keys,
-    log_administration,
-    periods,
-    protests,
-    ranking,
-    recording,
-    registry_remedies,
-    regulation,
-    remedies,
-    reports,
-    reviews,
-    rulebook,
-    score_sheets,
-    shared_units,
-    signed_documents,
-    takedowns,
-)
+from services.units.domain import classes, erasure, periods, recording, remedies, reports, takedowns
+from services.units.domain import evidence as signed_documents
+from services.units.domain import log as log_administration
+from services.units.domain import year as cycle_lifecycle
 from services.units.domain.event_context import (
     CycleContext,
     RegistryContext,
@@ -37,7 +16,14 @@ from services.units.domain.event_context import (
     cycle_context,
     registry_context,
 )
+from services.units.domain.keys import invitations
+from services.units.domain.keys import signing_keys as keys
 from services.units.domain.offers import available_actions
+from services.units.domain.registry import clusters, departments, shared_units
+from services.units.domain.registry import remedies as registry_remedies
+from services.units.domain.rulebook import adoption as rulebook
+from services.units.domain.rulebook import regulation
+from services.units.domain.scoring import crosscheck, protests, ranking, reviews, score_sheets
 from services.units.domain.state import TRACKED_EVENTS, Cycle, evolve_cycle_state, initial_cycle
 from thidua.contracts import classes as c
 from thidua.contracts import recording as r

@@ -6,7 +6,7 @@ from decimal import Decimal
 from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.reports import points_for_report_punctuality, report_deadline
-from services.units.domain.scoring_table import ZERO, find_score_band
+from services.units.domain.scoring.scoring_table import ZERO, find_score_band
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline

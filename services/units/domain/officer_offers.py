@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING, Final
 
 from services.units.domain.classes import available_class_actions
 from services.units.domain.member_offers import available_signed_document_actions
-from services.units.domain.replanning import is_plan_stuck, revised_plan
-from services.units.domain.reviews import available_approval_actions
-from services.units.domain.scoring_table import ZERO
+from services.units.domain.scoring.replanning import is_plan_stuck, revised_plan
+from services.units.domain.scoring.reviews import available_approval_actions
+from services.units.domain.scoring.scoring_table import ZERO
 from thidua.contracts import units as u
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import (

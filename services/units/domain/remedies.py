@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, cast
 
-from services.units.domain import classes, protests, reports, score_sheets, signed_documents
+from services.units.domain import classes, reports
+from services.units.domain import evidence as signed_documents
 from services.units.domain.event_context import (
     CycleContext,
     check_cycle_open,
@@ -13,8 +14,9 @@ from services.units.domain.event_context import (
     check_unit_exists,
     publisher_roles,
 )
-from services.units.domain.ranking import record_and_recompute_ranking
-from services.units.domain.score_checks import check_not_own_unit
+from services.units.domain.scoring import protests, score_sheets
+from services.units.domain.scoring.ranking import record_and_recompute_ranking
+from services.units.domain.scoring.score_checks import check_not_own_unit
 from services.units.domain.state import cycle_without_event
 from thidua.contracts import classes as c
 from thidua.contracts import scoring as s

@@ -12,7 +12,7 @@ from services.units.domain.event_context import (
     check_scoring_open,
     first_duplicate,
 )
-from services.units.domain.scoring_table import points_for_delay
+from services.units.domain.scoring.scoring_table import points_for_delay
 from thidua.clock import local_day
 from thidua.contracts import units as u
 from thidua.contracts.base import Deadline, Evidence

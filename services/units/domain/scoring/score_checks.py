@@ -16,7 +16,7 @@ from services.units.domain.event_context import (
     check_scoring_open,
 )
 from services.units.domain.reports import points_for_report_punctuality
-from services.units.domain.scoring_table import check_points_range, find_score_band
+from services.units.domain.scoring.scoring_table import check_points_range, find_score_band
 from thidua.contracts.base import format_points
 from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV3, proportional_points
 from thidua.deciding import Refused, state_fault

@@ -11,7 +11,7 @@ from __future__ import annotations
 from dataclasses import asdict
 from typing import TYPE_CHECKING
 
-from services.units.domain.clusters import MAX_MEMBERS
+from services.units.domain.registry.clusters import MAX_MEMBERS
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault

@@ -13,13 +13,13 @@ from services.units.domain.event_context import (
     first_duplicate,
 )
 from services.units.domain.reports import report_deadline
-from services.units.domain.score_checks import (
+from services.units.domain.scoring.score_checks import (
     check_criterion_points,
     check_measured_points,
     check_points_prescribed_by_rules,
 )
-from services.units.domain.score_sheets import check_self_assessed_points
-from services.units.domain.scoring_table import ZERO, is_same_scoring_table
+from services.units.domain.scoring.score_sheets import check_self_assessed_points
+from services.units.domain.scoring.scoring_table import ZERO, is_same_scoring_table
 from thidua.contracts import units as u
 from thidua.contracts.base import Share, format_points
 from thidua.contracts.rulebook import (

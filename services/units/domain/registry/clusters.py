@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from services.units.domain.departments import check_unit_changeable
 from services.units.domain.event_context import RegistryContext, check_unit_exists
+from services.units.domain.registry.departments import check_unit_changeable
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.refusals import Code

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, cast
 
-from services.units.domain.regulation import ranking_inputs
+from services.units.domain.rulebook.regulation import ranking_inputs
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault

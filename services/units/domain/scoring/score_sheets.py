@@ -8,13 +8,17 @@ from typing import Final
 
 from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
 from services.units.domain.reports import check_not_cross_checked
-from services.units.domain.score_checks import (
+from services.units.domain.scoring.score_checks import (
     check_measured_points,
     check_not_own_unit,
     check_unit_can_be_scored,
     unscored_criterion_refusal,
 )
-from services.units.domain.scoring_table import ZERO, check_points_range, is_same_scoring_table
+from services.units.domain.scoring.scoring_table import (
+    ZERO,
+    check_points_range,
+    is_same_scoring_table,
+)
 from services.units.domain.state import Adjustment, cycle_without_event
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points

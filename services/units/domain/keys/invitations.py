@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.units.domain.event_context import check_unit_exists
-from services.units.domain.keys import check_key_owner, check_key_prefix, check_new_key
+from services.units.domain.keys.signing_keys import check_key_owner, check_key_prefix, check_new_key
 from thidua.deciding import Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact

@@ -9,12 +9,12 @@ from typing import Final, cast
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.recording import check_no_open_dispute
-from services.units.domain.score_checks import (
+from services.units.domain.scoring.score_checks import (
     check_criterion_points,
     check_not_own_unit,
     check_points_set_by_decision,
 )
-from services.units.domain.scoring_table import ZERO, sum_points_by_group
+from services.units.domain.scoring.scoring_table import ZERO, sum_points_by_group
 from services.units.domain.state import Cycle, evolve_cycle_state
 from thidua.clock import local_day, to_ms
 from thidua.contracts import in_oldest

@@ -12,14 +12,14 @@ from services.units.domain.event_context import (
     check_publisher,
     first_duplicate,
 )
-from services.units.domain.score_checks import (
+from services.units.domain.scoring.score_checks import (
     check_measured_points,
     check_not_own_unit,
     check_points_prescribed_by_rules,
     check_unit_can_be_scored,
     unscored_criterion_refusal,
 )
-from services.units.domain.scoring_table import check_points_range
+from services.units.domain.scoring.scoring_table import check_points_range
 from thidua.contracts import units as u
 from thidua.contracts.base import Role
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault

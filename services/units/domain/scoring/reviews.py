@@ -10,14 +10,14 @@ from services.units.domain.event_context import (
     check_participation,
     check_publisher,
 )
-from services.units.domain.ranking import record_and_recompute_ranking
-from services.units.domain.score_checks import (
+from services.units.domain.scoring.ranking import record_and_recompute_ranking
+from services.units.domain.scoring.score_checks import (
     check_criterion_points,
     check_not_own_unit,
     check_points_prescribed_by_rules,
     check_unit_can_be_scored,
 )
-from services.units.domain.score_sheets import check_adjusted_points
+from services.units.domain.scoring.score_sheets import check_adjusted_points
 from thidua.contracts import scoring as s
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault

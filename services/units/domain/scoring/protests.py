@@ -5,14 +5,14 @@ from __future__ import annotations
 from decimal import Decimal
 
 from services.units.domain.event_context import CycleContext, check_publisher
-from services.units.domain.score_checks import (
+from services.units.domain.scoring.score_checks import (
     check_criterion_points,
     check_not_own_unit,
     check_not_reviewed,
     check_points_set_by_decision,
     check_unit_can_be_scored,
 )
-from services.units.domain.score_sheets import check_adjusted_points
+from services.units.domain.scoring.score_sheets import check_adjusted_points
 from services.units.domain.state import Protest
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u

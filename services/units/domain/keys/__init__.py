@@ -1,0 +1,1 @@
+"""Signing keys, invitations, read tokens and direct access."""

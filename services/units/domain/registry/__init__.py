@@ -1,0 +1,1 @@
+"""Units, clusters and memberships. Every service keeps their state, in ``thidua.deciding``."""

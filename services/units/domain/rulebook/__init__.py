@@ -1,0 +1,1 @@
+"""The rules of a year: the authority's regulation and the cluster's rulebook."""

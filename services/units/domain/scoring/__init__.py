@@ -1,0 +1,1 @@
+"""Scores: sheets, cross-checks, adjustments, protests, reviews and the ranking."""
