@@ -16,7 +16,7 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.units.domain import Cycle
-    from services.units.domain.state import Adjustment
+    from services.units.domain.scoring.adjustments import Adjustment
     from thidua.contracts.units import CrossCheckPlanned
     from thidua.deciding.state import Folded
 

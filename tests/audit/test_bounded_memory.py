@@ -7,7 +7,7 @@ import pytest
 from services.reporting import fingerprint
 from services.reporting.projections.log.timeline import timeline
 from services.tools.scenarios.sandbox import JUDGES
-from services.units.domain.state import EventWithDocumentToSign
+from services.units.domain.evidence import EventWithDocumentToSign
 from tests.audit.played import played
 from tests.conftest import SEED
 from thidua._temporary import TemporaryFileError, temporary_folder

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from services.units.domain.member_offers import MAX_DOCUMENT_OFFERS
+from services.units.domain.evidence import MAX_DOCUMENT_OFFERS
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept, assert_refused

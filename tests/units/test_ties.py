@@ -9,8 +9,11 @@ from itertools import pairwise
 from hypothesis import given
 from hypothesis import strategies as st
 
+from services.units.domain.reports import Report
+from services.units.domain.scoring.crosscheck import CrossCheckResult
 from services.units.domain.scoring.ranking import compute_ranking
-from services.units.domain.state import CrossCheckResult, Cycle, Participation, Report
+from services.units.domain.state import Cycle
+from services.units.domain.year import Participation
 from tests.units import year_2020 as year
 from thidua.contracts import upcast
 from thidua.contracts.rulebook import TieRule, TieRuleV2
@@ -34,7 +37,7 @@ def tied(
 ) -> list[tuple[str, int, str | None]]:
     """Unit, rank and separating step of units with the given parts; all else is equal."""
     cycle = Cycle(
-        Frame(year.CYCLE),
+        frame=Frame(year.CYCLE),
         checks={
             unit: CrossCheckResult(
                 "doan-1", {line: Decimal(given) for line, given in parts.items()}, {}

@@ -8,16 +8,8 @@ from functools import cached_property
 from typing import TYPE_CHECKING
 
 from thidua.clock import local_day
-from thidua.deciding import (
-    Refused,
-    View,
-    state_fault,
-)
-from thidua.deciding.registry import (
-    Frame,
-    Registry,
-    members_in_cycle_year,
-)
+from thidua.deciding import Refused, View, state_fault
+from thidua.deciding.registry import Frame, Registry, members_in_cycle_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 

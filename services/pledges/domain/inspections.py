@@ -8,20 +8,11 @@ from datetime import date
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from services.pledges.domain.context import (
-    Context,
-    SharedState,
-    unknown_reference_refusal,
-)
+from services.pledges.domain.context import Context, SharedState, unknown_reference_refusal
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
-from thidua.deciding import (
-    Judgement,
-    Recorded,
-    Refused,
-    state_fault,
-)
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code

@@ -7,9 +7,7 @@ from datetime import datetime
 from typing import Final, cast
 
 from services.pledges.domain import movement
-from services.pledges.domain.context import (
-    Context,
-)
+from services.pledges.domain.context import Context
 from services.pledges.domain.pledge.derived_events import due_derived_events, next_timer_deadline
 from services.pledges.domain.pledge.targets import cycle_with_targets
 from services.pledges.domain.state import (
@@ -42,10 +40,7 @@ from thidua.deciding.corrections import (
 )
 from thidua.deciding.judge_versions import NEWEST
 from thidua.deciding.offers import Offer, may_too
-from thidua.deciding.registry import (
-    acting_chair,
-    roles_held,
-)
+from thidua.deciding.registry import acting_chair, roles_held
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 

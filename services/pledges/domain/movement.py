@@ -16,21 +16,11 @@ from services.pledges.domain.context import (
 )
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
-from thidua.deciding import (
-    Judgement,
-    Recorded,
-    Refused,
-    stale_fault,
-    state_fault,
-)
-from thidua.deciding.corrections import (
-    unknown_item_refusal,
-)
+from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
+from thidua.deciding.corrections import unknown_item_refusal
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
-from thidua.deciding.registry import (
-    Registry,
-)
+from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 

@@ -8,24 +8,18 @@ from types import UnionType
 from typing import Any, Final, Protocol, get_args
 
 from services.pledges.domain import inspections, movement
-from services.pledges.domain.context import (
-    Context,
-)
+from services.pledges.domain.context import Context
 from services.pledges.domain.pledge import signing, targets
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding import (
-    Judgement,
-)
+from thidua.deciding import Judgement
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import Offer
-from thidua.deciding.registry import (
-    Frame,
-)
+from thidua.deciding.registry import Frame
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from decimal import Decimal
 from itertools import pairwise
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -14,18 +17,37 @@ from services.units.domain.event_context import (
     publisher_roles,
 )
 from services.units.domain.scoring.score_checks import check_not_own_unit
+from services.units.domain.topic import SharedState, Topic
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts import classes as c
-from thidua.contracts.base import Role
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from decimal import Decimal
+    from services.units.domain.state import Cycle
+
 
 _DECIDING_ROLES: Final = {"cluster": (Role.CHAIR, Role.DEPUTY), "authority": (Role.AUTHORITY,)}
+_Events = c.ClassesAdopted | c.UnitClassed
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """The year's classes; ``classed`` holds each unit's manually assigned class."""
+
+    classes: c.ClassesAdopted | None = None
+    classed: Mapping[str, str] = field(default_factory=dict)
+
+
+def _decide(data: _Events, context: CycleContext) -> Judgement:
+    match data:
+        case c.ClassesAdopted():
+            return validate_performance_classes_adopted_event(data, context)
+        case c.UnitClassed():
+            return validate_unit_classification(data, context)
 
 
 def validate_performance_classes_adopted_event(
@@ -167,3 +189,56 @@ def _point_thresholds(adopted: c.ClassesAdopted | None) -> tuple[tuple[str, Deci
         for unit_class in classes
         if unit_class.least is not None
     )
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case c.ClassesAdopted() as adopted:
+            return replace(cycle, classes=adopted)
+        case c.UnitClassed(unit=unit, unit_class=name):
+            return replace(cycle, classed={**cycle.classed, unit: name})
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case c.ClassesAdopted():
+            return cycle.classes is not None
+        case c.UnitClassed(unit=unit):
+            return unit in cycle.classed
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case c.ClassesAdopted():
+            return check_classes_can_be_withdrawn(context)
+        case c.UnitClassed(unit=unit):
+            return check_role_may_classify_units(context) or check_not_own_unit(context, unit)
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case c.ClassesAdopted():
+            return replace(cycle, classes=None)
+        case c.UnitClassed(unit=unit):
+            return replace(cycle, classed=omit(cycle.classed, unit))
+        case _:
+            return cycle
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    replacing=(c.ClassesAdopted,),
+    officer_actions=available_class_actions,
+    authority_actions=lambda context: available_class_actions(context, None),
+)

@@ -3,17 +3,20 @@
 from __future__ import annotations
 
 from datetime import date, datetime
-from typing import NamedTuple, TypeVar
+from typing import TYPE_CHECKING, NamedTuple, TypeVar
 
-from services.units.domain.state import Cycle
-from thidua.clock import LOCAL
-from thidua.contracts import Event, EventData
-from thidua.contracts.base import Role
+from thidua.clock import LOCAL, local_day
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding import Refused, View, role_fault, state_fault
-from thidua.deciding.registry import Frame, Registry, local_day, members_in_cycle_year, roles_held
+from thidua.deciding.offers import Offer
+from thidua.deciding.registry import Frame, Registry, members_in_cycle_year, roles_held
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
 
 T = TypeVar("T")
 
@@ -33,6 +36,7 @@ class RegistryContext(NamedTuple):
     rx: datetime
     day: date
     version: int
+    view: View[Cycle]
 
     @property
     def is_from_root_authority(self) -> bool:
@@ -55,6 +59,7 @@ class CycleContext(NamedTuple):
     rx: datetime
     day: date
     version: int
+    view: View[Cycle]
 
     @property
     def supports_corrections(self) -> bool:
@@ -90,7 +95,7 @@ def registry_context(event: Event, view: View[Cycle], rx: datetime) -> RegistryC
         item.authority: item for item in (registry, root, *(view.registry(code) for code in others))
     }
     return RegistryContext(
-        event, registry, root, tuple(registries.values()), rx, local_day(rx), view.version
+        event, registry, root, tuple(registries.values()), rx, local_day(rx), view.version, view
     )
 
 
@@ -99,7 +104,7 @@ def cycle_context(event: Event, view: View[Cycle], rx: datetime) -> CycleContext
     cycle = view.cycle(event.subject)
     before = view.cycle(cycle.frame.before).frame
     registry = view.registry(event.subject)
-    return CycleContext(event, registry, cycle, before, rx, local_day(rx), view.version)
+    return CycleContext(event, registry, cycle, before, rx, local_day(rx), view.version, view)
 
 
 def check_unit_exists(registry: Registry, unit: str, day: date) -> Refused | None:
@@ -262,3 +267,11 @@ def first_duplicate(items: tuple[T, ...]) -> T | None:
             return item
         seen.add(item)
     return None
+
+
+def build_action_with_editable_fields(
+    data: EventData, context: RegistryContext, *fixed_fields: str, owed: bool = False
+) -> Offer:
+    """Return an action in which the user fills in every field of *data* except *fixed_fields*."""
+    input_fields = frozenset(type(data).model_fields) - set(fixed_fields)
+    return Offer(data, context.registry.authority, input_fields, owed=owed)

@@ -8,14 +8,41 @@ authority.
 from __future__ import annotations
 
 from datetime import timedelta
+from typing import Final, get_args
 
 from services.units.domain.event_context import RegistryContext, check_root_authority
+from services.units.domain.topic import Topic
 from thidua.contracts import SERVICES
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.arrivals import AHEAD_MS
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+_Events = (
+    u.LogOpened
+    | u.LogRestored
+    | u.JudgeActivatedV2
+    | u.ClockAdvanced
+    | u.ClockCorrected
+    | u.AuthorityEstablished
+)
+
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    match data:
+        case u.LogOpened():
+            return validate_log_opened_event(data, context)
+        case u.LogRestored():
+            return validate_log_restored_event(data, context)
+        case u.JudgeActivatedV2():
+            return validate_rules_version_activated_event(data, context)
+        case u.ClockAdvanced():
+            return validate_clock_advanced_event(data, context)
+        case u.ClockCorrected():
+            return validate_clock_corrected_event(context)
+        case u.AuthorityEstablished():
+            return validate_authority_established_event(data, context)
 
 
 def validate_log_opened_event(_data: u.LogOpened, context: RegistryContext) -> Judgement:
@@ -98,3 +125,6 @@ def validate_authority_established_event(
     if data.authority in context.registry.authorities:
         return Refused(Code.ALREADY_DONE, {"what": Fact.AUTHORITY_NAMED(data.authority)})
     return Recorded()
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide)

@@ -6,30 +6,41 @@ An action is shown only if the service's judge (decider) would accept its event.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from datetime import datetime
 from typing import TYPE_CHECKING
 
-from services.units.domain.authority_offers import available_authority_actions
-from services.units.domain.event_context import cycle_context, registry_context
-from services.units.domain.member_offers import available_member_actions
-from services.units.domain.officer_offers import available_officer_actions
-from services.units.domain.recording import available_recording_actions
-from services.units.domain.registry_offers import (
-    available_actions_for_cluster,
-    available_erasure_action,
-    available_general_registry_actions,
-    available_registry_actions,
+from services.units.domain.event_context import (
+    RegistryContext,
+    build_action_with_editable_fields,
+    cycle_context,
+    registry_context,
 )
+from services.units.domain.keys.signing_keys import (
+    available_delegate_action,
+    available_first_key_actions,
+    available_key_actions,
+    available_own_key_actions,
+    key_registration,
+)
+from services.units.domain.recording import available_recording_actions
+from services.units.domain.registry.clusters import (
+    available_actions_for_cluster,
+    available_cluster_actions,
+)
+from services.units.domain.registry.departments import available_unit_actions
+from services.units.domain.registry.shared_units import available_unit_sharing_actions
+from services.units.domain.rulebook.regulation import available_yearly_rule_actions
+from services.units.domain.state import TOPICS
+from services.units.domain.takedowns import available_erasure_action
 from thidua.clock import local_day
-from thidua.deciding.offers import NOTHING, said
+from thidua.contracts import units as u
+from thidua.deciding import View
+from thidua.deciding.offers import NOTHING, TEXT, Offer, may_too, said
 from thidua.deciding.registry import acting_chair
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-    from datetime import datetime
-
     from services.units.domain.state import Cycle
-    from thidua.deciding import View
-    from thidua.deciding.offers import Offer
 
 
 def available_actions(
@@ -51,9 +62,11 @@ def available_actions(
     if context.shared_cycle_state.closed:
         return
     if event.unit is None:
-        yield from available_authority_actions(context)
+        for topic in TOPICS:
+            yield from topic.authority_actions(context)
     else:
-        yield from available_member_actions(context, event.unit)
+        for topic in TOPICS:
+            yield from topic.member_actions(context, event.unit)
         chair = acting_chair(
             context.registry,
             context.shared_cycle_state,
@@ -61,7 +74,10 @@ def available_actions(
             context.day,
             context.version,
         )
-        yield from available_officer_actions(context, chair)
+        chair_offers = (offer for topic in TOPICS for offer in topic.chair_actions(context))
+        yield from chair_offers if event.unit == chair else may_too(chair_offers)
+        for topic in TOPICS:
+            yield from topic.officer_actions(context, chair)
 
 
 def available_actions_in_scope(
@@ -84,3 +100,39 @@ def available_actions_in_scope(
         for offer in available_actions_for_cluster(view.registry(subject), cluster, local_day(rx)):
             if offer.subject in {subject, authority}:
                 yield offer
+
+
+def available_registry_actions(context: RegistryContext) -> Iterator[Offer]:
+    """Yield the candidate registry actions of a key owner or of the authority."""
+    yield from available_general_registry_actions(context)
+    if context.event.unit is None:
+        for cluster in context.registry.clusters:
+            yield from available_actions_for_cluster(context.registry, cluster, context.day)
+        yield from available_first_key_actions(context)
+
+
+def available_general_registry_actions(context: RegistryContext) -> Iterator[Offer]:
+    """Yield the actions that might change an authority's registry, except those that are repeated for every cluster or unit."""
+    yield from available_own_key_actions(context)
+    delegates = [(unit, commitment) for (unit, _), commitment in context.registry.delegates.items()]
+    for unit, commitment in (*delegates, *sorted(context.registry.former_delegates)):
+        if (unit, commitment) not in context.registry.erased:
+            yield available_erasure_action(context.registry.authority, unit, commitment)
+    if context.event.unit is not None:
+        yield build_action_with_editable_fields(
+            key_registration(context.event.unit, context.registry.keys), context, "owner"
+        )
+        yield available_delegate_action(context, context.event.unit)
+        letterhead = u.LetterheadSet(unit=context.event.unit, parent=TEXT, place=TEXT)
+        yield build_action_with_editable_fields(letterhead, context, "unit")
+        yield from available_unit_sharing_actions(context, [context.event.unit], "unit")
+        return
+    yield from available_yearly_rule_actions(context)
+    yield from available_unit_actions(context)
+    yield from available_unit_sharing_actions(context, context.registry.directly_registered_units)
+    yield from available_cluster_actions(context)
+    yield from available_key_actions(context)
+    if context.root.sandbox:
+        yield build_action_with_editable_fields(
+            u.ClockAdvanced(to=max(context.rx, context.registry.clock or context.rx)), context
+        )

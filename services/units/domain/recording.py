@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Final, Literal, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -11,18 +13,54 @@ from services.units.domain.event_context import (
     first_duplicate,
     publisher_roles,
 )
+from services.units.domain.topic import SharedState, Topic
+from thidua.contracts import Event, Role
 from thidua.contracts import recording as r
-from thidua.contracts.base import Role
+from thidua.contracts.remedies import REMEDIES, Remedy
 from thidua.deciding import Judgement, Recorded, Refused, role_fault, role_required, state_fault
+from thidua.deciding._recording_state import signer_code
+from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import acting_chair, cycle_date_range
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
+    from services.units.domain.state import Cycle
 
-    from services.units.domain.state import Cycle, RecordOnBehalfOfUnit
+
+_Events = (
+    r.RecordingGranted | r.RecordingEnded | r.RecordConfirmed | r.RecordDisputed | r.DisputeAnswered
+)
+RecordState = Literal["recorded", "confirmed", "disputed", "upheld", "rejected"]
+
+
+@dataclass(frozen=True)
+class RecordOnBehalfOfUnit:
+    """The state of an event that someone entered on a unit's behalf; ``is_changeable`` is false if it cannot be corrected."""
+
+    unit: str
+    recorder: str
+    is_changeable: bool
+    state: RecordState = "recorded"
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    records: Mapping[str, RecordOnBehalfOfUnit] = field(default_factory=dict)
+    """The records made on a unit's behalf, by event hash."""
+
+
+def _decide(data: _Events, context: CycleContext) -> Judgement:
+    match data:
+        case r.RecordingGranted():
+            return validate_recording_permission_granted_event(data, context)
+        case r.RecordingEnded():
+            return validate_recording_permission_ended_event(data, context)
+        case r.RecordConfirmed() | r.RecordDisputed():
+            return validate_paper_record_response(data, context)
+        case r.DisputeAnswered():
+            return validate_dispute_answered_event(data, context)
 
 
 def validate_recording_permission_granted_event(
@@ -185,3 +223,36 @@ def available_recording_actions(context: CycleContext) -> Iterator[Offer]:
             answer = r.DisputeAnswered(unit=record.unit, record=event, outcome=outcome, reason=TEXT)
             asked = frozenset({"outcome", "reason"})
             yield Offer(answer, subject, asked, owed=record.state == "disputed")
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case r.RecordConfirmed(record=record):
+            return _with_record_state(cycle, record, "confirmed")
+        case r.RecordDisputed(record=record):
+            return _with_record_state(cycle, record, "disputed")
+        case r.DisputeAnswered(record=record, outcome=outcome):
+            return _with_record_state(cycle, record, outcome)
+        case _:
+            return cycle
+
+
+def _with_record_state(cycle: Cycle, event: str, state: RecordState) -> Cycle:
+    if event not in cycle.records:
+        return cycle
+    return replace(
+        cycle, records={**cycle.records, event: replace(cycle.records[event], state=state)}
+    )
+
+
+def note_record(cycle: Cycle, event: Event) -> Cycle:
+    """Return *cycle* with *event*, of any topic, noted if it was recorded on a unit's behalf."""
+    if event.onbehalfof is None or event.subject != cycle.frame.subject:
+        return cycle
+    remedy = REMEDIES.get(type(event.data))
+    is_changeable = isinstance(remedy, Remedy) and remedy.correctable
+    record = RecordOnBehalfOfUnit(event.onbehalfof, signer_code(event.source), is_changeable)
+    return replace(cycle, records={**cycle.records, event.hash: record})
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide, evolve=_evolve)

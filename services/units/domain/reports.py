@@ -1,29 +1,86 @@
-"""Rules for units' reports, their evidence files, and the points for punctual reporting."""
+"""Units' reports, also for a cluster's additional periods, and the points for punctual reporting."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
 from decimal import Decimal
-from typing import Final
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
-    check_membership,
     check_publisher,
     check_scoring_open,
     first_duplicate,
 )
+from services.units.domain.evidence import check_evidence_criterion
 from services.units.domain.scoring.scoring_table import points_for_delay
+from services.units.domain.topic import SharedState, Topic
 from thidua.clock import local_day
+from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
-from thidua.contracts.base import Deadline, Evidence
+from thidua.contracts.base import Deadline
 from thidua.contracts.rulebook import Deadlines, Ladder
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-EVIDENCE_STORE_SOURCE: Final = Fact.DOOR_SOURCE
-"""The event source that publishes on behalf of the evidence store."""
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
+_Events = u.ReportSubmittedV3 | u.ReportWithdrawn | u.PeriodReportedV2
+_REPORT_KINDS: Final = get_args(u.ReportSubmittedV3.model_fields["kind"].annotation)
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """A submitted report: its arrival time and the earlier report of the same kind that it replaced."""
+
+    arrived: datetime
+    replaced: Report | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """
+    The units' reports.
+
+    ``reports`` holds the current report by unit and kind, and ``withdrawn`` the keys whose latest event was a
+    withdrawal. ``restorable`` holds each withdrawn report until another is submitted.
+    """
+
+    reports: Mapping[tuple[str, str], Report | None] = field(default_factory=dict)
+    withdrawn: frozenset[tuple[str, str]] = frozenset()
+    restorable: Mapping[tuple[str, str], Report | None] = field(default_factory=dict)
+    periods: frozenset[tuple[str, str]] = frozenset()
+
+    def report_arrival_time(self, unit: str, kind: str, version: int) -> datetime | None:
+        """
+        Return when the current report of *kind* from *unit* arrived, or ``None`` if there is none.
+
+        *version* is the version of the decision rules; in version 1, a withdrawal does not restore the
+        previous report.
+        """
+        if version == 1 and (unit, kind) in self.withdrawn:
+            # In judge version 1, a withdrawal did not restore the earlier report.
+            return None
+        report = self.reports.get((unit, kind))
+        return None if report is None else report.arrived
+
+
+def _decide(data: _Events, context: CycleContext) -> Judgement:
+    match data:
+        case u.ReportSubmittedV3():
+            return validate_report_submitted_event(data, context)
+        case u.ReportWithdrawn():
+            return validate_report_withdrawn_event(data, context)
+        case u.PeriodReportedV2():
+            return validate_periodic_report(data, context)
 
 
 def validate_report_submitted_event(data: u.ReportSubmittedV3, context: CycleContext) -> Judgement:
@@ -45,7 +102,7 @@ def validate_report_submitted_event(data: u.ReportSubmittedV3, context: CycleCon
     if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
         return Refused(Code.OVERLAP, {"what": Fact.OTHER_EVIDENCE, "given": twice})
     for evidence in data.evidence:
-        if refusal := _check_evidence_criterion(context, evidence):
+        if refusal := check_evidence_criterion(context, evidence):
             return refusal
     return Recorded()
 
@@ -59,44 +116,6 @@ def validate_report_withdrawn_event(data: u.ReportWithdrawn, context: CycleConte
     if context.cycle.report_arrival_time(data.unit, data.kind, context.version) is None:
         return Refused(
             Code.REFERENCE_UNKNOWN, {"what": Fact.REPORT_OF_KIND(data.kind), "given": data.unit}
-        )
-    return Recorded()
-
-
-def validate_evidence_stored_event(data: u.EvidenceStoredV2, context: CycleContext) -> Judgement:
-    """
-    Validate the record of a stored evidence file, once per file, owner and cycle.
-
-    Only the evidence store at the door (ingestion gateway) publishes it, never the uploader. From judge
-    version 2, the cluster's authority may also own files, such as its decisions.
-    """
-    if context.version > 1 and data.unit == context.shared_cycle_state.authority:
-        refusal = check_publisher(context, data)
-    else:
-        refusal = check_publisher(context, data, data.unit) or check_membership(context, data.unit)
-    if refusal:
-        return refusal
-    if context.event.source != EVIDENCE_STORE_SOURCE:
-        return Refused(
-            Code.ROLE_REQUIRED,
-            {"required": [EVIDENCE_STORE_SOURCE], "held": [context.event.source]},
-        )
-    if (data.unit, data.evidence.sha256) in context.cycle.evidence:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.EVIDENCE(data.evidence.sha256)})
-    return _check_evidence_criterion(context, data.evidence) or Recorded()
-
-
-def validate_evidence_checked_event(data: u.EvidenceChecked, context: CycleContext) -> Judgement:
-    """Validate the result of checking the digital signatures in a stored file. It is accepted even after the year is closed."""
-    if context.event.source != EVIDENCE_STORE_SOURCE:
-        return Refused(
-            Code.ROLE_REQUIRED,
-            {"required": [EVIDENCE_STORE_SOURCE], "held": [context.event.source]},
-        )
-    if (data.unit, data.sha256) not in context.cycle.evidence:
-        return Refused(
-            Code.STATE_FORBIDS,
-            {"state": Fact.EVIDENCE(data.sha256), "needed": u.EvidenceStoredV2.word()},
         )
     return Recorded()
 
@@ -168,12 +187,142 @@ def _check_restated_date(data: u.ReportSubmittedV3, context: CycleContext) -> Re
     return check_reports_open(context, data.unit) if changes_points else check_scoring_open(context)
 
 
-def _check_evidence_criterion(context: CycleContext, evidence: Evidence) -> Refused | None:
-    rulebook = context.shared_cycle_state.rulebook
-    if (
-        evidence.criterion is None
-        or rulebook is None
-        or evidence.criterion in rulebook.scoring.lines
-    ):
-        return None
-    return Refused(Code.CRITERION_UNKNOWN, {"criterion": evidence.criterion})
+def validate_periodic_report(data: u.PeriodReportedV2, context: CycleContext) -> Judgement:
+    """Validate a report on a period that the cluster defines; a later report replaces it while the cycle is open."""
+    if refusal := check_publisher(context, data, data.unit):
+        return refusal
+    periods = context.registry.organised(
+        context.shared_cycle_state.cluster, context.shared_cycle_state.year
+    ).periods
+    if data.period not in {period.code for period in periods}:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.REPORT_PERIOD, "given": data.period})
+    if twice := first_duplicate(tuple(evidence.sha256 for evidence in data.evidence)):
+        return Refused(Code.OVERLAP, {"what": Fact.OTHER_EVIDENCE, "given": twice})
+    return Recorded()
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case u.ReportSubmittedV3(unit=unit, kind=kind) if event.correction is None:
+            sent = Report(event.effective, cycle.reports.get((unit, kind)))
+            return _with_report(cycle, (unit, kind), sent)
+        case u.ReportSubmittedV3(unit=unit, kind=kind) if event.onbehalfof:
+            report = cycle.reports.get((unit, kind))
+            restated = report and Report(event.effective, report.replaced)
+            return replace(cycle, reports={**cycle.reports, (unit, kind): restated})
+        case u.ReportWithdrawn(unit=unit, kind=kind):
+            report = cycle.reports.get((unit, kind))
+            return replace(
+                cycle,
+                reports={**cycle.reports, (unit, kind): report and report.replaced},
+                withdrawn=cycle.withdrawn | {(unit, kind)},
+                restorable={**cycle.restorable, (unit, kind): report},
+            )
+        case u.PeriodReportedV2(unit=unit, period=period):
+            return replace(cycle, periods=cycle.periods | {(unit, period)})
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case u.ReportSubmittedV3(unit=unit, kind=kind):
+            return cycle.reports.get((unit, kind)) is not None
+        case u.ReportWithdrawn(unit=unit, kind=kind):
+            return (unit, kind) in cycle.restorable
+        case u.PeriodReportedV2(unit=unit, period=period):
+            return (unit, period) in cycle.periods
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case u.ReportWithdrawn(unit=unit):
+            return check_reports_open(context, unit)
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case u.ReportWithdrawn(unit=unit, kind=kind):
+            return _with_report(cycle, (unit, kind), cycle.restorable.get((unit, kind)))
+        case u.PeriodReportedV2(unit=unit, period=period):
+            return replace(cycle, periods=cycle.periods - {(unit, period)})
+        case _:
+            return cycle
+
+
+def _with_report(cycle: Cycle, key: tuple[str, str], report: Report | None) -> Cycle:
+    return replace(
+        cycle,
+        reports={**cycle.reports, key: report},
+        withdrawn=cycle.withdrawn - {key},
+        restorable=omit(cycle.restorable, key),
+    )
+
+
+def _member_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
+    yield from _available_report_actions(context, unit)
+    yield from _available_period_report_actions(context, unit)
+
+
+def _available_report_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
+    """
+    Yield the actions that submit or withdraw a unit's report.
+
+    The yearly report is a required task once the year has begun. So is the half-year report, if the
+    regulation sets a deadline for it.
+    """
+    for kind in _REPORT_KINDS:
+        deadline = report_deadline(context.registry, context.shared_cycle_state, kind)
+        submitted = context.cycle.report_arrival_time(unit, kind, context.version) is not None
+        yield Offer(
+            u.ReportSubmittedV3(unit=unit, kind=kind),
+            context.shared_cycle_state.subject,
+            frozenset({"summary", "figures", "evidence"}),
+            deadline,
+            owed=has_cycle_year_started(context)
+            and not submitted
+            and (kind == "yearly" or deadline is not None),
+        )
+        withdrawn = u.ReportWithdrawn(unit=unit, kind=kind, reason=TEXT)
+        yield Offer(withdrawn, context.shared_cycle_state.subject, frozenset({"reason"}))
+
+
+def _available_period_report_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
+    """
+    Yield an action to submit a report for each additional reporting period, such as a quarter.
+
+    The reports are required tasks once the year has begun.
+    """
+    organised = context.registry.organised(
+        context.shared_cycle_state.cluster, context.shared_cycle_state.year
+    )
+    for period in organised.periods:
+        yield Offer(
+            u.PeriodReportedV2(unit=unit, period=period.code),
+            context.shared_cycle_state.subject,
+            frozenset({"summary", "figures", "evidence"}),
+            organised.due(period, context.shared_cycle_state.year),
+            owed=has_cycle_year_started(context)
+            and (unit, period.code) not in context.cycle.periods,
+        )
+
+
+def has_cycle_year_started(context: CycleContext) -> bool:
+    """Return whether the cycle's year has begun; a cycle may be opened in the year before."""
+    return context.day.year >= context.shared_cycle_state.year
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    replacing=(u.ReportSubmittedV3,),
+    member_actions=_member_actions,
+)

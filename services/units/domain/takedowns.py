@@ -1,12 +1,53 @@
-"""Rules for hiding a log entry's text and for deleting evidence files. Both are allowed in closed years too."""
+"""Hiding a log entry's text or a file, and erasing personal data, of which the log stores only hash commitments."""
 
 from __future__ import annotations
 
-from services.units.domain.event_context import CycleContext, RegistryContext
-from services.units.domain.reports import EVIDENCE_STORE_SOURCE
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final, get_args
+
+from services.units.domain.event_context import RegistryContext
+from services.units.domain.topic import SharedState, Topic
+from thidua.contracts import Event
+from thidua.contracts import ballots as b
+from thidua.contracts import pledges as p
 from thidua.contracts import units as u
-from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding import Judgement, Recorded, Refused, View
+from thidua.deciding.frozen import replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
+_Events = u.PersonalDataErased | u.TextWithheld | u.FileTakenDown
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """The hash commitments to personal names in a cycle, each with its unit."""
+
+    committed: frozenset[tuple[str, str]] = frozenset()
+    signers: frozenset[tuple[str, str]] = frozenset()
+
+    def personal_name_commitments(self, version: int) -> frozenset[tuple[str, str]]:
+        """
+        Return (unit, hash commitment) for each personal name recorded in the cycle.
+
+        Version 1 of the decision rules includes only the members of counting boards.
+        """
+        return self.committed if version == 1 else self.committed | self.signers
+
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    match data:
+        case u.PersonalDataErased():
+            return validate_personal_data_erased_event(data, context, context.view)
+        case u.TextWithheld():
+            return validate_text_takedown(data, context)
+        case u.FileTakenDown():
+            return validate_file_taken_down_event(data, context)
 
 
 def validate_text_takedown(data: u.TextWithheld, context: RegistryContext) -> Judgement:
@@ -28,17 +69,70 @@ def validate_file_taken_down_event(data: u.FileTakenDown, context: RegistryConte
     return Recorded()
 
 
-def validate_evidence_deleted_event(data: u.EvidenceDeleted, context: CycleContext) -> Judgement:
+def validate_personal_data_erased_event(
+    data: u.PersonalDataErased, context: RegistryContext, view: View[Cycle]
+) -> Judgement:
     """
-    Validate the event that records the deletion of an evidence file.
+    Validate the erasure of the personal data behind a hash commitment in the log.
 
-    Only the evidence store may publish it, and only for a file that the log lists as stored.
+    Only the unit that recorded the commitment or the authority may erase it, and only once.
     """
-    if context.event.source != EVIDENCE_STORE_SOURCE:
-        facts = {"required": [EVIDENCE_STORE_SOURCE], "held": [context.event.source]}
-        return Refused(Code.ROLE_REQUIRED, facts)
-    if (data.unit, data.sha256) not in context.cycle.evidence:
+    allowed_sources = (f"/authorities/{context.registry.authority}", f"/units/{data.unit}")
+    if context.event.source not in allowed_sources:
         return Refused(
-            Code.REFERENCE_UNKNOWN, {"what": u.EvidenceStoredV2.word(), "given": data.sha256}
+            Code.ROLE_REQUIRED, {"required": list(allowed_sources), "held": [context.event.source]}
         )
+    if data.cycle is not None and data.cycle.split("/", 1)[0] != context.registry.authority:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.CYCLE, "given": data.cycle})
+    erased = (data.unit, data.commitment)
+    delegates = {(unit, committed) for (unit, _), committed in context.registry.delegates.items()}
+    delegates |= context.registry.former_delegates
+    commitments = (
+        delegates
+        if data.cycle is None
+        else view.cycle(data.cycle).personal_name_commitments(context.version)
+    )
+    if erased not in commitments:
+        return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.COMMITMENT, "given": data.commitment})
+    if erased in context.registry.erased:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.ERASURE_OF(data.commitment)})
     return Recorded()
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case p.PledgeSigned(unit=unit, signer=person) if person is not None:
+            return replace(cycle, signers=cycle.signers | {(unit, person)})
+        case b.CountingBoardElected(members=board):
+            commitments = {
+                (member.unit, member.commitment)
+                for member in board
+                if member.commitment is not None
+            }
+            return replace(cycle, committed=cycle.committed | commitments)
+        case p.ExampleReported(unit=unit, person=person) if person is not None:
+            return replace(cycle, signers=cycle.signers | {(unit, person)})
+        case _:
+            return cycle
+
+
+def available_erasure_action(
+    authority: str, unit: str, commitment: str, cycle: str | None = None
+) -> Offer:
+    """
+    Return the action that erases one item of personal data.
+
+    The argument *commitment* is the hash that represents that data in the log.
+    """
+    erased = u.PersonalDataErased(
+        unit=unit, commitment=commitment, cycle=cycle, ground="request", basis=TEXT
+    )
+    return Offer(erased, authority, frozenset({"ground", "basis"}))
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    follows=(p.PledgeSigned, p.ExampleReported, b.CountingBoardElected),
+)

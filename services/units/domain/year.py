@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
 from decimal import Decimal
-from typing import Final
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -15,15 +18,78 @@ from services.units.domain.event_context import (
     format_local_time,
     publisher_roles,
 )
+from services.units.domain.topic import SharedState, Topic
+from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import format_points
+from thidua.contracts.rulebook import Rule
 from thidua.deciding import Judgement, Recorded, Refused, role_fault, stale_fault, state_fault
 from thidua.deciding.deadlines import missed_deadline_refusal
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import members_in_cycle_year, regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
 _FULL_PERCENT: Final = Decimal(100)
+_Events = (
+    u.CycleOpened
+    | u.CycleClosed
+    | u.ExceptionGranted
+    | u.UnitSuspended
+    | u.SuspensionLifted
+    | u.ParticipationRegistered
+    | u.MidYearReviewHeld
+)
+
+
+@dataclass(frozen=True)
+class Participation:
+    """A unit's registration for the year; *women* is the percentage of women that the unit declared."""
+
+    women: Decimal | None
+    rx: datetime
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """Who takes part in the year, by unit code."""
+
+    exceptions: frozenset[tuple[str, str]] = frozenset()
+    suspended: frozenset[str] = frozenset()
+    lifted: frozenset[str] = frozenset()
+    participations: Mapping[str, Participation] = field(default_factory=dict)
+    reviewed: bool = False
+
+    def takes_part_in_scoring(self, unit: str) -> bool:
+        """Return whether *unit* takes part in scoring: it registered or was exempted from registering."""
+        return unit in self.participations or (unit, "registration") in self.exceptions
+
+    def scored_members(self, members: tuple[str, ...]) -> tuple[str, ...]:
+        """Return the units in the argument *members* that take part in scoring."""
+        return tuple(unit for unit in members if self.takes_part_in_scoring(unit))
+
+
+def _decide(data: _Events, context: CycleContext) -> Judgement:
+    match data:
+        case u.CycleOpened():
+            return validate_cycle_opened_event(context)
+        case u.CycleClosed():
+            return validate_cycle_closed_event(context)
+        case u.ExceptionGranted():
+            return validate_rule_exemption_granted_event(data, context)
+        case u.UnitSuspended():
+            return validate_unit_suspended_event(data, context)
+        case u.SuspensionLifted():
+            return validate_suspension_lifted_event(data, context)
+        case u.ParticipationRegistered():
+            return validate_participation_registered_event(data, context)
+        case u.MidYearReviewHeld():
+            return validate_mid_year_review_held_event(data, context)
 
 
 def validate_cycle_opened_event(context: CycleContext) -> Judgement:
@@ -168,3 +234,144 @@ def validate_mid_year_review_held_event(
             }
             return Refused(Code.NOT_MEMBER, facts)
     return Recorded()
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case u.ExceptionGranted(unit=unit, rule=rule):
+            return replace(cycle, exceptions=cycle.exceptions | {(unit, rule)})
+        case u.UnitSuspended(unit=unit):
+            return replace(cycle, suspended=cycle.suspended | {unit})
+        case u.SuspensionLifted(unit=unit):
+            return replace(cycle, suspended=cycle.suspended - {unit}, lifted=cycle.lifted | {unit})
+        case u.ParticipationRegistered(unit=unit, women_percent=women):
+            original = cycle.participations.get(unit)
+            participation = Participation(
+                women, event.effective if original is None else original.rx
+            )
+            return replace(cycle, participations={**cycle.participations, unit: participation})
+        case u.MidYearReviewHeld():
+            return replace(cycle, reviewed=True)
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case u.CycleOpened():
+            return cycle.frame.opened
+        case u.CycleClosed():
+            return cycle.frame.closed
+        case u.ExceptionGranted(unit=unit, rule=rule):
+            return (unit, rule) in cycle.exceptions
+        case u.UnitSuspended(unit=unit):
+            return unit in cycle.suspended
+        case u.SuspensionLifted(unit=unit):
+            return unit in cycle.lifted - cycle.suspended
+        case u.ParticipationRegistered(unit=unit):
+            return unit in cycle.participations
+        case u.MidYearReviewHeld():
+            return cycle.reviewed
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case u.CycleOpened():
+            in_use = (
+                context.cycle.frame.rulebook
+                or context.cycle.participations
+                or any(context.cycle.reports.values())
+            )
+            return state_fault(Fact.YEAR_IN_USE, Fact.YEAR_UNUSED) if in_use else None
+        case u.ParticipationRegistered(unit=unit) | u.ExceptionGranted(unit=unit):
+            if unit not in context.cycle.sheets or _undo(context.cycle, item).takes_part_in_scoring(
+                unit
+            ):
+                return None
+            return check_scoring_open(context) or state_fault(
+                Fact.SCORE_SHEETS_STAND, Fact.SHEETS_WITHDRAWN_FIRST(unit)
+            )
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case u.ExceptionGranted(unit=unit, rule=rule):
+            return replace(cycle, exceptions=cycle.exceptions - {(unit, rule)})
+        case u.UnitSuspended(unit=unit):
+            return replace(cycle, suspended=cycle.suspended - {unit})
+        case u.SuspensionLifted(unit=unit):
+            return replace(cycle, suspended=cycle.suspended | {unit}, lifted=cycle.lifted - {unit})
+        case u.ParticipationRegistered(unit=unit):
+            return replace(cycle, participations=omit(cycle.participations, unit))
+        case u.MidYearReviewHeld():
+            return replace(cycle, reviewed=False)
+        case _:
+            return cycle
+
+
+def _available_registration_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    titles = () if regulation is None else regulation.titles
+    aims = tuple(u.Aim(title=title.code) for title in titles[:1]) or (u.Aim(title="0"),)
+    yield Offer(
+        u.ParticipationRegistered(unit=unit, aims=aims),
+        context.shared_cycle_state.subject,
+        frozenset({"aims", "goals", "women_percent"}),
+        None if regulation is None else regulation.deadlines.registration,
+        owed=True,
+    )
+
+
+def _available_mid_year_review_actions(context: CycleContext) -> Iterator[Offer]:
+    if context.members:
+        reported = (
+            context.cycle.report_arrival_time(unit, "half-year", context.version)
+            for unit in context.members
+        )
+        review = u.MidYearReviewHeld(
+            held_on=context.day,
+            place=TEXT,
+            present=context.members,
+            reports=sum(report is not None for report in reported),
+        )
+        yield Offer(
+            review, context.shared_cycle_state.subject, frozenset(u.MidYearReviewHeld.model_fields)
+        )
+
+
+def _available_authority_actions(context: CycleContext) -> Iterator[Offer]:
+    """Yield the authority's candidate actions; the user chooses the unit for an exception or a suspension."""
+    subject, cycle = context.shared_cycle_state.subject, context.cycle
+    # Closing a year that has not begun can only be a mistake.
+    if context.day.year >= context.shared_cycle_state.year:
+        yield Offer(u.CycleClosed(), subject, frozenset({"reason"}))
+    pairs = ((unit, rule) for unit in context.members for rule in get_args(Rule))
+    if (
+        ungranted := next((pair for pair in pairs if pair not in cycle.exceptions), None)
+    ) is not None:
+        granted = u.ExceptionGranted(unit=ungranted[0], rule=ungranted[1], reason=TEXT)
+        yield Offer(granted, subject, frozenset({"unit", "rule", "reason", "basis"}))
+    for unit in [unit for unit in context.members if unit not in cycle.suspended][:1]:
+        suspended = u.UnitSuspended(unit=unit, reason=TEXT, basis=TEXT)
+        yield Offer(suspended, subject, frozenset({"unit", "reason", "basis"}))
+    for unit in sorted(cycle.suspended):
+        lifted = u.SuspensionLifted(unit=unit, reason=TEXT, basis=TEXT)
+        yield Offer(lifted, subject, frozenset({"reason", "basis"}))
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    replacing=(u.CycleOpened, u.ParticipationRegistered),
+    member_actions=_available_registration_actions,
+    chair_actions=_available_mid_year_review_actions,
+    authority_actions=_available_authority_actions,
+)

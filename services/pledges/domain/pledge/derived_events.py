@@ -5,20 +5,11 @@ from __future__ import annotations
 from datetime import date, datetime, timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.pledges.domain.context import (
-    pledge_members,
-)
+from services.pledges.domain.context import pledge_members
 from thidua.clock import local_day, start_of_local_day
 from thidua.contracts import pledges as p
-from thidua.deciding import (
-    Own,
-    View,
-)
-from thidua.deciding.registry import (
-    Frame,
-    Registry,
-    acting_chair,
-)
+from thidua.deciding import Own, View
+from thidua.deciding.registry import Frame, Registry, acting_chair
 
 if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle

@@ -8,12 +8,7 @@ from datetime import date, datetime, timedelta
 from decimal import Decimal
 from typing import TYPE_CHECKING
 
-from services.pledges.domain.context import (
-    Context,
-    SharedState,
-    check_scoring_open,
-    pledge_members,
-)
+from services.pledges.domain.context import Context, SharedState, check_scoring_open, pledge_members
 from services.pledges.domain.pledge.derived_events import (
     REVISED_RULES,
     build_pledge_concluded_event,
@@ -23,23 +18,11 @@ from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline, OwnEvent, next_year
-from thidua.deciding import (
-    Judgement,
-    Own,
-    Recorded,
-    Refused,
-    View,
-    role_required,
-    state_fault,
-)
+from thidua.deciding import Judgement, Own, Recorded, Refused, View, role_required, state_fault
 from thidua.deciding.deadlines import missed_deadline_refusal
 from thidua.deciding.frozen import replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import (
-    Frame,
-    Registry,
-    regulation_in_force,
-)
+from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 

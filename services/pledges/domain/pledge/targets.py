@@ -19,18 +19,10 @@ from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts.base import next_year
-from thidua.deciding import (
-    Judgement,
-    Recorded,
-    Refused,
-    View,
-    state_fault,
-)
+from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
 from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer
-from thidua.deciding.registry import (
-    Registry,
-)
+from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 

@@ -2,21 +2,29 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterable
+from typing import Final, get_args
 
-from services.units.domain.event_context import check_unit_exists
+from services.units.domain.event_context import RegistryContext, check_unit_exists
 from services.units.domain.keys.signing_keys import check_key_owner, check_key_prefix, check_new_key
-from thidua.deciding import Recorded, Refused, state_fault
+from services.units.domain.topic import Topic
+from thidua.contracts import units as u
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable
+_Events = u.InvitationIssued | u.InvitationAccepted | u.InvitationRevoked
 
-    from services.units.domain.event_context import RegistryContext
-    from thidua.contracts import units as u
-    from thidua.deciding import Judgement
-    from thidua.deciding.registry import Registry
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    match data:
+        case u.InvitationIssued():
+            return validate_invitation_issued_event(data, context)
+        case u.InvitationAccepted():
+            return validate_invitation_accepted_event(data, context)
+        case u.InvitationRevoked():
+            return validate_invitation_revoked_event(data, context)
 
 
 def needs_confirmation(owner: str, registries: Iterable[Registry]) -> bool:
@@ -114,3 +122,6 @@ def _check_inviter(owner: str, context: RegistryContext) -> Refused | None:
         return None
     facts = {"required": [authority, owner], "held": [context.event.source]}
     return Refused(Code.ROLE_REQUIRED, facts)
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide)

@@ -2,16 +2,20 @@
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Container, Iterator
+from typing import Final, get_args
 
 from services.units.domain.event_context import (
     RegistryContext,
+    build_action_with_editable_fields,
     check_root_authority,
     check_unit_exists,
 )
+from services.units.domain.topic import Topic
 from thidua.contracts import SERVICES, Role
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.deciding.registry import roles_held
 from thidua.errors import MalformedError, SignatureError
 from thidua.refusals import Code
@@ -20,6 +24,39 @@ from thidua.signing import check_possession
 from thidua.signing.keys import VerifyingKey
 
 _SERVICES_WITH_KEYS: Final = (*SERVICES, "reporting", "door")
+_Events = (
+    u.KeyRegisteredV2
+    | u.KeyRotated
+    | u.KeyRevoked
+    | u.ReadTokenIssued
+    | u.ReadTokenRevoked
+    | u.DelegateAppointed
+    | u.AccessGranted
+    | u.AccessRevoked
+)
+_MAX_KID_PREFIX: Final = 58
+"""Maximum length of a key id's prefix, which leaves room for a numeric suffix."""
+_PLACEHOLDER_KEY: Final = {"alg": "EdDSA", "spki": "A" * 60, "proof": "A" * 60}
+
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    match data:
+        case u.KeyRegisteredV2():
+            return validate_key_registered_event(data, context)
+        case u.KeyRotated():
+            return validate_key_rotated_event(data, context)
+        case u.KeyRevoked():
+            return validate_key_revoked_event(data, context)
+        case u.ReadTokenIssued():
+            return validate_read_token_issued_event(data, context)
+        case u.ReadTokenRevoked():
+            return validate_read_token_revoked_event(data, context)
+        case u.DelegateAppointed():
+            return validate_delegate_appointed_event(data, context)
+        case u.AccessGranted():
+            return validate_access_granted_event(data, context)
+        case u.AccessRevoked():
+            return validate_access_revoked_event(data, context)
 
 
 def validate_key_registered_event(data: u.KeyRegisteredV2, context: RegistryContext) -> Judgement:
@@ -205,3 +242,70 @@ def check_new_key(
     except SignatureError:
         return Refused(Code.POSSESSION_UNPROVEN, {"kid": kid})
     return None
+
+
+def available_own_key_actions(context: RegistryContext) -> Iterator[Offer]:
+    used_names = {kid for registry in context.all for kid in registry.keys}
+    for kid, key in context.registry.keys.items():
+        if key.status != "active" or key.owner != context.event.source:
+            continue
+        new_kid = free_name(kid.rsplit("-", 1)[0][:_MAX_KID_PREFIX], used_names)
+        rotated = u.KeyRotated.model_validate({"kid": kid, "new_kid": new_kid, **_PLACEHOLDER_KEY})
+        yield build_action_with_editable_fields(rotated, context, "kid")
+        yield build_action_with_editable_fields(u.KeyRevoked(kid=kid, reason=TEXT), context, "kid")
+
+
+def available_delegate_action(context: RegistryContext, unit: str) -> Offer:
+    used_names = {name for owner, name in context.registry.delegates if owner == unit}
+    appointed = u.DelegateAppointed(
+        unit=unit,
+        delegate=free_name("dai-dien", used_names),
+        role_vi=TEXT,
+        commitment=HASH,
+        valid_from=context.day,
+    )
+    return build_action_with_editable_fields(appointed, context, "unit", "delegate")
+
+
+def available_first_key_actions(context: RegistryContext) -> Iterator[Offer]:
+    """Yield a task to register the first key of each unit, which cannot publish without one."""
+    registry = context.registry
+    active = {key.owner for key in registry.keys.values() if key.status == "active"}
+    for unit in registry.directly_registered_units.values():
+        if unit.ended is None and f"/units/{unit.code}" not in active:
+            yield build_action_with_editable_fields(
+                key_registration(unit.code, registry.keys), context, "owner", owed=True
+            )
+
+
+def available_key_actions(context: RegistryContext) -> Iterator[Offer]:
+    """Yield the actions that register a further key, manage Redis access or add an authority."""
+    registry = context.registry
+    units = [
+        unit.code for unit in registry.directly_registered_units.values() if unit.ended is None
+    ]
+    for unit in units[:1]:
+        yield build_action_with_editable_fields(key_registration(unit, registry.keys), context)
+    without_access = [
+        code for code in registry.directly_registered_units if code not in registry.direct
+    ]
+    for code in without_access[:1]:
+        yield build_action_with_editable_fields(u.AccessGranted(unit=code, basis=TEXT), context)
+    for code in sorted(registry.direct):
+        yield build_action_with_editable_fields(
+            u.AccessRevoked(unit=code, reason=TEXT), context, "unit"
+        )
+    name = free_name("CQ", context.root.authorities)
+    yield build_action_with_editable_fields(
+        u.AuthorityEstablished(authority=name, name_vi=TEXT), context
+    )
+
+
+def key_registration(unit: str, used_names: Container[str]) -> u.KeyRegisteredV2:
+    kid = free_name(f"{unit}/khoa", used_names)
+    return u.KeyRegisteredV2.model_validate(
+        {"kid": kid, "owner": f"/units/{unit}", **_PLACEHOLDER_KEY}
+    )
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide)

@@ -2,17 +2,41 @@
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Iterator
+from datetime import date
+from itertools import islice
+from typing import Final, get_args
 
-from services.units.domain.event_context import RegistryContext, check_unit_exists
+from services.units.domain.event_context import (
+    RegistryContext,
+    build_action_with_editable_fields,
+    check_unit_exists,
+)
 from services.units.domain.registry.departments import check_unit_changeable
+from services.units.domain.topic import Topic
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 MAX_MEMBERS: Final = 64
 """Maximum members per cluster: the ranking of all members, with its details, must fit in one log entry."""
+_Events = u.ClusterFormed | u.ClusterOrganised | u.MembershipStarted | u.MembershipEnded
+_MEMBERSHIP_CANDIDATES: Final = 3
+
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    match data:
+        case u.ClusterFormed():
+            return validate_cluster_formed_event(data, context)
+        case u.ClusterOrganised():
+            return validate_cluster_organisation_settings(data, context)
+        case u.MembershipStarted():
+            return validate_membership_started_event(data, context)
+        case u.MembershipEnded():
+            return validate_membership_ended_event(data, context)
 
 
 def validate_cluster_formed_event(data: u.ClusterFormed, context: RegistryContext) -> Judgement:
@@ -75,3 +99,59 @@ def validate_membership_ended_event(data: u.MembershipEnded, context: RegistryCo
             Code.DATE_INVALID, {"given": str(data.last_day), "expected": Fact.FROM_DAY(start)}
         )
     return Recorded()
+
+
+def available_cluster_actions(context: RegistryContext) -> Iterator[Offer]:
+    registry = context.registry
+    formed = u.ClusterFormed(
+        cluster=free_name("CUM", registry.clusters),
+        name_vi=TEXT,
+        valid_from=context.day,
+        basis=TEXT,
+    )
+    yield build_action_with_editable_fields(formed, context)
+    open_ended = [membership for membership in registry.memberships if membership.last_day is None]
+    # A unit can belong to several clusters, so any pair that is not a membership yet will do.
+    placed = {(membership.cluster, membership.unit) for membership in open_ended}
+    free_pairs = (
+        (cluster, unit)
+        for cluster in reversed(list(registry.clusters))
+        for unit in registry.units.values()
+        if unit.ended is None and (cluster, unit.code) not in placed
+    )
+    for cluster, unit in islice(free_pairs, _MEMBERSHIP_CANDIDATES):
+        started = u.MembershipStarted(
+            cluster=cluster,
+            unit=unit.code,
+            valid_from=max(context.day, unit.valid_from),
+            basis=TEXT,
+        )
+        yield build_action_with_editable_fields(started, context)
+    for membership in open_ended[:1]:
+        ended = u.MembershipEnded(
+            cluster=membership.cluster,
+            unit=membership.unit,
+            last_day=max(context.day, membership.valid_from),
+            basis=TEXT,
+        )
+        yield build_action_with_editable_fields(ended, context)
+
+
+def available_actions_for_cluster(registry: Registry, cluster: str, day: date) -> Iterator[Offer]:
+    """
+    Yield the authority's actions that organise one cluster and open its cycles of this year and the next.
+
+    Opening is listed with the registry because an unopened cycle has no events under its own subject.
+    """
+    organisation = registry.organised(cluster, day.year)
+    organised = u.ClusterOrganised(
+        cluster=cluster, year=day.year, basis=TEXT, organisation=organisation
+    )
+    input_fields = frozenset(u.ClusterOrganised.model_fields) - {"cluster"}
+    yield Offer(organised, registry.authority, input_fields)
+    for year in (day.year, day.year + 1):
+        subject = f"{registry.authority}/{cluster}/{year}"
+        yield Offer(u.CycleOpened(), subject, frozenset({"basis"}), owed=year == day.year)
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide)

@@ -2,14 +2,52 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from datetime import date
+from itertools import pairwise
+from typing import Final, get_args
 
-from services.units.domain.event_context import RegistryContext, check_unit_exists, first_duplicate
+from services.units.domain.event_context import (
+    RegistryContext,
+    build_action_with_editable_fields,
+    check_unit_exists,
+    first_duplicate,
+)
+from services.units.domain.topic import Topic
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.deciding.registry import Registry
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+_Events = (
+    u.UnitRegisteredV2
+    | u.UnitRenamedV2
+    | u.AwardImported
+    | u.LetterheadSet
+    | u.UnitMerged
+    | u.UnitSplit
+    | u.UnitDissolved
+)
+
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    match data:
+        case u.UnitRegisteredV2():
+            return validate_unit_registered_event(data, context)
+        case u.UnitRenamedV2():
+            return validate_unit_renamed_event(data, context)
+        case u.AwardImported():
+            return validate_award_imported_event(data, context)
+        case u.LetterheadSet():
+            return validate_letterhead_change(data, context)
+        case u.UnitMerged():
+            return validate_unit_merged_event(data, context)
+        case u.UnitSplit():
+            return validate_unit_split_event(data, context)
+        case u.UnitDissolved():
+            return validate_unit_dissolved_event(data, context)
 
 
 def validate_unit_registered_event(data: u.UnitRegisteredV2, context: RegistryContext) -> Judgement:
@@ -125,3 +163,42 @@ def _check_restructuring(
                 {"given": str(day), "expected": Fact.AFTER_DAY_UNIT_BEGINS(start, unit)},
             )
     return None
+
+
+def available_unit_actions(context: RegistryContext) -> Iterator[Offer]:
+    """Yield the actions that register, rename, merge, split or dissolve a unit, or set its letterhead."""
+    today, since = context.day, {"basis": TEXT, "valid_from": context.day}
+    names = {"name_vi": TEXT, "short_vi": TEXT, **since}
+    used_names = {code for registry in context.all for code in registry.units}
+    fields = {"unit": free_name("DV", used_names), "kind": "other", "province": "--", **names}
+    fields["province"] = fields["unit"]
+    yield build_action_with_editable_fields(u.UnitRegisteredV2.model_validate(fields), context)
+    units = [
+        unit.code
+        for unit in context.registry.directly_registered_units.values()
+        if unit.ended is None and unit.valid_from < today
+    ]
+    for unit in units[:1]:
+        yield build_action_with_editable_fields(
+            u.UnitRenamedV2.model_validate({"unit": unit, **names}), context
+        )
+        yield build_action_with_editable_fields(
+            u.LetterheadSet(unit=unit, parent=TEXT, place=TEXT), context
+        )
+        yield build_action_with_editable_fields(
+            u.UnitDissolved(unit=unit, on=today, basis=TEXT), context
+        )
+        reference = free_name("kt", {name for _, _, name in context.registry.imported_awards})
+        award = u.AwardImported(
+            unit=unit, year=today.year - 1, reference=reference, title_vi=TEXT, basis=TEXT
+        )
+        yield build_action_with_editable_fields(award, context, "reference")
+    for unit, other in pairwise(units[:2]):
+        yield build_action_with_editable_fields(
+            u.UnitMerged(units=(unit,), into=other, on=today, basis=TEXT), context
+        )
+        split = u.UnitSplit(unit=unit, into=(other,), continues=False, on=today, basis=TEXT)
+        yield build_action_with_editable_fields(split, context)
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide)

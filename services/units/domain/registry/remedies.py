@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Final, cast
 
+from services.units.domain.event_context import RegistryContext
 from services.units.domain.rulebook.regulation import ranking_inputs
+from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
@@ -26,11 +29,8 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from services.units.domain.event_context import RegistryContext
     from services.units.domain.state import Cycle
-    from thidua.contracts import EventData
+
 
 _FIRST_YEAR: Final = 1990
 """The earliest year that an event can name. A view cannot list cycles, so they are looked up by year."""

@@ -8,23 +8,33 @@ changes them. Keys are never copied.
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Iterator
 from dataclasses import asdict
-from typing import TYPE_CHECKING
+from itertools import islice, product
+from typing import Final, get_args
 
+from services.units.domain.event_context import RegistryContext, build_action_with_editable_fields
 from services.units.domain.registry.clusters import MAX_MEMBERS
+from services.units.domain.topic import Topic
+from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
-from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding import Judgement, Own, Recorded, Refused, role_required, state_fault
 from thidua.deciding.evolve import evolve_registry
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.registry import Unit
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+_Events = u.UnitShared | u.UnitReferenced | u.UnitReferenceEnded
 
-    from services.units.domain.event_context import RegistryContext
-    from thidua.contracts import EventData
-    from thidua.deciding.registry import Unit
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    match data:
+        case u.UnitShared():
+            return validate_unit_shared_with_authority_event(data, context)
+        case u.UnitReferenced() | u.UnitReferenceEnded():
+            return role_required(data.ROLES, frozenset())
 
 
 def validate_unit_shared_with_authority_event(
@@ -122,3 +132,18 @@ def _unit_codes_in_event(data: EventData) -> Iterator[str]:
         value = getattr(data, field, None) or ()
         for name in (value,) if isinstance(value, str) else value:
             yield name.removeprefix("/units/")
+
+
+def available_unit_sharing_actions(
+    context: RegistryContext, units: Iterable[str], *fixed_fields: str
+) -> Iterator[Offer]:
+    """Yield the action that lets one of *units* join the clusters of a second authority, if the log has one."""
+    registry = context.registry
+    others = [code for code in context.root.authorities if code != registry.authority]
+    unshared = (pair for pair in product(units, others) if pair not in registry.shared)
+    for unit, authority in islice(unshared, 1):
+        consent = u.UnitShared(unit=unit, authority=authority, basis=TEXT)
+        yield build_action_with_editable_fields(consent, context, *fixed_fields)
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from decimal import Decimal
 from itertools import pairwise
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from services.units.domain.event_context import (
     CycleContext,
@@ -20,6 +21,8 @@ from services.units.domain.scoring.score_checks import (
 )
 from services.units.domain.scoring.score_sheets import check_self_assessed_points
 from services.units.domain.scoring.scoring_table import ZERO, is_same_scoring_table
+from services.units.domain.topic import Topic
+from thidua.contracts import EventData
 from thidua.contracts import units as u
 from thidua.contracts.base import Share, format_points
 from thidua.contracts.rulebook import (
@@ -27,20 +30,51 @@ from thidua.contracts.rulebook import (
     CriterionV3,
     Ladder,
     Question,
+    Requirements,
     ScoringTableV3,
     TieRule,
+    VotingRules,
     parents,
 )
 from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
+from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
 
 _FULL_PERCENT: Final = Decimal(100)
 _MAX_POINTS: Final = {1: Decimal(10_000), 2: Decimal(50_000), 3: Decimal(50_000)}
 """Maximum total of a scoring table by judge version; with bonus points it must still fit the points type."""
 MAX_GROUPS: Final = {1: 12, 2: 16, 3: 16}
 """Maximum criterion groups by judge version; with more, the largest cluster's ranking might not fit in a log entry."""
+_TOTAL_POINTS: Final = Decimal(100)
+_MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
+_MINIMAL_RULEBOOK: Final = {
+    "basis": TEXT,
+    "scoring": ScoringTableV3(
+        total=_TOTAL_POINTS,
+        step=Decimal("0.5"),
+        criteria=(CriterionV3(code="I", group="I", name_vi=TEXT, maximum=_TOTAL_POINTS),),
+    ),
+    "ties": (),
+    "voting": VotingRules(
+        quorum=_MORE_THAN_HALF,
+        self_vote=True,
+        written_opinions=True,
+        suspended_vote=True,
+        questions=(
+            Question(
+                about="chair", form="agree", threshold=_MORE_THAN_HALF, base="members", places=1
+            ),
+        ),
+    ),
+    "requirements": Requirements(),
+}
+"""Fields of the minimal valid rulebook, used to prefill the form for a cluster that has never had one."""
 
 
 def validate_rulebook_adopted_event(data: u.RulebookAdoptedV3, context: CycleContext) -> Judgement:
@@ -322,3 +356,49 @@ def _find_deadline_error(table: ScoringTableV3, context: CycleContext) -> str | 
         ):
             return Fact.CRITERION_FAULT(code, Fact.NO_DEADLINE_FOR_REPORT(ladder.report))
     return None
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case u.RulebookAdoptedV3(version=version):
+            return version == max(cycle.frame.rulebooks, default=0)
+        case _:
+            return False
+
+
+def _available_rulebook_actions(context: CycleContext) -> Iterator[Offer]:
+    """
+    Yield the actions that adopt the next version of the cluster's rulebook.
+
+    Each is prefilled with the current rulebook, last year's, or a minimal one.
+    """
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    # The rulebook must precede the pledge, so it has the same deadline.
+    until = None if regulation is None else regulation.deadlines.pledge_sent
+    current = context.shared_cycle_state.rulebook
+    version = 1 if current is None else current.version + 1
+    new_fields = {"version": version, "adopted_on": context.day}
+    input_fields = frozenset(u.RulebookAdoptedV3.model_fields) - {"version"}
+    for base in (current, context.before.rulebook):
+        if base is not None:
+            adopted = base.model_copy(update=new_fields)
+            yield Offer(
+                adopted,
+                context.shared_cycle_state.subject,
+                input_fields,
+                until,
+                owed=current is None,
+            )
+    minimal = u.RulebookAdoptedV3.model_validate({**_MINIMAL_RULEBOOK, **new_fields})
+    yield Offer(
+        minimal, context.shared_cycle_state.subject, input_fields, until, owed=current is None
+    )
+
+
+TOPIC: Final = Topic(
+    (u.RulebookAdoptedV3,),
+    decide=validate_rulebook_adopted_event,
+    is_in_force=_is_in_force,
+    replacing=(u.RulebookAdoptedV3,),
+    chair_actions=_available_rulebook_actions,
+)

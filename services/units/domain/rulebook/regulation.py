@@ -2,17 +2,24 @@
 
 from __future__ import annotations
 
-from datetime import date
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from datetime import date, timedelta
+from decimal import Decimal
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
     RegistryContext,
+    build_action_with_editable_fields,
     check_publisher,
     first_duplicate,
 )
+from services.units.domain.topic import Topic
 from thidua.contracts import units as u
+from thidua.contracts.base import Share
+from thidua.contracts.rulebook import Council, Deadlines, TitleV3, WorkingDays
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Frame, Registry, regulation_in_force
 from thidua.deciding.working_days import is_weekend
 from thidua.refusals import Code
@@ -20,6 +27,36 @@ from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
     from services.units.domain.state import Cycle
+
+
+_Events = u.CalendarPublishedV2 | u.BaseSalarySet | u.RegulationIssuedV3 | u.DossierRequirementsSet
+_MORE_THAN_HALF: Final = Share(num=1, den=2, op="more-than")
+_MINIMAL_REGULATION: Final = {
+    "basis": TEXT,
+    "deadlines": Deadlines(),
+    "titles": (TitleV3(code="1", name_vi=TEXT, name_en=TEXT, kind="title", multiple=Decimal(0)),),
+    "working_days": WorkingDays(
+        return_within=0, complete_within=0, appraise_within=0, decide_within=0, notify_within=0
+    ),
+    "council": Council(members=1, quorum=_MORE_THAN_HALF, threshold=_MORE_THAN_HALF),
+    "acting": "elected",
+    "suspended": "not-considered",
+    "reward_step": 1,
+    "late": "record",
+}
+"""Fields of the minimal valid regulation, used to prefill the form for an authority that has never had one."""
+
+
+def _decide(data: _Events, context: RegistryContext) -> Judgement:
+    match data:
+        case u.CalendarPublishedV2():
+            return validate_calendar_published_event(data, context)
+        case u.BaseSalarySet():
+            return validate_base_salary_change(data, context)
+        case u.RegulationIssuedV3():
+            return validate_regulation_issued_event(data, context, context.view)
+        case u.DossierRequirementsSet():
+            return validate_dossier_requirements_change(data, context)
 
 
 def validate_calendar_published_event(
@@ -206,3 +243,103 @@ def _find_deadline_error(data: u.RegulationIssuedV3, context: RegistryContext) -
         }:
             return Fact.DEADLINE_WITHOUT_ATTESTATION(name)
     return None
+
+
+def available_yearly_rule_actions(context: RegistryContext) -> Iterator[Offer]:
+    """
+    Yield the actions that set the holiday calendar, regulation, required dossier documents and base salary.
+
+    Those that the current year still lacks are required tasks.
+    """
+    registry, today = context.registry, context.day
+    for year in (today.year, today.year + 1):
+        holidays = () if registry.calendars.get(year) else (date(year, 1, 1),)
+        calendar = u.CalendarPublishedV2(year=year, holidays=holidays)
+        current = year == today.year
+        yield build_action_with_editable_fields(
+            calendar, context, "year", owed=current and year not in registry.calendars
+        )
+        for regulation in _regulation_drafts(context, year):
+            missing = current and _lacks_regulation(registry, year)
+            yield build_action_with_editable_fields(regulation, context, "year", owed=missing)
+        for group in registry.group_regulations.values():
+            if group.year == year:
+                yield build_action_with_editable_fields(
+                    group.model_copy(update={"basis": TEXT}), context, "year", "group"
+                )
+    # A year's awards are decided in the following year.
+    for year in sorted({*registry.regulations, *(year for year, _ in registry.group_regulations)}):
+        if year >= today.year - 1:
+            yield from _available_dossier_requirement_actions(context, year)
+    salary = u.BaseSalarySet(amount=1, valid_from=today, basis=TEXT)
+    yield build_action_with_editable_fields(salary, context, owed=not registry.salaries)
+
+
+def _lacks_regulation(registry: Registry, year: int) -> bool:
+    """Return whether the authority still needs a general regulation for *year*, because some cluster has no group regulation."""
+    groups = [rules for rules in registry.group_regulations.values() if rules.year == year]
+    covered = {cluster for rules in groups for cluster in rules.clusters}
+    return year not in registry.regulations and not (groups and covered >= registry.clusters.keys())
+
+
+def _regulation_drafts(context: RegistryContext, year: int) -> Iterator[u.RegulationIssuedV3]:
+    """Yield draft regulations for *year*, each copied from the current regulation, last year's, or a minimal one."""
+    regulations = context.registry.regulations
+    if (current := regulations.get(year)) is not None:
+        yield current.model_copy(update={"basis": TEXT})
+    if (before := regulations.get(year - 1)) is not None:
+        deadlines = {
+            name: None
+            if deadline is None
+            else deadline.model_copy(update={"date": _same_date_next_year(deadline.date)})
+            for name, deadline in before.deadlines
+        }
+        # A regulation from before judge version 3 refuses late submissions without anyone having chosen that.
+        late = before.late if "late" in before.model_fields_set else "record"
+        moved = before.deadlines.model_copy(update=deadlines)
+        yield before.model_copy(update={"year": year, "deadlines": moved, "late": late})
+    yield u.RegulationIssuedV3.model_validate({**_MINIMAL_REGULATION, "year": year})
+
+
+def _available_dossier_requirement_actions(context: RegistryContext, year: int) -> Iterator[Offer]:
+    """
+    Yield the actions that set which documents an award dossier must contain.
+
+    Each is prefilled with the current list, last year's list, or a single document.
+    """
+    requirements = context.registry.papers
+    default_paper = u.RequiredPaper(kind="to-trinh", name_vi=TEXT)
+    for papers in (
+        *(requirements[at].papers for at in (year, year - 1) if at in requirements),
+        (default_paper,),
+    ):
+        yield build_action_with_editable_fields(
+            u.DossierRequirementsSet(year=year, basis=TEXT, papers=papers), context, "year"
+        )
+
+
+def _same_date_next_year(day: date) -> date:
+    leap = (day.month, day.day) == (2, 29)
+    return date(day.year + 1, day.month, 28 if leap else day.day)
+
+
+def _available_extension_actions(context: CycleContext) -> Iterator[Offer]:
+    """Yield the actions that extend a deadline, each prefilled with one more day; the user can change the date."""
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    for name, deadline in regulation.deadlines if regulation is not None else ():
+        if deadline is not None:
+            fields = {"deadline": name, "last_day": deadline.last_day + timedelta(days=1)}
+            extended = u.DeadlineExtended.model_validate({**fields, "reason": TEXT})
+            yield Offer(
+                extended,
+                context.shared_cycle_state.subject,
+                frozenset({*fields, "reason", "basis"}),
+            )
+
+
+TOPIC: Final = Topic(get_args(_Events), decide=_decide)
+EXTENSIONS: Final = Topic(
+    (u.DeadlineExtended,),
+    decide=validate_deadline_extended_event,
+    authority_actions=_available_extension_actions,
+)

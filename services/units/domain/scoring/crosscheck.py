@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
 from decimal import Decimal
 from itertools import chain
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
     check_membership,
     check_named_unit,
     check_publisher,
+    check_scoring_open,
     first_duplicate,
+    publisher_roles,
 )
+from services.units.domain.reports import check_not_cross_checked, points_for_report_punctuality
+from services.units.domain.scoring.replanning import is_plan_stuck, revised_plan
 from services.units.domain.scoring.score_checks import (
     check_measured_points,
     check_not_own_unit,
@@ -19,12 +26,46 @@ from services.units.domain.scoring.score_checks import (
     check_unit_can_be_scored,
     unscored_criterion_refusal,
 )
-from services.units.domain.scoring.scoring_table import check_points_range
+from services.units.domain.scoring.scoring_table import check_points_range, find_score_band
+from services.units.domain.topic import SharedState, Topic
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts import units as u
-from thidua.contracts.base import Role
+from thidua.contracts.base import Deadline
+from thidua.contracts.rulebook import Band
 from thidua.deciding import Judgement, Recorded, Refused, role_required, state_fault
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
+_Events = u.CrossCheckPlanned | u.CrossCheckRecordedV3
+
+
+@dataclass(frozen=True)
+class CrossCheckResult:
+    """The result of a unit's cross-check: the checking team and the points and measured values that it verified."""
+
+    team: str
+    points: Mapping[str, Decimal]
+    values: Mapping[str, Decimal]
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    plan: u.CrossCheckPlanned | None = None
+    checks: Mapping[str, CrossCheckResult] = field(default_factory=dict)
+
+
+def _decide(data: _Events, context: CycleContext) -> Judgement:
+    match data:
+        case u.CrossCheckPlanned():
+            return validate_cross_check_planned_event(data, context)
+        case u.CrossCheckRecordedV3():
+            return validate_cross_check_recorded_event(data, context)
 
 
 def validate_cross_check_planned_event(
@@ -160,3 +201,167 @@ def _check_findings(data: u.CrossCheckRecordedV3, context: CycleContext) -> Refu
         ) or check_measured_points(rulebook.scoring, criterion, verified, values.get(code)):
             return refusal
     return None
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case u.CrossCheckPlanned() as plan:
+            return replace(cycle, plan=plan)
+        case u.CrossCheckRecordedV3() as record:
+            return _apply_cross_check(cycle, record)
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case u.CrossCheckPlanned():
+            return cycle.plan is not None
+        case u.CrossCheckRecordedV3(unit=unit):
+            return unit in cycle.checks
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case u.CrossCheckPlanned():
+            first = min(context.cycle.checks, default="")
+            return check_scoring_open(context) or check_not_cross_checked(context, first)
+        case u.CrossCheckRecordedV3(unit=unit):
+            return (
+                check_scoring_open(context)
+                or check_not_own_unit(context, unit)
+                or _check_publisher_is_team_or_officer(context, context.cycle.checks[unit].team)
+            )
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case u.CrossCheckPlanned():
+            return replace(cycle, plan=None)
+        case u.CrossCheckRecordedV3(unit=unit):
+            return replace(cycle, checks=omit(cycle.checks, unit))
+        case _:
+            return cycle
+
+
+def _apply_cross_check(cycle: Cycle, record: u.CrossCheckRecordedV3) -> Cycle:
+    scores: tuple[u.Mark | u.Finding, ...] = (
+        *cycle.sheets.get(record.unit, {}).values(),
+        *record.findings,
+    )
+    values = {score.criterion: score.value for score in scores if score.value is not None}
+    checked = CrossCheckResult(
+        record.team, {score.criterion: score.points for score in scores}, values
+    )
+    return replace(cycle, checks={**cycle.checks, record.unit: checked})
+
+
+def _check_publisher_is_team_or_officer(context: CycleContext, name: str) -> Refused | None:
+    """
+    Check that the publisher is a cluster officer or belongs to the cross-check team called *name*.
+
+    Only members of other cross-check teams are refused here.
+    """
+    roles, plan = publisher_roles(context), context.cycle.plan
+    teams = () if plan is None else plan.teams
+    if roles & {Role.CHAIR, Role.DEPUTY, Role.AUTHORITY} or any(
+        team.team == name and context.event.unit in team.members for team in teams
+    ):
+        return None
+    return role_required((Role.TEAM,), frozenset({Role.MEMBER}))
+
+
+def _available_cross_check_plan_actions(context: CycleContext) -> Iterator[Offer]:
+    """
+    Yield the actions that plan which teams verify which units' scores.
+
+    One is prefilled with the current plan, if there is one, and one with that plan adjusted to the current
+    members. The default plan has two teams that check each other's units.
+    """
+    plan, members, input_fields = (
+        context.cycle.plan,
+        context.members,
+        frozenset(u.CrossCheckPlanned.model_fields),
+    )
+    if plan is not None:
+        subject, is_stuck = context.shared_cycle_state.subject, is_plan_stuck(plan, context)
+        if not is_stuck:
+            yield Offer(plan, subject, input_fields)
+        yield Offer(revised_plan(plan, context), subject, input_fields, owed=is_stuck)
+    half = len(members) // 2
+    first, second = members[:half], members[half:]
+    teams = tuple(
+        u.Team(team=f"doan-{number}", lead=team[0], members=team, checks=checks)
+        for number, (team, units) in enumerate(((first, second), (second, first)), 1)
+        if team
+        and (checks := tuple(unit for unit in units if context.cycle.takes_part_in_scoring(unit)))
+    )
+    if teams:
+        planned = u.CrossCheckPlanned(teams=teams, starts=context.day, ends=context.day)
+        yield Offer(planned, context.shared_cycle_state.subject, input_fields, owed=plan is None)
+
+
+def _available_cross_check_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
+    plan = context.cycle.plan
+    for team in () if plan is None else plan.teams:
+        if plan is None or unit not in team.members:
+            continue
+        for checked in team.checks:
+            findings = tuple(_suggest_score_corrections(context, checked))
+            yield Offer(
+                u.CrossCheckRecordedV3(unit=checked, team=team.team, findings=findings),
+                context.shared_cycle_state.subject,
+                frozenset({"findings"}),
+                Deadline(date=plan.ends, kind="at-latest"),
+                owed=True,
+            )
+
+
+def _suggest_score_corrections(context: CycleContext, unit: str) -> Iterator[u.FindingV3]:
+    """
+    Yield a suggested correction for each self-assessed score that differs from what the scoring table prescribes.
+
+    The table prescribes points by how late a report was or by the range in which a measured value lies.
+    """
+    rulebook, sheet = context.shared_cycle_state.rulebook, context.cycle.sheets.get(unit, {})
+    for code, line in () if rulebook is None else rulebook.scoring.lines.items():
+        mark = sheet.get(code)
+        if mark is None:
+            continue
+        points, value = mark.points, mark.value
+        if line.ladder is not None:
+            points = points_for_report_punctuality(context, unit, line.ladder)
+        elif line.bands:
+            band = None if value is None else find_score_band(line.bands, value)
+            if band is None:
+                band = next(
+                    (candidate for candidate in line.bands if candidate.points == points),
+                    line.bands[0],
+                )
+                value = _example_value_in_score_band(band)
+            points = band.points
+        if (points, value) != (mark.points, mark.value):
+            yield u.FindingV3(criterion=code, points=points, value=value, reason=TEXT)
+
+
+def _example_value_in_score_band(band: Band) -> Decimal:
+    """Return an example of a measured value that lies within the scoring range *band*."""
+    if band.low_belongs:
+        return band.low
+    return band.high if band.high_belongs else (band.low + band.high) / 2
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    member_actions=_available_cross_check_actions,
+    chair_actions=_available_cross_check_plan_actions,
+)

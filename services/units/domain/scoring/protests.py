@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
 from decimal import Decimal
+from typing import TYPE_CHECKING, Final, get_args
 
-from services.units.domain.event_context import CycleContext, check_publisher
+from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
+from services.units.domain.scoring.adjustments import check_adjusted_points
+from services.units.domain.scoring.points import Ground, with_points_change
 from services.units.domain.scoring.score_checks import (
     check_criterion_points,
     check_not_own_unit,
@@ -12,14 +17,52 @@ from services.units.domain.scoring.score_checks import (
     check_points_set_by_decision,
     check_unit_can_be_scored,
 )
-from services.units.domain.scoring.score_sheets import check_adjusted_points
-from services.units.domain.state import Protest
+from services.units.domain.scoring.scoring_table import ZERO
+from services.units.domain.topic import SharedState, Topic
+from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.contracts import units as u
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
+_Events = u.ScoreProtestedV3 | s.AdjustmentProtested | u.ProtestResolved
+
+
+@dataclass(frozen=True)
+class Protest:
+    """
+    A unit's protest against its points for one criterion, or against a bonus or penalty.
+
+    ``open`` is true until the protest is resolved.
+    """
+
+    criterion: str | None = None
+    adjustment: str | None = None
+    open: bool = True
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """The protests, by unit and the name that the publisher chose."""
+
+    protests: Mapping[tuple[str, str], Protest] = field(default_factory=dict)
+
+
+def _decide(data: _Events, context: CycleContext) -> Judgement:
+    match data:
+        case u.ScoreProtestedV3():
+            return validate_score_protest(data, context)
+        case s.AdjustmentProtested():
+            return validate_adjustment_protest(data, context)
+        case u.ProtestResolved():
+            return validate_protest_resolved_event(data, context)
 
 
 def validate_score_protest(data: u.ScoreProtestedV3, context: CycleContext) -> Judgement:
@@ -122,18 +165,6 @@ def check_protest_unanswered(context: CycleContext, unit: str, name: str) -> Ref
     return state_fault(Fact.ANSWER_TO_PROTEST_OF(name, unit), Fact.ANSWER_WITHDRAWN_FIRST(name))
 
 
-def check_no_open_protest(context: CycleContext, unit: str, *, adjustment: str) -> Refused | None:
-    """
-    Refuse the event while *unit* has an unanswered protest against a bonus or penalty.
-
-    The argument *adjustment* is the identifier of that bonus or penalty.
-    """
-    for (owner, name), protest in context.cycle.protests.items():
-        if (owner, protest) == (unit, Protest(adjustment=adjustment)):
-            return state_fault(Fact.OPEN_PROTESTS(f"{unit} {name}"), Fact.ALL_PROTESTS_ANSWERED)
-    return None
-
-
 def validate_protest_resolved_event(data: u.ProtestResolved, context: CycleContext) -> Judgement:
     """
     Validate a protest's resolution by the chair, or by the deputy if the chair's unit protested.
@@ -173,3 +204,137 @@ def validate_protest_resolved_event(data: u.ProtestResolved, context: CycleConte
         check_points_set_by_decision(context, rulebook.scoring, data.unit, code, data.points)
         or Recorded()
     )
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case u.ScoreProtestedV3(unit=unit, protest=name, criterion=criterion):
+            return _with_protest(cycle, (unit, name), Protest(criterion=criterion))
+        case s.AdjustmentProtested(unit=unit, protest=name, adjustment=contested):
+            return _with_protest(cycle, (unit, name), Protest(adjustment=contested))
+        case u.ProtestResolved() as resolved:
+            return _apply_protest_resolution(cycle, resolved)
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case u.ScoreProtestedV3() | s.AdjustmentProtested():
+            protest = cycle.protests.get((item.unit, item.protest))
+            about_adjustment = isinstance(item, s.AdjustmentProtested)
+            return protest is not None and (protest.adjustment is not None) == about_adjustment
+        case u.ProtestResolved(unit=unit, protest=name):
+            return (unit, name) in cycle.protests and not cycle.protests[unit, name].open
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case u.ScoreProtestedV3() | s.AdjustmentProtested():
+            return check_scoring_open(context) or check_protest_unanswered(
+                context, item.unit, item.protest
+            )
+        case u.ProtestResolved(unit=unit):
+            return check_scoring_open(context) or check_not_own_unit(context, unit)
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case u.ScoreProtestedV3() | s.AdjustmentProtested():
+            return replace(cycle, protests=omit(cycle.protests, (item.unit, item.protest)))
+        case u.ProtestResolved(unit=unit, protest=name):
+            return _without_protest_answer(cycle, unit, name, is_open=True)
+        case _:
+            return cycle
+
+
+def _with_protest(cycle: Cycle, key: tuple[str, str], protest: Protest) -> Cycle:
+    """Return a copy of *cycle* with *protest* added; if the protest corrects an earlier one, the answer is kept."""
+    is_open = cycle.protests.get(key, protest).open
+    return replace(cycle, protests={**cycle.protests, key: replace(protest, open=is_open)})
+
+
+def _apply_protest_resolution(cycle: Cycle, resolved: u.ProtestResolved) -> Cycle:
+    unit, name = resolved.unit, resolved.protest
+    protest = cycle.protests.get((unit, name))
+    if protest is None:
+        return cycle
+    cycle = _without_protest_answer(cycle, unit, name, is_open=False)
+    if resolved.outcome == "rejected" or resolved.points is None:
+        return cycle
+    target = protest.criterion or protest.adjustment or ""
+    return with_points_change(
+        cycle, (unit, _protest_change_kind(protest), name), target, resolved.points
+    )
+
+
+def _without_protest_answer(cycle: Cycle, unit: str, name: str, *, is_open: bool) -> Cycle:
+    """Return the state *cycle* with the effect on points of an earlier answer to a score protest undone."""
+    protest = cycle.protests.get((unit, name))
+    if protest is None:
+        return cycle
+    return replace(
+        cycle,
+        protests={**cycle.protests, (unit, name): replace(protest, open=is_open)},
+        changes=omit(cycle.changes, (unit, _protest_change_kind(protest), name)),
+    )
+
+
+def _protest_change_kind(protest: Protest) -> Ground:
+    return "protest" if protest.adjustment is None else "adjustment"
+
+
+def _available_protest_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
+    """
+    Yield the actions with which a unit can protest against its cross-checked points, bonuses and penalties.
+
+    A protest on a criterion is prefilled with the unit's self-assessed points.
+    """
+    cycle, subject = context.cycle, context.shared_cycle_state.subject
+    used_names = {name for owner, name in cycle.protests if owner == unit}
+    name, sheet = free_name(f"kn-{unit.lower()}", used_names), cycle.sheets.get(unit, {})
+    input_fields = frozenset(
+        {"claimed", "reason"} | ({"evidence"} if context.supports_corrections else set())
+    )
+    for code, checked_points in cycle.verified_points(unit).items():
+        points = sheet[code].points if code in sheet else checked_points
+        protest = u.ScoreProtestedV3(
+            unit=unit, protest=name, criterion=code, claimed=points, reason=TEXT
+        )
+        yield Offer(protest, subject, input_fields)
+    for (owner, contested), adjustment in cycle.adjustments.items():
+        if owner == unit:
+            claimed = ZERO if adjustment.kind == "minus" else adjustment.points
+            against = s.AdjustmentProtested(
+                unit=unit, protest=name, adjustment=contested, claimed=claimed, reason=TEXT
+            )
+            yield Offer(against, subject, input_fields)
+
+
+def _available_protest_resolution_actions(
+    context: CycleContext, chair: str | None
+) -> Iterator[Offer]:
+    """Yield an action to resolve each open protest."""
+    for (unit, name), protest in context.cycle.protests.items():
+        if protest.open:
+            rejected = u.ProtestResolved(unit=unit, protest=name, outcome="rejected", reason=TEXT)
+            input_fields = frozenset({"outcome", "points", "reason"})
+            owed = (unit == chair) != (context.event.unit == chair)
+            yield Offer(rejected, context.shared_cycle_state.subject, input_fields, owed=owed)
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    replacing=(u.ScoreProtestedV3, s.AdjustmentProtested),
+    member_actions=_available_protest_actions,
+    officer_actions=_available_protest_resolution_actions,
+)

@@ -2,35 +2,69 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field
 from decimal import Decimal
 from types import MappingProxyType
-from typing import Final, cast
+from typing import TYPE_CHECKING, Final, cast, get_args
 
 from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
 from services.units.domain.recording import check_no_open_dispute
+from services.units.domain.scoring.points import with_points_change
 from services.units.domain.scoring.score_checks import (
     check_criterion_points,
     check_not_own_unit,
     check_points_set_by_decision,
 )
 from services.units.domain.scoring.scoring_table import ZERO, sum_points_by_group
-from services.units.domain.state import Cycle, evolve_cycle_state
+from services.units.domain.topic import SharedState, Topic
 from thidua.clock import local_day, to_ms
-from thidua.contracts import in_oldest
+from thidua.contracts import Event, EventData, in_oldest
+from thidua.contracts import pledges as p
 from thidua.contracts import units as u
+from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.rulebook import TieRule, TieStepV2
-from thidua.deciding import Judgement, Own, Recorded, Refused, View, state_fault
+from thidua.deciding import Judgement, Own, Recorded, Refused, View, role_required, state_fault
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
+from thidua.deciding.registry import regulation_in_force
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
 WOMEN_SHARE: Final = Decimal(70)
 """Minimum percentage of women that ranks a unit ahead of units with equal points: NĐ 91/2017 Art 3(2)."""
-
 MANUAL_TIE_BREAKS: Final = frozenset({"conference", "lots"})
 """Tie-break rules that people settle at the conference and that cannot be calculated."""
 _NO_PAST_CHAIRS: Final[Mapping[str, int]] = MappingProxyType({})
 _SortKey = tuple[Decimal, ...]
+_Events = u.ScoringClosed | u.RankingConsolidatedV2 | u.ScoreCorrectedV3
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """
+    The ranking, and the good examples that can break a tie in it.
+
+    ``examples`` maps each good example to its unit, and ``learned`` lists the other units that adopted it.
+    """
+
+    ranking: u.RankingConsolidatedV2 | None = None
+    examples: Mapping[str, str] = field(default_factory=dict)
+    learned: frozenset[tuple[str, str]] = frozenset()
+
+
+def _decide(data: _Events, context: CycleContext) -> Judgement:
+    match data:
+        case u.ScoringClosed():
+            return validate_scoring_closed_event(data, context, context.view)
+        case u.ScoreCorrectedV3():
+            return validate_score_corrected_event(data, context, context.view)
+        case u.RankingConsolidatedV2():
+            return role_required(data.ROLES, frozenset())
 
 
 def validate_scoring_closed_event(
@@ -162,7 +196,7 @@ def record_and_recompute_ranking(context: CycleContext, view: View[Cycle]) -> Re
     rulebook = context.shared_cycle_state.rulebooks[ranking.rulebook]
     return _record_with_ranking(
         compute_ranking(
-            evolve_cycle_state(context.cycle, context.event),
+            context.cycle.after(context.event),
             rulebook,
             (row.unit for row in ranking.rows),
             version=ranking.version + 1,
@@ -298,3 +332,115 @@ def _deciding_tie_break(ties: tuple[TieRule, ...], before: _SortKey, after: _Sor
         if first != second:
             return rule.by
     return next((rule.by for rule in ties if rule.by in MANUAL_TIE_BREAKS), "equal")
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case u.ScoringClosed():
+            return replace(cycle, scoring_closed=True)
+        case u.RankingConsolidatedV2() as ranking:
+            return replace(cycle, ranking=ranking)
+        case u.ScoreCorrectedV3(unit=unit, criterion=criterion, points=points):
+            return with_points_change(cycle, (unit, "correction", criterion), criterion, points)
+        case p.ExampleAdopted(unit=unit, example=name):
+            return replace(cycle, learned=cycle.learned | {(name, unit)})
+        case p.PledgeEventWithdrawn() as withdrawal:
+            return _remove_good_practice_example(cycle, withdrawn_event_data(withdrawal))
+        case p.ExampleReported(unit=unit, example=name):
+            return replace(cycle, examples={**cycle.examples, name: unit})
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case u.ScoringClosed():
+            return cycle.scoring_closed
+        case u.ScoreCorrectedV3(unit=unit, criterion=criterion):
+            return (unit, "correction", criterion) in cycle.changes
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case u.ScoreCorrectedV3(unit=unit):
+            return check_scoring_open(context) or check_not_own_unit(context, unit)
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case u.ScoringClosed():
+            return replace(cycle, scoring_closed=False)
+        case u.ScoreCorrectedV3(unit=unit, criterion=criterion):
+            return replace(cycle, changes=omit(cycle.changes, (unit, "correction", criterion)))
+        case _:
+            return cycle
+
+
+def _remove_good_practice_example(cycle: Cycle, item: EventData | None) -> Cycle:
+    """
+    Return *cycle* with a good-practice example or its adoption removed.
+
+    The hash commitments to personal names stay, so that the names can still be erased.
+    """
+    match item:
+        case p.ExampleReported(example=name):
+            return replace(cycle, examples=omit(cycle.examples, name))
+        case p.ExampleAdopted(unit=unit, example=name):
+            return replace(cycle, learned=cycle.learned - {(name, unit)})
+        case _:
+            return cycle
+
+
+def _chair_actions(context: CycleContext) -> Iterator[Offer]:
+    regulation = regulation_in_force(context.registry, context.shared_cycle_state)
+    # Scoring must close before the cluster reports, so it has the same deadline.
+    report = None if regulation is None else regulation.deadlines.cluster_report
+    subject = context.shared_cycle_state.subject
+    yield Offer(u.ScoringClosed(), subject, frozenset({"note"}), report, owed=True)
+    yield from _available_correction_actions(context)
+
+
+def _available_correction_actions(context: CycleContext) -> Iterator[Offer]:
+    """
+    Yield an action that corrects a score after the ranking was published.
+
+    It is prefilled with the first manually scored criterion of another unit.
+    """
+    ranking = context.cycle.ranking
+    rulebook = context.shared_cycle_state.rulebook
+    if ranking is None or rulebook is None:
+        return
+    unit = next((row.unit for row in ranking.rows if row.unit != context.event.unit), None)
+    manually_scored = (
+        criterion
+        for code, criterion in rulebook.scoring.criteria_for_unit(unit or "").items()
+        if not criterion.ladder
+        and not criterion.bands
+        and (unit, "review", code) not in context.cycle.changes
+    )
+    line = next(manually_scored, None)
+    if line is None or unit is None:
+        return
+    points = ZERO if context.cycle.verified_points(unit).get(line.code) else line.maximum
+    corrected = u.ScoreCorrectedV3(
+        unit=unit, criterion=line.code, points=points, reason=TEXT, reference=TEXT
+    )
+    yield Offer(
+        corrected, context.shared_cycle_state.subject, frozenset(u.ScoreCorrectedV3.model_fields)
+    )
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    follows=(p.ExampleReported, p.ExampleAdopted, p.PledgeEventWithdrawn),
+    chair_actions=_chair_actions,
+)

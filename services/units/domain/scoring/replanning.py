@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
+from services.units.domain.event_context import CycleContext
+from thidua.contracts import units as u
 from thidua.deciding.registry import heirs
-
-if TYPE_CHECKING:
-    from services.units.domain.event_context import CycleContext
-    from thidua.contracts import units as u
 
 
 def is_plan_stuck(plan: u.CrossCheckPlanned, context: CycleContext) -> bool:

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.units.domain.event_context import (
     CycleContext,
     check_membership,
     check_participation,
     check_publisher,
+    check_scoring_open,
 )
+from services.units.domain.scoring.adjustments import check_adjusted_points
+from services.units.domain.scoring.points import with_points_change
 from services.units.domain.scoring.ranking import record_and_recompute_ranking
 from services.units.domain.scoring.score_checks import (
     check_criterion_points,
@@ -17,18 +21,31 @@ from services.units.domain.scoring.score_checks import (
     check_points_prescribed_by_rules,
     check_unit_can_be_scored,
 )
-from services.units.domain.scoring.score_sheets import check_adjusted_points
+from services.units.domain.topic import Topic
+from thidua.contracts import Event, EventData
 from thidua.contracts import scoring as s
 from thidua.contracts.base import format_points
 from thidua.deciding import Judgement, Recorded, Refused, View, state_fault
+from thidua.deciding.frozen import omit, replace
 from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from collections.abc import Iterator
-
     from services.units.domain.state import Cycle
+
+
+_Events = s.BonusApproved | s.ScoreReviewed | s.PointsDeducted
+
+
+def _decide(data: _Events, context: CycleContext) -> Judgement:
+    match data:
+        case s.BonusApproved():
+            return validate_bonus_approved_event(data, context)
+        case s.ScoreReviewed():
+            return validate_score_reviewed_event(data, context, context.view)
+        case s.PointsDeducted():
+            return validate_points_deducted_event(data, context, context.view)
 
 
 def validate_bonus_approved_event(data: s.BonusApproved, context: CycleContext) -> Judgement:
@@ -153,3 +170,71 @@ def available_review_actions(context: CycleContext) -> Iterator[Offer]:
             unit=unit, deduction=name, points=rulebook.scoring.step, reason=TEXT, basis=TEXT
         )
         yield Offer(deducted, subject, frozenset({"unit", "points", "reason", "basis"}))
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case s.BonusApproved(unit=unit, adjustment=name):
+            return _set_bonus_approval(cycle, (unit, name), approved=True)
+        case s.ScoreReviewed(unit=unit, criterion=criterion, points=points):
+            return with_points_change(cycle, (unit, "review", criterion), criterion, points)
+        case s.PointsDeducted(unit=unit, deduction=name, points=points):
+            return replace(cycle, deductions={**cycle.deductions, (unit, name): points})
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case s.BonusApproved(unit=unit, adjustment=name):
+            return (unit, name) in cycle.adjustments and cycle.adjustments[unit, name].approved
+        case s.ScoreReviewed(unit=unit, criterion=criterion):
+            return (unit, "review", criterion) in cycle.changes
+        case s.PointsDeducted(unit=unit, deduction=name):
+            return (unit, name) in cycle.deductions
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case s.BonusApproved(unit=unit):
+            return check_scoring_open(context) or check_not_own_unit(context, unit)
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case s.BonusApproved(unit=unit, adjustment=name):
+            return _set_bonus_approval(cycle, (unit, name), approved=False)
+        case s.ScoreReviewed(unit=unit, criterion=criterion):
+            return replace(cycle, changes=omit(cycle.changes, (unit, "review", criterion)))
+        case s.PointsDeducted(unit=unit, deduction=name):
+            return replace(cycle, deductions=omit(cycle.deductions, (unit, name)))
+        case _:
+            return cycle
+
+
+def _set_bonus_approval(cycle: Cycle, key: tuple[str, str], *, approved: bool) -> Cycle:
+    if key not in cycle.adjustments:
+        return cycle
+    adjustment = replace(cycle.adjustments[key], approved=approved)
+    return replace(cycle, adjustments={**cycle.adjustments, key: adjustment})
+
+
+def _authority_actions(context: CycleContext) -> Iterator[Offer]:
+    yield from available_approval_actions(context)
+    yield from available_review_actions(context)
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    officer_actions=lambda context, _chair: available_approval_actions(context),
+    authority_actions=_authority_actions,
+)

@@ -138,3 +138,15 @@ def _points_mismatch_refusal(
 ) -> Refused:
     facts = {"expected": " / ".join(map(format_points, expected)), "given": format_points(given)}
     return Refused(Code.LADDER_MISMATCH, {"criterion": criterion.code, **facts})
+
+
+def check_no_open_protest(context: CycleContext, unit: str, *, adjustment: str) -> Refused | None:
+    """
+    Refuse the event while *unit* has an unanswered protest against a bonus or penalty.
+
+    The argument *adjustment* is the identifier of that bonus or penalty.
+    """
+    for (owner, name), protest in context.cycle.protests.items():
+        if protest.open and (owner, protest.adjustment) == (unit, adjustment):
+            return state_fault(Fact.OPEN_PROTESTS(f"{unit} {name}"), Fact.ALL_PROTESTS_ANSWERED)
+    return None

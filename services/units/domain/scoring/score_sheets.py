@@ -1,16 +1,25 @@
-"""Rules for units' score sheets and for bonus and penalty points."""
+"""Units' score sheets."""
 
 from __future__ import annotations
 
-from collections.abc import Collection
-from decimal import Decimal
-from typing import Final
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Final
 
-from services.units.domain.event_context import CycleContext, check_publisher, first_duplicate
-from services.units.domain.reports import check_not_cross_checked
+from services.units.domain.event_context import (
+    CycleContext,
+    check_publisher,
+    check_scoring_open,
+    first_duplicate,
+)
+from services.units.domain.reports import (
+    check_not_cross_checked,
+    has_cycle_year_started,
+    points_for_report_punctuality,
+    report_deadline,
+)
 from services.units.domain.scoring.score_checks import (
     check_measured_points,
-    check_not_own_unit,
     check_unit_can_be_scored,
     unscored_criterion_refusal,
 )
@@ -19,15 +28,23 @@ from services.units.domain.scoring.scoring_table import (
     check_points_range,
     is_same_scoring_table,
 )
-from services.units.domain.state import Adjustment, cycle_without_event
+from services.units.domain.topic import SharedState, Topic
+from thidua.contracts import Event, EventData
 from thidua.contracts import units as u
-from thidua.contracts.base import format_points
-from thidua.contracts.rulebook import Criterion, ScoringTableV3
-from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.contracts.rulebook import Criterion, CriterionV3, ScoringTableV3
+from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-_MAX_POINTS: Final = Decimal(10_000)
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    sheets: Mapping[str, Mapping[str, u.Mark]] = field(default_factory=dict)
 
 
 def validate_score_sheet_submitted_event(
@@ -109,67 +126,88 @@ def _check_evidence(criterion: Criterion, mark: u.Mark) -> Refused | None:
     return Refused(Code.EVIDENCE_MISSING, {"criterion": criterion.code})
 
 
-def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
-    """
-    Validate bonus or penalty points for a unit.
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case u.ScoreSheetSubmittedV3(unit=unit, marks=marks):
+            sheet = {mark.criterion: mark for mark in marks}
+            return replace(cycle, sheets={**cycle.sheets, unit: sheet})
+        case _:
+            return cycle
 
-    From version 3 of the decision rules, they replace earlier points with the same identifier.
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case u.ScoreSheetSubmittedV3(unit=unit):
+            return unit in cycle.sheets
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case u.ScoreSheetSubmittedV3(unit=unit):
+            return check_scoring_open(context) or check_not_cross_checked(context, unit)
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case u.ScoreSheetSubmittedV3(unit=unit):
+            return replace(cycle, sheets=omit(cycle.sheets, unit))
+        case _:
+            return cycle
+
+
+def _available_score_sheet_actions(context: CycleContext, unit: str) -> Iterator[Offer]:
     """
-    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
-        context, data.unit
-    ):
-        return refusal
+    Yield the action with which a unit submits its self-assessed scores.
+
+    It has the same deadline as the yearly report and is prefilled with the unit's current score sheet.
+    """
     rulebook = context.shared_cycle_state.rulebook
     if rulebook is None:
-        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
-    if earlier := context.cycle.adjustments.get((data.unit, data.adjustment)):
-        repeated = Adjustment(data.kind, data.points, data.reason, data.evidence, earlier.by)
-        if not context.supports_corrections or repeated == earlier:
-            return Refused(
-                Code.ALREADY_DONE, {"what": Fact.ADJUSTMENT_OF(data.adjustment, data.unit)}
-            )
-        if refusal := check_adjustment_changeable(context, data.unit, data.adjustment):
-            return refusal
-    step = rulebook.scoring.step
-    others = cycle_without_event(context.cycle, data).adjusted_points(data.unit, data.kind)
-    return (
-        check_adjusted_points(data.kind, data.points, step, least=step, others=others) or Recorded()
+        return
+    current_sheet = context.cycle.sheets.get(unit)
+    lines = rulebook.scoring.criteria_for_unit(unit).values()
+    marks = (
+        (_prefilled_self_score(context, unit, line) for line in lines)
+        if current_sheet is None
+        else (u.MarkV3(**dict(mark)) for mark in current_sheet.values())
+    )
+    yield Offer(
+        u.ScoreSheetSubmittedV3(unit=unit, rulebook=rulebook.version, marks=tuple(marks)),
+        context.shared_cycle_state.subject,
+        frozenset({"marks"}),
+        report_deadline(context.registry, context.shared_cycle_state, "yearly"),
+        owed=has_cycle_year_started(context) and current_sheet is None,
     )
 
 
-def check_adjustment_changeable(context: CycleContext, unit: str, name: str) -> Refused | None:
+def _prefilled_self_score(context: CycleContext, unit: str, line: CriterionV3) -> u.MarkV3:
     """
-    Refuse to change bonus or penalty points that were settled by a protest.
+    Return the prefilled self-score for a criterion.
 
-    Also refuse an officer's change to a penalty that another officer gave its unit.
+    It is zero, unless the criterion scores punctual reporting; the points then follow from the report's
+    submission date.
     """
-    for (owner, ground, protest), (target, _) in context.cycle.changes.items():
-        if (owner, ground, target) == (unit, "adjustment", name):
-            return state_fault(
-                Fact.ANSWER_TO_PROTEST_OF(protest, unit), Fact.ANSWER_WITHDRAWN_FIRST(protest)
-            )
-    adjustment = context.cycle.adjustments[unit, name]
-    if adjustment.kind == "minus" and adjustment.by != unit:
-        return check_not_own_unit(context, unit)
-    return None
+    points = (
+        ZERO if line.ladder is None else points_for_report_punctuality(context, unit, line.ladder)
+    )
+    return u.MarkV3(
+        criterion=line.code,
+        points=points,
+        value=None if line.target is None else ZERO,
+        note=TEXT if line.evidence else None,
+    )
 
 
-def check_adjusted_points(
-    kind: str, points: Decimal, step: Decimal, *, least: Decimal = ZERO, others: Decimal = ZERO
-) -> Refused | None:
-    """
-    Refuse bonus or penalty *points* that are out of range or not a multiple of *step*.
-
-    The argument *least* is the minimum. The argument *others* is the sum of the unit's other such points;
-    together with it, the points must not exceed the maximum.
-    """
-    if not least <= points <= _MAX_POINTS - others:
-        bounds = {"min": format_points(least), "max": format_points(_MAX_POINTS - others)}
-        return Refused(
-            Code.CRITERION_OUT_OF_RANGE,
-            {"criterion": kind, **bounds, "given": format_points(points)},
-        )
-    if points % step:
-        facts = {"criterion": kind, "step": format_points(step), "given": format_points(points)}
-        return Refused(Code.SCORE_STEP_WRONG, facts)
-    return None
+TOPIC: Final = Topic(
+    (u.ScoreSheetSubmittedV3,),
+    decide=validate_score_sheet_submitted_event,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    member_actions=_available_score_sheet_actions,
+)

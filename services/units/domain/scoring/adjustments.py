@@ -1,0 +1,197 @@
+"""Bonus and penalty points."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import TYPE_CHECKING, Final
+
+from services.units.domain.event_context import CycleContext, check_publisher, check_scoring_open
+from services.units.domain.scoring.score_checks import (
+    check_no_open_protest,
+    check_not_own_unit,
+    check_unit_can_be_scored,
+)
+from services.units.domain.scoring.scoring_table import ZERO
+from services.units.domain.topic import SharedState, Topic
+from thidua.contracts import Event, EventData
+from thidua.contracts import units as u
+from thidua.contracts.base import format_points
+from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer, free_name
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.units.domain.state import Cycle
+
+
+_MAX_POINTS: Final = Decimal(10_000)
+
+
+@dataclass(frozen=True)
+class Adjustment:
+    """
+    Bonus or penalty points given to a unit.
+
+    ``by`` is the unit of the officer who gave them. ``approved`` is true once a second party has approved
+    them.
+    """
+
+    kind: str
+    points: Decimal
+    reason: str
+    evidence: tuple[str, ...]
+    by: str | None
+    approved: bool = field(default=False, compare=False)
+
+
+@dataclass(frozen=True, kw_only=True)
+class State(SharedState):
+    """The bonuses and penalties, by unit and the name that the publisher chose."""
+
+    adjustments: Mapping[tuple[str, str], Adjustment] = field(default_factory=dict)
+
+    def unapproved_bonuses(self) -> dict[tuple[str, str], Adjustment]:
+        """Return the bonuses that officers gave their own units and that still await approval by a second party."""
+        rulebook = self.frame.rulebook
+        if rulebook is None or not rulebook.scoring.own_bonus_approval:
+            return {}
+        return {
+            (unit, name): adjustment
+            for (unit, name), adjustment in self.adjustments.items()
+            if adjustment.kind == "bonus" and adjustment.by == unit and not adjustment.approved
+        }
+
+
+def validate_points_adjusted_event(data: u.PointsAdjusted, context: CycleContext) -> Judgement:
+    """
+    Validate bonus or penalty points for a unit.
+
+    From version 3 of the decision rules, they replace earlier points with the same identifier.
+    """
+    if refusal := check_publisher(context, data, data.unit) or check_unit_can_be_scored(
+        context, data.unit
+    ):
+        return refusal
+    rulebook = context.shared_cycle_state.rulebook
+    if rulebook is None:
+        return state_fault(Fact.NO_RULEBOOK, Fact.RULEBOOK)
+    if earlier := context.cycle.adjustments.get((data.unit, data.adjustment)):
+        repeated = Adjustment(data.kind, data.points, data.reason, data.evidence, earlier.by)
+        if not context.supports_corrections or repeated == earlier:
+            return Refused(
+                Code.ALREADY_DONE, {"what": Fact.ADJUSTMENT_OF(data.adjustment, data.unit)}
+            )
+        if refusal := check_adjustment_changeable(context, data.unit, data.adjustment):
+            return refusal
+    step = rulebook.scoring.step
+    others = _undo(context.cycle, data).adjusted_points(data.unit, data.kind)
+    return (
+        check_adjusted_points(data.kind, data.points, step, least=step, others=others) or Recorded()
+    )
+
+
+def check_adjustment_changeable(context: CycleContext, unit: str, name: str) -> Refused | None:
+    """
+    Refuse to change bonus or penalty points that were settled by a protest.
+
+    Also refuse an officer's change to a penalty that another officer gave its unit.
+    """
+    for (owner, ground, protest), (target, _) in context.cycle.changes.items():
+        if (owner, ground, target) == (unit, "adjustment", name):
+            return state_fault(
+                Fact.ANSWER_TO_PROTEST_OF(protest, unit), Fact.ANSWER_WITHDRAWN_FIRST(protest)
+            )
+    adjustment = context.cycle.adjustments[unit, name]
+    if adjustment.kind == "minus" and adjustment.by != unit:
+        return check_not_own_unit(context, unit)
+    return None
+
+
+def check_adjusted_points(
+    kind: str, points: Decimal, step: Decimal, *, least: Decimal = ZERO, others: Decimal = ZERO
+) -> Refused | None:
+    """
+    Refuse bonus or penalty *points* that are out of range or not a multiple of *step*.
+
+    The argument *least* is the minimum. The argument *others* is the sum of the unit's other such points;
+    together with it, the points must not exceed the maximum.
+    """
+    if not least <= points <= _MAX_POINTS - others:
+        bounds = {"min": format_points(least), "max": format_points(_MAX_POINTS - others)}
+        return Refused(
+            Code.CRITERION_OUT_OF_RANGE,
+            {"criterion": kind, **bounds, "given": format_points(points)},
+        )
+    if points % step:
+        facts = {"criterion": kind, "step": format_points(step), "given": format_points(points)}
+        return Refused(Code.SCORE_STEP_WRONG, facts)
+    return None
+
+
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case u.PointsAdjusted(unit=unit, adjustment=name) as data:
+            adjustment = Adjustment(data.kind, data.points, data.reason, data.evidence, event.unit)
+            return replace(cycle, adjustments={**cycle.adjustments, (unit, name): adjustment})
+        case _:
+            return cycle
+
+
+def _is_in_force(cycle: Cycle, item: EventData) -> bool:
+    match item:
+        case u.PointsAdjusted(unit=unit, adjustment=name):
+            return (unit, name) in cycle.adjustments
+        case _:
+            return False
+
+
+def _check_withdrawable(item: EventData, context: CycleContext) -> Refused | None:
+    match item:
+        case u.PointsAdjusted(unit=unit, adjustment=name):
+            return (
+                check_scoring_open(context)
+                or check_adjustment_changeable(context, unit, name)
+                or check_no_open_protest(context, unit, adjustment=name)
+            )
+        case _:
+            return None
+
+
+def _undo(cycle: Cycle, item: EventData) -> Cycle:
+    match item:
+        case u.PointsAdjusted(unit=unit, adjustment=name):
+            return replace(cycle, adjustments=omit(cycle.adjustments, (unit, name)))
+        case _:
+            return cycle
+
+
+def _available_adjustment_actions(context: CycleContext) -> Iterator[Offer]:
+    """Yield one action that gives bonus points and one that gives penalty points, each with an unused identifier."""
+    rulebook = context.shared_cycle_state.rulebook
+    if rulebook is None:
+        return
+    used_names = {name for _, name in context.cycle.adjustments}
+    input_fields = frozenset({"unit", "points", "reason", "evidence"})
+    for unit in context.scored_members[:1]:
+        for kind, stem in (("bonus", "thuong"), ("minus", "tru")):
+            fields = {"unit": unit, "adjustment": free_name(stem, used_names), "kind": kind}
+            adjusted = u.PointsAdjusted.model_validate(
+                {**fields, "points": rulebook.scoring.step, "reason": TEXT}
+            )
+            yield Offer(adjusted, context.shared_cycle_state.subject, input_fields)
+
+
+TOPIC: Final = Topic(
+    (u.PointsAdjusted,),
+    decide=validate_points_adjusted_event,
+    evolve=_evolve,
+    is_in_force=_is_in_force,
+    check_withdrawable=_check_withdrawable,
+    undo=_undo,
+    replacing=(u.PointsAdjusted,),
+    chair_actions=_available_adjustment_actions,
+)
