@@ -6,9 +6,10 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from itertools import pairwise
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.pledges.domain.context import Context, SharedState, unknown_reference_refusal
+from services.pledges.domain.topic import Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts.base import Deadline
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-Events = p.InspectionPlanned | p.InspectionRecorded | p.ShortcomingMended
+_Events = p.InspectionPlanned | p.InspectionRecorded | p.ShortcomingMended
 
 
 @dataclass(frozen=True)
@@ -39,7 +40,7 @@ class State(SharedState):
     inspections: Mapping[str, Inspection] = field(default_factory=dict)
 
 
-def decide(data: Events, context: Context) -> Judgement:
+def _decide(data: _Events, context: Context) -> Judgement:
     match data:
         case p.InspectionPlanned():
             return validate_inspection_planned_event(data, context.cycle, context.members)
@@ -118,7 +119,7 @@ def validate_shortcoming_fixed_event(data: p.ShortcomingMended, cycle: Cycle) ->
     return Recorded()
 
 
-def evolve(cycle: Cycle, event: Event) -> Cycle:
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
     data = event.data
     match data:
         case p.InspectionPlanned(inspection=name):
@@ -139,7 +140,7 @@ def _updated_inspection(
     return replace(inspection, mended=inspection.mended | {data.shortcoming})
 
 
-def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
     match item:
         case p.InspectionPlanned() | p.InspectionRecorded() | p.ShortcomingMended() if (
             item.inspection in cycle.inspections
@@ -172,7 +173,7 @@ def _without_inspection_step(
     return replace(cycle, inspections=inspections)
 
 
-def check_change(item: Events, cycle: Cycle, *, is_withdrawal: bool) -> Judgement | None:  # noqa: ARG001 - the same for both
+def _check_no_dependent_events(item: EventData, cycle: Cycle) -> Refused | None:
     """
     Refuse to correct or withdraw an inspection step that a later step builds on.
 
@@ -188,7 +189,7 @@ def check_change(item: Events, cycle: Cycle, *, is_withdrawal: bool) -> Judgemen
             return None
 
 
-def member_actions(context: Context, unit: str) -> Iterator[Offer]:
+def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
     """
     Yield the actions that record an inspection's result or report that a shortcoming was fixed.
 
@@ -218,7 +219,7 @@ def member_actions(context: Context, unit: str) -> Iterator[Offer]:
             yield Offer(fix, subject, frozenset({"done", "evidence"}), until, owed=owed)
 
 
-def chair_actions(context: Context) -> Iterator[Offer]:
+def _chair_actions(context: Context) -> Iterator[Offer]:
     """Yield the action that plans the next inspection, prefilled with one member inspecting another."""
     cycle, members, today = context.cycle, context.members, context.today
     input_fields = frozenset(p.InspectionPlanned.model_fields) - {"inspection"}
@@ -235,3 +236,15 @@ def chair_actions(context: Context) -> Iterator[Offer]:
             cycle.frame.subject,
             input_fields,
         )
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    undo=_undo,
+    member_actions=_member_actions,
+    chair_actions=_chair_actions,
+    check_withdrawable=_check_no_dependent_events,
+    decide_correction=_check_no_dependent_events,
+)

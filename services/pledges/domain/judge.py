@@ -87,7 +87,7 @@ def _validate_correction(data: EventData, context: Context) -> Judgement:
     rest = topic.undo(context.cycle, data)
     if rest is None:
         return unknown_item_refusal(data)
-    judgement = topic.check_change(data, context.cycle, is_withdrawal=False) or topic.decide(
+    judgement = topic.decide_correction(data, context.cycle) or topic.decide(
         data, Context(rest, context.view, context.rx)
     )
     # A corrected answer does not conclude the pledge a second time.
@@ -108,7 +108,7 @@ def _judge_withdrawal(
     topic = TOPIC_OF.get(type(item))
     if topic is None or topic.undo(cycle, item) is None:
         return unknown_item_refusal(item)
-    return topic.check_change(item, cycle, is_withdrawal=True) or Recorded()
+    return topic.check_withdrawable(item, cycle) or Recorded()
 
 
 def _check_publisher_acts_for_own_unit(event: Event) -> Refused | None:
@@ -133,11 +133,11 @@ def available_actions(
     if not cycle.frame.opened or cycle.frame.closed or not source.startswith("/units/"):
         return
     context, unit = Context(cycle, view, rx), source.removeprefix("/units/")
-    for topic in TOPICS.values():
+    for topic in TOPICS:
         yield from topic.member_actions(context, unit)
     before = view.cycle(cycle.frame.before).frame
     chair = acting_chair(context.registry, cycle.frame, before, today, view.version)
-    chair_offers = (offer for topic in TOPICS.values() for offer in topic.chair_actions(context))
+    chair_offers = (offer for topic in TOPICS for offer in topic.chair_actions(context))
     yield from chair_offers if unit == chair else may_too(chair_offers)
 
 

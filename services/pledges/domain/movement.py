@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.pledges.domain.context import (
     Context,
@@ -14,6 +14,7 @@ from services.pledges.domain.context import (
     check_scoring_open,
     unknown_reference_refusal,
 )
+from services.pledges.domain.topic import Topic
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.deciding import Judgement, Recorded, Refused, stale_fault, state_fault
@@ -28,7 +29,7 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-Events = p.MovementLaunched | p.ExampleReported | p.ExampleFollowed | p.ExampleAdopted
+_Events = p.MovementLaunched | p.ExampleReported | p.ExampleFollowed | p.ExampleAdopted
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -46,7 +47,7 @@ class State(SharedState):
     adopted: frozenset[tuple[str, str]] = frozenset()
 
 
-def decide(data: Events, context: Context) -> Judgement:
+def _decide(data: _Events, context: Context) -> Judgement:
     cycle = context.cycle
     match data:
         case p.MovementLaunched() if cycle.launched:
@@ -97,7 +98,7 @@ def validate_good_practice_follow_up(
     return Recorded()
 
 
-def evolve(cycle: Cycle, event: Event) -> Cycle:
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
     data = event.data
     match data:
         case p.MovementLaunched():
@@ -112,7 +113,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
             return cycle
 
 
-def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
     match item:
         case p.MovementLaunched() if cycle.launched:
             return replace(cycle, launched=False)
@@ -130,11 +131,11 @@ def undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
-def check_change(item: Events, cycle: Cycle, *, is_withdrawal: bool) -> Judgement | None:
+def _check_withdrawable(item: EventData, cycle: Cycle) -> Refused | None:
     match item:
-        case p.ExampleAdopted() if is_withdrawal:
+        case p.ExampleAdopted():
             return check_scoring_open(cycle)
-        case p.ExampleReported(example=name) if is_withdrawal:
+        case p.ExampleReported(example=name):
             if adopters := sorted(unit for example, unit in cycle.adopted if example == name):
                 return state_fault(Fact.EXAMPLE_ADOPTED_BY(adopters[0]), Fact.WITHDRAWN_FIRST)
             return None
@@ -151,7 +152,7 @@ def available_campaign_actions(authority: str, today: date) -> Iterator[Offer]:
         yield Offer(approved, authority, frozenset({"theme", "contents", "basis", "decided_on"}))
 
 
-def member_actions(context: Context, unit: str) -> Iterator[Offer]:
+def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
     """Yield the actions with which a unit reports a good practice, updates its earlier report, or adopts another unit's practice."""
     cycle, subject = context.cycle, context.cycle.frame.subject
     input_fields = frozenset(p.ExampleReported.model_fields) - {"unit", "example"}
@@ -168,10 +169,21 @@ def member_actions(context: Context, unit: str) -> Iterator[Offer]:
         yield Offer(adopted, subject, frozenset({"done", "result", "figures", "evidence"}))
 
 
-def chair_actions(context: Context) -> Iterator[Offer]:
+def _chair_actions(context: Context) -> Iterator[Offer]:
     subject = context.cycle.frame.subject
     launched = p.MovementLaunched(theme=TEXT, contents=())
     yield Offer(launched, subject, frozenset({"theme", "contents", "waves", "place"}))
     for name in context.cycle.examples:
         followed = p.ExampleFollowed(example=name, stage="noted", note=TEXT)
         yield Offer(followed, subject, frozenset({"stage", "note"}))
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    undo=_undo,
+    member_actions=_member_actions,
+    chair_actions=_chair_actions,
+    check_withdrawable=_check_withdrawable,
+)

@@ -2,23 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from types import UnionType
-from typing import Any, Final, Protocol, get_args
+from typing import Final, get_args
 
 from services.pledges.domain import inspections, movement
-from services.pledges.domain.context import Context
 from services.pledges.domain.pledge import signing, targets
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
 from thidua.contracts import units as u
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.contracts.withdrawal import Withdrawal
-from thidua.deciding import Judgement
 from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
-from thidua.deciding.offers import Offer
 from thidua.deciding.registry import Frame
 
 
@@ -27,35 +22,8 @@ class Cycle(signing.State, targets.State, movement.State, inspections.State):
     """The pledges service's state of one cluster's year."""
 
 
-class Topic(Protocol):
-    """The functions of a topic's module. Each is called only with the event types in the module's ``Events``."""
-
-    def decide(self, data: Any, context: Context, /) -> Judgement:
-        """Record or refuse an event that has passed the checks common to all events."""
-
-    def evolve(self, cycle: Cycle, event: Event, /) -> Cycle:
-        """Return the state after a recorded event or its correction."""
-
-    def undo(self, cycle: Cycle, item: EventData, /) -> Cycle | None:
-        """Return the state without an event, or ``None`` if it is not in force. Only its identifying fields are set."""
-
-    def check_change(self, item: Any, cycle: Cycle, /, *, is_withdrawal: bool) -> Judgement | None:
-        """Decide the correction or withdrawal of an event in force, or return ``None`` if nothing special applies."""
-
-    def member_actions(self, context: Context, unit: str, /) -> Iterator[Offer]:
-        """Yield what a member might do. The judge filters these."""
-
-    def chair_actions(self, context: Context, /) -> Iterator[Offer]:
-        """Yield what the chair might do."""
-
-
-TOPICS: Final[Mapping[UnionType, Topic]] = {
-    signing.Events: signing,
-    targets.Events: targets,
-    movement.Events: movement,
-    inspections.Events: inspections,
-}
-TOPIC_OF: Final = {kind: topic for events, topic in TOPICS.items() for kind in get_args(events)}
+TOPICS: Final = (signing.TOPIC, targets.TOPIC, movement.TOPIC, inspections.TOPIC)
+TOPIC_OF: Final = {kind: topic for topic in TOPICS for kind in topic.events}
 TRACKED_EVENTS: Final[frozenset[type[EventData]]] = frozenset(
     {*get_args(p.PledgesEvent), u.ScoringClosed, u.CycleEventWithdrawn}
 )

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from decimal import Decimal
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.pledges.domain.context import Context, SharedState, check_scoring_open, pledge_members
 from services.pledges.domain.pledge.derived_events import (
@@ -14,6 +14,7 @@ from services.pledges.domain.pledge.derived_events import (
     build_pledge_concluded_event,
     units_yet_to_sign_or_decline,
 )
+from services.pledges.domain.topic import Topic
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
@@ -30,7 +31,7 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-Events = (
+_Events = (
     p.PledgeDraftedV2
     | p.PledgeOpened
     | p.PledgeContinued
@@ -95,7 +96,7 @@ class State(SharedState):
         return frozenset((*self.signed, *self.declined))
 
 
-def decide(data: Events, context: Context) -> Judgement:
+def _decide(data: _Events, context: Context) -> Judgement:
     cycle, view, rx = context.cycle, context.view, context.rx
     match data:
         case p.PledgeDraftedV2():
@@ -241,11 +242,11 @@ def check_pledge_in_force(
     return state_fault(Fact.PLEDGE_NOT_CONCLUDED, p.PledgeConcluded.word())
 
 
-def evolve(cycle: Cycle, event: Event) -> Cycle:
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
     data = event.data
     if event.correction is not None and isinstance(data, p.PledgeSigned | p.PledgeDeclined):
         # The corrected answer would otherwise be listed twice.
-        cycle = undo(cycle, data) or cycle
+        cycle = _undo(cycle, data) or cycle
     match data:
         case p.PledgeDraftedV2() if cycle.opened is not None:
             # Nobody has agreed to the new text, so signing starts again.
@@ -286,7 +287,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
             return cycle
 
 
-def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
     match item:
         case p.PledgeSigned(unit=unit) if unit in cycle.signed:
             return replace(cycle, signed=tuple(code for code in cycle.signed if code != unit))
@@ -298,20 +299,22 @@ def undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
-def check_change(item: Events, cycle: Cycle, *, is_withdrawal: bool) -> Judgement | None:
-    if is_withdrawal:
-        is_answer = isinstance(item, p.PledgeSigned | p.PledgeDeclined)
-        return check_scoring_open(cycle) if is_answer else None
+def _check_withdrawable(item: EventData, cycle: Cycle) -> Refused | None:
+    is_answer = isinstance(item, p.PledgeSigned | p.PledgeDeclined)
+    return check_scoring_open(cycle) if is_answer else None
+
+
+def _decide_correction(data: EventData, cycle: Cycle) -> Judgement | None:
     # The original was already checked against the deadline and the answers.
-    is_same = isinstance(item, p.PledgeSent) and item.version == cycle.pledge_version
+    is_same = isinstance(data, p.PledgeSent) and data.version == cycle.pledge_version
     return Recorded() if is_same else None
 
 
-def member_actions(context: Context, unit: str) -> Iterator[Offer]:
+def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
     return _available_sign_or_decline_actions(context.cycle, unit, _deadline(context))
 
 
-def chair_actions(context: Context) -> Iterator[Offer]:
+def _chair_actions(context: Context) -> Iterator[Offer]:
     cycle, until = context.cycle, _deadline(context)
     before = context.view.cycle(cycle.frame.before)
     yield _available_draft_action(cycle, before, context.members, until)
@@ -370,3 +373,15 @@ def _available_draft_action(
             changed["until"] = None
         draft = base.data.model_copy(update=changed)
     return Offer(draft, cycle.frame.subject, input_fields, until, owed=cycle.pledge_version == 0)
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    undo=_undo,
+    member_actions=_member_actions,
+    chair_actions=_chair_actions,
+    check_withdrawable=_check_withdrawable,
+    decide_correction=_decide_correction,
+)

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from decimal import Decimal
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final, get_args
 
 from services.pledges.domain.context import (
     Context,
@@ -15,6 +15,7 @@ from services.pledges.domain.context import (
     pledge_members,
 )
 from services.pledges.domain.pledge.signing import check_pledge_in_force
+from services.pledges.domain.topic import Topic
 from thidua.clock import local_day
 from thidua.contracts import Event, EventData
 from thidua.contracts import pledges as p
@@ -30,7 +31,7 @@ if TYPE_CHECKING:
     from services.pledges.domain.state import Cycle
 
 
-Events = p.TargetRevisedV2 | p.TargetResultReportedV2
+_Events = p.TargetRevisedV2 | p.TargetResultReportedV2
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -67,7 +68,7 @@ def cycle_with_targets(view: View[Cycle], subject: str) -> Cycle:
     return replace(cycle, targets=targets)
 
 
-def decide(data: Events, context: Context) -> Judgement:
+def _decide(data: _Events, context: Context) -> Judgement:
     cycle, registry, version = context.cycle, context.registry, context.view.version
     match data:
         case p.TargetRevisedV2():
@@ -133,13 +134,13 @@ def _check_result_date(
     )
 
 
-def evolve(cycle: Cycle, event: Event) -> Cycle:
+def _evolve(cycle: Cycle, event: Event) -> Cycle:
     data = event.data
     match data:
         case p.TargetRevisedV2(target=name, value=value):
             if event.correction is not None:
                 # The corrected revision would otherwise be listed twice.
-                cycle = undo(cycle, data) or cycle
+                cycle = _undo(cycle, data) or cycle
             values = (*cycle.revisions.get(name, ()), value)
             return replace(cycle, revisions={**cycle.revisions, name: values})
         case p.TargetResultReportedV2(unit=unit, target=name, as_of=day):
@@ -148,7 +149,7 @@ def evolve(cycle: Cycle, event: Event) -> Cycle:
             return cycle
 
 
-def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+def _undo(cycle: Cycle, item: EventData) -> Cycle | None:
     match item:
         case p.TargetRevisedV2(target=name) if name in cycle.revisions:
             earlier = cycle.revisions[name][:-1]
@@ -163,11 +164,7 @@ def undo(cycle: Cycle, item: EventData) -> Cycle | None:
             return None
 
 
-def check_change(_item: Events, _cycle: Cycle, *, is_withdrawal: bool) -> Judgement | None:  # noqa: ARG001 - nothing builds on these events
-    return None
-
-
-def member_actions(context: Context, unit: str) -> Iterator[Offer]:
+def _member_actions(context: Context, unit: str) -> Iterator[Offer]:
     cycle, today = context.cycle, context.today
     for target in cycle.targets.values():
         result = p.TargetResultReportedV2(
@@ -177,7 +174,7 @@ def member_actions(context: Context, unit: str) -> Iterator[Offer]:
         yield Offer(result, cycle.frame.subject, input_fields)
 
 
-def chair_actions(context: Context) -> Iterator[Offer]:
+def _chair_actions(context: Context) -> Iterator[Offer]:
     cycle, members, subject = context.cycle, context.members, context.cycle.frame.subject
     if cycle.opened is None:
         return
@@ -187,3 +184,13 @@ def chair_actions(context: Context) -> Iterator[Offer]:
             target=target.target, value=target.value, reason=TEXT, noticed=noticed
         )
         yield Offer(revised, subject, frozenset({"value", "reason"}))
+
+
+TOPIC: Final = Topic(
+    get_args(_Events),
+    decide=_decide,
+    evolve=_evolve,
+    undo=_undo,
+    member_actions=_member_actions,
+    chair_actions=_chair_actions,
+)
