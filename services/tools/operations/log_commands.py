@@ -39,8 +39,6 @@ from services.tools.operations.restore_log import (
     verify_for_restore,
 )
 from services.tools.operations.trim_log import verify_and_get_trim_limits
-from services.tools.setup.access_command import access
-from services.tools.setup.commands import invite, set_up
 from thidua.audit.authentic import NotAuthenticError
 from thidua.audit.rejudging import NotFollowingError
 from thidua.audit.verifying import policy_in
@@ -301,9 +299,6 @@ async def run_with_log(
 app.command("judge-version")(exit_on_error()(judge_version))
 app.command("correct-clock")(exit_on_error()(correct_clock))
 app.command("authority-keys")(exit_on_error()(authority_keys))
-app.command("set-up")(exit_on_error()(set_up))
-app.command("access")(exit_on_error()(access))
-app.command("invite")(exit_on_error()(invite))
 app.command("policy")(exit_on_error()(show_policy))
 
 
