@@ -7,10 +7,10 @@ from services.access.mode import read_mode, store_mode
 from services.tools.backup.commands import BackupSettings
 from services.tools.backup.manifest import MANIFEST, SUM, checksum_file_content, read_manifest
 from services.tools.backup.restored_access import restored_mode
-from services.tools.setup.log_app import app as log_commands
 from services.tools.serve.access import choose_mode, settle_mode
 from services.tools.serve.data_folder import DataFolder
 from services.tools.serve.settings import read_settings
+from services.tools.setup.log_app import app as log_commands
 from tests.released.opened import unpacked
 from thidua.errors import SettingsError
 

@@ -17,10 +17,10 @@ from tests.pledges import scenarios as pledges
 from tests.pledges import test_remedies as pledge_remedies
 from tests.reporting.conftest import follow
 from tests.reporting.entries import CYCLE, MINISTRY, NEXT, Entries
-from tests.units import test_registry_remedies as registry_remedies
 from tests.units import year_2020 as year
+from tests.units.registry import test_registry_remedies as registry_remedies
+from tests.units.rulebook.test_cycle_regulation import extension, regulation
 from tests.units.scenarios import joined
-from tests.units.test_cycle_regulation import extension, regulation
 from thidua.contracts import pledges as p
 
 AT = "2020-11-02 08:00"

@@ -17,15 +17,15 @@ from tests.ballots.decisions.test_dossier import returned_before_new_year
 from tests.ballots.voting import test_hands as hands
 from tests.ballots.voting import test_ties as ties
 from tests.pledges import scenarios as pledges
-from tests.pledges import test_examples as examples
-from tests.pledges import test_over_years as over_years
+from tests.pledges import test_movement as examples
+from tests.pledges.pledge import test_over_years as over_years
 from tests.shared import test_loop as loop
 from tests.units import scenarios as scores
 from tests.units import test_classes as classes
-from tests.units import test_keys as keys
-from tests.units import test_scores as files
 from tests.units import year_2020 as year
-from tests.units.test_ties import EQUAL, tied
+from tests.units.keys import test_keys as keys
+from tests.units.scoring import test_scores as files
+from tests.units.scoring.test_ties import EQUAL, tied
 from thidua.contracts import EventData, upcast
 from thidua.contracts import ballots as b
 from thidua.contracts import pledges as p

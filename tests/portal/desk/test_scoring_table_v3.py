@@ -17,8 +17,7 @@ from tests.shared.excel.workbooks import found, with_rows
 from tests.units import scenarios
 from tests.units import year_2020 as year
 from tests.units.scenarios import accept
-from tests.units.test_cycle_remedies import MINUS, WHY
-from tests.units.test_scoring_table_v3 import (
+from tests.units.scoring.test_scoring_table_v3 import (
     AT,
     DEDUCTION,
     OWN_BONUS,
@@ -28,6 +27,7 @@ from tests.units.test_scoring_table_v3 import (
     rulebook,
     sheet,
 )
+from tests.units.test_cycle_remedies import MINUS, WHY
 from thidua.excel.checking import check
 from thidua.excel.rules import Named, rules_of
 

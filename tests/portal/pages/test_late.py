@@ -9,7 +9,7 @@ from tests.portal.pages.conftest import followed, site_on
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE, MINISTRY
 from tests.reporting.test_registry_and_pledge_remedies import log_of
-from tests.units.test_cycle_regulation import extension, regulation
+from tests.units.rulebook.test_cycle_regulation import extension, regulation
 from thidua.contracts import pledges as p
 
 

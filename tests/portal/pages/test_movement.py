@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from tests.pledges.test_examples import HOMESTAY, LEARNED, NOTED
 from tests.pledges.test_inspections import FOUND, MENDED, PLAN
+from tests.pledges.test_movement import HOMESTAY, LEARNED, NOTED
 from tests.portal.pages.test_who_acts import told
 from tests.units import year_2020 as year
 

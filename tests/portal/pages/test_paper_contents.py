@@ -7,8 +7,8 @@ from decimal import Decimal
 from typing import TYPE_CHECKING
 
 from tests.ballots.decisions.test_commendations import DECIDED, RESCUE
-from tests.pledges.test_examples import HOMESTAY
 from tests.pledges.test_inspections import FOUND, MENDED, PLAN
+from tests.pledges.test_movement import HOMESTAY
 from tests.portal.pages.conftest import followed, site_on
 from tests.portal.pages.test_who_acts import DAY, told
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit

@@ -63,7 +63,7 @@ EXCLUDED: Final[dict[tuple[object, ...], str]] = {
     (b.ConferenceTakenOver,): "It has no value to get wrong, and a duplicate is refused. The right officer takes over again.",
     (b.TieDecided,): "It needs a tie in both votes and ranking, which an extra line cannot produce in a shipped year.",
     (b.ProceedingsRecorded,): "It holds only free text, on which no result depends. A later one replaces it.",
-    (u.UnitShared,): "It changes another authority's registry, not the year. tests/units/test_shared_units.py withdraws it.",
+    (u.UnitShared,): "It changes another authority's registry, not the year. tests/units/registry/test_shared_units.py withdraws it.",
     (u.ClusterFormed, "early"): _IN_USE,
     (u.CycleOpened, "early"): _IN_USE,
     (u.DeadlineExtended, "text"): "A later extension must name another day, so a typing error in the reason stays.",
