@@ -5,18 +5,18 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from services.ballots.domain import JUDGE
-from services.ballots.domain.agenda import (
+from services.ballots.domain.commendations import available_titles
+from services.ballots.domain.conference.meeting import find_proposals_that_skip_ranking_order
+from services.ballots.domain.event_context import build_event_context
+from services.ballots.domain.state import Ballot, Conference
+from services.ballots.domain.voting.agenda import (
     AgendaItem,
     Candidate,
     NextVote,
     agenda_item,
     candidates_for_award_title,
 )
-from services.ballots.domain.commendations import available_titles
-from services.ballots.domain.conference import find_proposals_that_skip_ranking_order
-from services.ballots.domain.event_context import build_event_context
-from services.ballots.domain.opening import voter_roll
-from services.ballots.domain.state import Ballot, Conference
+from services.ballots.domain.voting.opening import voter_roll
 from thidua.contracts.ballots import Divergence
 from thidua.contracts.base import next_year
 from thidua.deciding.offers import NOTHING, free_name, said
@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from datetime import datetime
 
     from services.ballots.domain import Cycle
-    from services.ballots.domain.eligibility import Ranking
+    from services.ballots.domain.nominations.eligibility import Ranking
     from thidua.contracts.rulebook import Question
     from thidua.contracts.units import RequiredPaper
     from thidua.deciding.state import Folded

@@ -7,7 +7,10 @@ from decimal import Decimal
 
 import pytest
 
-from services.ballots.domain.eligibility import EligibilityFacts, apply_event_to_eligibility
+from services.ballots.domain.nominations.eligibility import (
+    EligibilityFacts,
+    apply_event_to_eligibility,
+)
 from services.pledges.domain.pledge.targets import cycle_with_targets
 from tests.pledges.scenarios import (
     CHAIR,

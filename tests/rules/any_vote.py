@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.nominations.eligibility import OFFICES
 from tests.rules.disturbed_year import CONFERENCE, Cluster
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

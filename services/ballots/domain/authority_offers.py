@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.awards import reward_amount
+from services.ballots.domain.awards.conferring import reward_amount
 from services.ballots.domain.commendations import title_for_recipient
 from services.ballots.domain.decisions import UnitTitle
-from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.nominations.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts.base import Deadline

@@ -9,7 +9,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.awards import check_not_suspended, check_quota, check_reward_amount
+from services.ballots.domain.awards.conferring import (
+    check_not_suspended,
+    check_quota,
+    check_reward_amount,
+)
 from services.ballots.domain.event_context import (
     EventContext,
     check_membership,

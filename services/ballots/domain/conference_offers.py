@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.conference import find_proposals_that_skip_ranking_order
-from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.conference.meeting import find_proposals_that_skip_ranking_order
+from services.ballots.domain.nominations.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 

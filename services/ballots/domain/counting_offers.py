@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.counting import extract_count_figures
+from services.ballots.domain.voting.counting import extract_count_figures
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import TEXT, Offer
 

@@ -8,7 +8,7 @@ from datetime import date, datetime
 from typing import Final
 
 from services.ballots.domain.decisions import AwardProcessState, UnitTitle
-from services.ballots.domain.eligibility import OFFICES, VERSION_3, EligibilityFacts
+from services.ballots.domain.nominations.eligibility import OFFICES, VERSION_3, EligibilityFacts
 from services.ballots.domain.state import Conference, Cycle, Proposal
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b

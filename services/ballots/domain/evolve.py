@@ -6,10 +6,12 @@ from collections.abc import Mapping
 from typing import Final, get_args
 
 from services.ballots.domain.decisions import apply_event_to_award_process
-from services.ballots.domain.elections import apply_event_to_elections
-from services.ballots.domain.eligibility import ELIGIBILITY_EVENT_TYPES as OF_ELIGIBILITY
-from services.ballots.domain.eligibility import apply_event_to_eligibility
 from services.ballots.domain.inverses import cycle_without_event
+from services.ballots.domain.nominations.eligibility import (
+    ELIGIBILITY_EVENT_TYPES as OF_ELIGIBILITY,
+)
+from services.ballots.domain.nominations.eligibility import apply_event_to_eligibility
+from services.ballots.domain.secret_ballots.elections import apply_event_to_elections
 from services.ballots.domain.state import AwardConsensus, Ballot, Conference, Cycle, Proposal
 from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b

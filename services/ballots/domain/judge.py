@@ -10,23 +10,14 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import Final, assert_never, cast
 
-from services.ballots.domain import (
-    awards,
-    commendations,
-    council,
-    dossier,
-    nominations,
-    officers,
-)
-from services.ballots.domain.conference import (
+from services.ballots.domain import commendations, officers
+from services.ballots.domain import dossiers as dossier
+from services.ballots.domain.awards import conferring as awards
+from services.ballots.domain.awards import council
+from services.ballots.domain.conference.meeting import (
     validate_conference_event,
     validate_ranking_approved_event,
 )
-from services.ballots.domain.consensus import validate_award_consensus
-from services.ballots.domain.counting import validate_counting_board_event
-from services.ballots.domain.drafting import validate_election_drafted_event
-from services.ballots.domain.eligibility import OFFICES
-from services.ballots.domain.eligibility_rules import pending_eligibility_events
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
@@ -34,32 +25,38 @@ from services.ballots.domain.event_context import (
     office_occupancy,
 )
 from services.ballots.domain.evolve import STATE_EVENT_TYPES, evolve_cycle_state
+from services.ballots.domain.nominations import nominating as nominations
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.nominations.eligibility_rules import pending_eligibility_events
 from services.ballots.domain.offers import available_actions
-from services.ballots.domain.opening import validate_ballot_opened_event
-from services.ballots.domain.outcome import conclude_ballot
-from services.ballots.domain.recorded_votes import validate_vote_recorded_event
 from services.ballots.domain.remedies import judge_correction, judge_withdrawal
-from services.ballots.domain.secret_count import (
+from services.ballots.domain.secret_ballots.drafting import validate_election_drafted_event
+from services.ballots.domain.secret_ballots.secret_count import (
     close_secret_ballot,
     decryption_deadline,
     void_undecrypted_ballot,
 )
-from services.ballots.domain.secret_voting import (
+from services.ballots.domain.secret_ballots.secret_voting import (
     open_election,
     validate_credential_registered_event,
     validate_secret_vote_cast_event,
     validate_voter_confirmation_of_vote,
 )
+from services.ballots.domain.secret_ballots.trustees import validate_trustee_event
 from services.ballots.domain.show_of_hands import validate_show_of_hands
 from services.ballots.domain.state import Ballot, Cycle, initial_cycle
-from services.ballots.domain.ties import validate_tie_break_decision
-from services.ballots.domain.trustees import validate_trustee_event
-from services.ballots.domain.voting import (
+from services.ballots.domain.voting.consensus import validate_award_consensus
+from services.ballots.domain.voting.counting import validate_counting_board_event
+from services.ballots.domain.voting.opening import validate_ballot_opened_event
+from services.ballots.domain.voting.outcome import conclude_ballot
+from services.ballots.domain.voting.recorded_votes import validate_vote_recorded_event
+from services.ballots.domain.voting.roll_call import (
     validate_absentee_written_vote,
     validate_ballot_extended_event,
     validate_ballot_voided_event,
     validate_vote_cast_event,
 )
+from services.ballots.domain.voting.ties import validate_tie_break_decision
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c

@@ -10,9 +10,9 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from services.ballots.domain.conference_offers import conference_presided_by_unit
-from services.ballots.domain.dossier import dossier_completion_deadline
-from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.dossiers import dossier_completion_deadline
 from services.ballots.domain.event_context import office_occupancy
+from services.ballots.domain.nominations.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts.base import Deadline

@@ -18,11 +18,11 @@ from services.ballots.domain.conference_offers import (
 from services.ballots.domain.counting_offers import available_counting_actions
 from services.ballots.domain.event_context import build_event_context
 from services.ballots.domain.member_offers import available_member_actions
-from services.ballots.domain.opening_offers import (
+from services.ballots.domain.secret_offers import available_secret_ballot_actions
+from services.ballots.domain.voting.opening_offers import (
     available_consensus_actions,
     available_opening_actions,
 )
-from services.ballots.domain.secret_offers import available_secret_ballot_actions
 from services.ballots.domain.voting_offers import available_voting_actions
 from thidua.contracts.base import next_year
 from thidua.deciding.offers import NOTHING, may_too, said

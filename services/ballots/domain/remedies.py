@@ -10,9 +10,8 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final, cast
 
-from services.ballots.domain.award_basis import check_existing_awards_remain_valid
+from services.ballots.domain.awards.award_basis import check_existing_awards_remain_valid
 from services.ballots.domain.decisions import Dossier, nomination_key
-from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
     check_past_date,
@@ -20,9 +19,10 @@ from services.ballots.domain.event_context import (
 )
 from services.ballots.domain.evolve import evolve_cycle_state, is_written_opinion_counted
 from services.ballots.domain.inverses import cycle_without_event
-from services.ballots.domain.places import check_quota_not_exhausted
+from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.state import Ballot, Conference, Cycle
-from services.ballots.domain.voting import ballot_closed_refusal
+from services.ballots.domain.voting.places import check_quota_not_exhausted
+from services.ballots.domain.voting.roll_call import ballot_closed_refusal
 from thidua.contracts import EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c

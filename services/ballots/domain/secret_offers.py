@@ -5,8 +5,8 @@ from __future__ import annotations
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.drafting import build_opening_event_from_draft
-from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.secret_ballots.drafting import build_opening_event_from_draft
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.offers import Offer, free_name
 

@@ -6,7 +6,7 @@ from collections import Counter
 
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.state import Ballot, Cycle
-from services.ballots.domain.voting import (
+from services.ballots.domain.voting.roll_call import (
     check_roll_call_open,
     check_vote_choices,
     find_ballot_presided_by_publisher,

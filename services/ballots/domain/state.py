@@ -8,8 +8,8 @@ from datetime import datetime
 from typing import Literal
 
 from services.ballots.domain.decisions import AwardProcessState, UnitTitle
-from services.ballots.domain.elections import Election
-from services.ballots.domain.eligibility import OFFICES, EligibilityFacts
+from services.ballots.domain.nominations.eligibility import OFFICES, EligibilityFacts
+from services.ballots.domain.secret_ballots.elections import Election
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question, VotingRules
 from thidua.deciding.frozen import replace

@@ -12,8 +12,8 @@ from thidua.deciding.offers import HASH, TEXT, Offer
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
-    from services.ballots.domain.elections import Election
     from services.ballots.domain.event_context import EventContext
+    from services.ballots.domain.secret_ballots.elections import Election
     from services.ballots.domain.state import Ballot, Cycle
 
 _PLACEHOLDER_DIGEST: Final = "A" * 43

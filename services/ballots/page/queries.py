@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from collections.abc import Sequence
     from datetime import date, datetime
 
-    from services.ballots.domain.elections import Election
+    from services.ballots.domain.secret_ballots.elections import Election
     from services.ballots.domain.state import Ballot, Cycle
     from thidua.deciding.registry import Key, Registry
     from thidua.deciding.state import Folded

@@ -12,7 +12,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.ballots.domain import Cycle
-from services.ballots.domain.awards import reward_amount
+from services.ballots.domain.awards.conferring import reward_amount
 from tests.ballots.decisions.year_2020 import (
     CHAIR,
     CYCLE,

@@ -8,8 +8,8 @@ from typing import Final
 
 import pytest
 
-from services.ballots.domain.awards import reward_amount
-from services.ballots.domain.council import has_council_approved
+from services.ballots.domain.awards.conferring import reward_amount
+from services.ballots.domain.awards.council import has_council_approved
 from services.ballots.domain.decisions import CouncilVote
 from tests.ballots.decisions.year_2020 import (
     CERTIFICATE,

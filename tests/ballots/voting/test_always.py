@@ -9,7 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from services.ballots.domain import Cycle
-from services.ballots.domain.outcome import RanksByUnit, compute_outcome
+from services.ballots.domain.voting.outcome import RanksByUnit, compute_outcome
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import ballot, book, boxed, question, ready, recorded_data
 from tests.ballots.decisions.year_2020 import CHAIR, NEXT, UNITS, accept, prepared, ranking

@@ -8,7 +8,7 @@ from typing import Final
 import pytest
 
 from services.ballots.domain import JUDGE, Cycle
-from services.ballots.domain.conference import find_proposals_that_skip_ranking_order
+from services.ballots.domain.conference.meeting import find_proposals_that_skip_ranking_order
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import (
     CONFERENCE,

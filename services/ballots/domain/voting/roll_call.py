@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from services.ballots.domain.drafting import check_publisher_presides
 from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
 from services.ballots.domain.evolve import is_written_opinion_counted
-from services.ballots.domain.outcome import conclude_ballot, count_participants
+from services.ballots.domain.secret_ballots.drafting import check_publisher_presides
 from services.ballots.domain.state import Ballot, Cycle
+from services.ballots.domain.voting.outcome import conclude_ballot, count_participants
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault

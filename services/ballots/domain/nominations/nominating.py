@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from services.ballots.domain.decisions import nomination_key
-from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
     check_candidate,
     check_recipient_kind,
     find_title,
 )
+from services.ballots.domain.nominations.eligibility import OFFICES
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused
 from thidua.refusals import Code

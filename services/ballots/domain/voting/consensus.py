@@ -2,21 +2,21 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.conference import check_current_ranking
+from services.ballots.domain.conference.meeting import check_current_ranking
 from services.ballots.domain.event_context import (
     EventContext,
     check_candidate,
     check_recipient_kind,
     find_title,
 )
-from services.ballots.domain.nominations import check_eligibility
-from services.ballots.domain.opening import check_no_exclusive_title, voter_roll
-from services.ballots.domain.outcome import current_ranks
-from services.ballots.domain.places import (
+from services.ballots.domain.nominations.nominating import check_eligibility
+from services.ballots.domain.state import Conference, Cycle
+from services.ballots.domain.voting.opening import check_no_exclusive_title, voter_roll
+from services.ballots.domain.voting.outcome import current_ranks
+from services.ballots.domain.voting.places import (
     check_nominee_not_already_voted_on,
     check_quota_not_exhausted,
 )
-from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import TitleV3
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault

@@ -13,8 +13,8 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Literal
 
-from services.ballots.domain.eligibility import OFFICES, VERSION_3
 from services.ballots.domain.event_context import OfficeHoldersAndSeats
+from services.ballots.domain.nominations.eligibility import OFFICES, VERSION_3
 from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b

@@ -8,21 +8,25 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from services.ballots.domain.crypto_records import GROUP, invalid_ballot_refusal, verified_trustees
-from services.ballots.domain.elections import Election
-from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
     check_membership,
     find_title,
 )
-from services.ballots.domain.opening import (
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.secret_ballots.crypto_records import (
+    GROUP,
+    invalid_ballot_refusal,
+    verified_trustees,
+)
+from services.ballots.domain.secret_ballots.elections import Election
+from services.ballots.domain.state import Cycle
+from services.ballots.domain.voting.opening import (
     check_nominees_are_members,
     number_of_winners_allowed,
     voter_roll,
 )
-from services.ballots.domain.state import Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

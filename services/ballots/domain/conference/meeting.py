@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
     check_membership,
     check_scoring_closed,
 )
+from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b

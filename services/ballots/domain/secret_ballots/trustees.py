@@ -9,16 +9,19 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime, timedelta
 
-from services.ballots.domain.crypto_records import (
+from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
+from services.ballots.domain.secret_ballots.crypto_records import (
     GROUP,
     invalid_ballot_refusal,
     parse_election,
     verified_trustees,
 )
-from services.ballots.domain.drafting import finalise_election_parameters
-from services.ballots.domain.elections import Election
-from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
-from services.ballots.domain.secret_count import decrypt_result, has_enough_decryptions
+from services.ballots.domain.secret_ballots.drafting import finalise_election_parameters
+from services.ballots.domain.secret_ballots.elections import Election
+from services.ballots.domain.secret_ballots.secret_count import (
+    decrypt_result,
+    has_enough_decryptions,
+)
 from services.ballots.domain.state import Cycle
 from thidua.clock import local_day
 from thidua.contracts import ballots as b

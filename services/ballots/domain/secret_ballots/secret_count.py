@@ -5,11 +5,11 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 from typing import Literal
 
-from services.ballots.domain.crypto_records import parse_election, verified_trustees
-from services.ballots.domain.elections import Election
 from services.ballots.domain.event_context import OfficeHoldersAndSeats
-from services.ballots.domain.outcome import build_ballot_outcome_events, count_participants
+from services.ballots.domain.secret_ballots.crypto_records import parse_election, verified_trustees
+from services.ballots.domain.secret_ballots.elections import Election
 from services.ballots.domain.state import Ballot, Cycle
+from services.ballots.domain.voting.outcome import build_ballot_outcome_events, count_participants
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

@@ -12,7 +12,7 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.eligibility import (
+from services.ballots.domain.nominations.eligibility import (
     NOT_RANKED,
     OFFICES,
     VERSION_3,

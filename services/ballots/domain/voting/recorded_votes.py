@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from services.ballots.domain.counting import check_count_totals, inconsistent_counts_refusal
 from services.ballots.domain.evolve import evolve_cycle_state
-from services.ballots.domain.opening import validate_ballot_opened_event
-from services.ballots.domain.outcome import conclude_ballot
+from services.ballots.domain.voting.counting import check_count_totals, inconsistent_counts_refusal
+from services.ballots.domain.voting.opening import validate_ballot_opened_event
+from services.ballots.domain.voting.outcome import conclude_ballot
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.refusals import Code

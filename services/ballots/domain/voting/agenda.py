@@ -5,12 +5,18 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, NamedTuple
 
-from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import check_candidate, office_occupancy
-from services.ballots.domain.nominations import check_eligibility
-from services.ballots.domain.opening import check_no_exclusive_title, number_of_winners_allowed
-from services.ballots.domain.outcome import current_ranks
-from services.ballots.domain.places import check_nominee_not_already_voted_on, next_round_nominees
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.nominations.nominating import check_eligibility
+from services.ballots.domain.voting.opening import (
+    check_no_exclusive_title,
+    number_of_winners_allowed,
+)
+from services.ballots.domain.voting.outcome import current_ranks
+from services.ballots.domain.voting.places import (
+    check_nominee_not_already_voted_on,
+    next_round_nominees,
+)
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused
 from thidua.deciding.registry import members_in_cycle_year

@@ -5,15 +5,15 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 
-from services.ballots.domain.crypto_records import (
+from services.ballots.domain.event_context import EventContext
+from services.ballots.domain.secret_ballots.crypto_records import (
     GROUP,
     invalid_ballot_refusal,
     verified_vote_credential,
 )
-from services.ballots.domain.drafting import build_opening_event_from_draft
-from services.ballots.domain.elections import Election
-from services.ballots.domain.event_context import EventContext
-from services.ballots.domain.secret_count import close_secret_ballot
+from services.ballots.domain.secret_ballots.drafting import build_opening_event_from_draft
+from services.ballots.domain.secret_ballots.elections import Election
+from services.ballots.domain.secret_ballots.secret_count import close_secret_ballot
 from services.ballots.domain.state import Cycle
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

@@ -8,8 +8,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
-from services.ballots.domain.council import quota_exceeded_refusal
-from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.awards.council import quota_exceeded_refusal
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
@@ -18,14 +17,15 @@ from services.ballots.domain.event_context import (
     check_scoring_closed,
     find_title,
 )
-from services.ballots.domain.nominations import check_eligibility
-from services.ballots.domain.places import (
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.nominations.nominating import check_eligibility
+from services.ballots.domain.state import Conference, Cycle
+from services.ballots.domain.voting.places import (
     check_nominee_not_already_voted_on,
     check_quota_not_exhausted,
     count_awards_proposed_or_reserved,
     next_round_nominees,
 )
-from services.ballots.domain.state import Conference, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.council import quota_exceeded_refusal
-from services.ballots.domain.eligibility import OFFICES
+from services.ballots.domain.awards.council import quota_exceeded_refusal
 from services.ballots.domain.event_context import EventContext
+from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.state import Ballot
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused, state_fault

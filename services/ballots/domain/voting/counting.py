@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
-from services.ballots.domain.outcome import BallotCount, conclude_ballot
 from services.ballots.domain.state import Ballot, Conference, Cycle
+from services.ballots.domain.voting.outcome import BallotCount, conclude_ballot
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault

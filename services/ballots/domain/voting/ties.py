@@ -6,21 +6,21 @@ The conference, the chair or a deputy makes the decision.
 
 from __future__ import annotations
 
-from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
     check_candidate,
     check_scoring_closed,
 )
-from services.ballots.domain.nominations import check_eligibility
-from services.ballots.domain.opening import voter_roll
-from services.ballots.domain.outcome import build_events_for_winners
-from services.ballots.domain.places import (
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.nominations.nominating import check_eligibility
+from services.ballots.domain.state import Ballot, Cycle
+from services.ballots.domain.voting.opening import voter_roll
+from services.ballots.domain.voting.outcome import build_events_for_winners
+from services.ballots.domain.voting.places import (
     check_nominee_not_already_voted_on,
     check_quota_not_exhausted,
 )
-from services.ballots.domain.state import Ballot, Cycle
 from thidua.contracts import Role
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault

@@ -11,7 +11,7 @@ from datetime import date
 from fractions import Fraction
 from math import ceil
 
-from services.ballots.domain.council import has_council_approved, quota_exceeded_refusal
+from services.ballots.domain.awards.council import has_council_approved, quota_exceeded_refusal
 from services.ballots.domain.decisions import UnitTitle
 from services.ballots.domain.event_context import (
     EventContext,

@@ -1,7 +1,7 @@
 """
 The facts that determine a unit's eligibility for a title (*xét danh hiệu*).
 
-They are collected from all services' events in one cycle. :mod:`services.ballots.domain.eligibility_rules`
+They are collected from all services' events in one cycle. :mod:`services.ballots.domain.nominations.eligibility_rules`
 evaluates them.
 """
 

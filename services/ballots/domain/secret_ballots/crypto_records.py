@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import lru_cache
 
-from services.ballots.domain.elections import KeyGenerationState
+from services.ballots.domain.secret_ballots.elections import KeyGenerationState
 from thidua.deciding import Refused
 from thidua.refusals import Code
 from thidua.voting import election as text

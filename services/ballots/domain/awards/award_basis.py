@@ -8,9 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from services.ballots.domain.awards import check_exclusive_titles, check_prerequisites
-from services.ballots.domain.council import quota_exceeded_refusal
-from services.ballots.domain.dossier import check_submitted_in_time
+from services.ballots.domain.awards.conferring import check_exclusive_titles, check_prerequisites
+from services.ballots.domain.awards.council import quota_exceeded_refusal
+from services.ballots.domain.dossiers import check_submitted_in_time
 from services.ballots.domain.event_context import EventContext, dependent_event_refusal
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused

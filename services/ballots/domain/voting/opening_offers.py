@@ -6,9 +6,9 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.eligibility import OFFICES
 from services.ballots.domain.event_context import check_candidate, office_occupancy
-from services.ballots.domain.places import (
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.voting.places import (
     check_nominee_not_already_voted_on,
     next_round_nominees,
 )

@@ -1,0 +1,1 @@
+"""The conference (*hội nghị*), the approval of the ranking and the cluster's report."""

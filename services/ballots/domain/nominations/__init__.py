@@ -1,0 +1,1 @@
+"""Nominations (*đề cử*) and the units' eligibility for titles."""

@@ -1,0 +1,1 @@
+"""Secret ballots (*phiếu kín*): their drafts, keys, encrypted votes and count."""

@@ -1,0 +1,1 @@
+"""Ballots from opening to outcome, by roll call, on paper or by consensus."""
