@@ -6,9 +6,11 @@ from typing import TYPE_CHECKING
 
 from services.ballots.domain import JUDGE
 from services.ballots.domain.commendations import available_titles
-from services.ballots.domain.conference.meeting import find_proposals_that_skip_ranking_order
+from services.ballots.domain.conference.meeting import (
+    Conference,
+    find_proposals_that_skip_ranking_order,
+)
 from services.ballots.domain.event_context import build_event_context
-from services.ballots.domain.state import Ballot, Conference
 from services.ballots.domain.voting.agenda import (
     AgendaItem,
     Candidate,
@@ -16,6 +18,7 @@ from services.ballots.domain.voting.agenda import (
     agenda_item,
     candidates_for_award_title,
 )
+from services.ballots.domain.voting.ballot import Ballot
 from services.ballots.domain.voting.opening import voter_roll
 from thidua.contracts.ballots import Divergence
 from thidua.contracts.base import next_year
@@ -107,7 +110,7 @@ class YearEndState:
     @property
     def reported_ranking_version(self) -> int | None:
         """The version of the units' ranking that the cluster sent to its supervising authority."""
-        return self._cycle.decisions.reported
+        return self._cycle.reported
 
     @property
     def consensus_titles(self) -> tuple[str, ...]:

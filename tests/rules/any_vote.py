@@ -12,7 +12,7 @@ from thidua.contracts import units as u
 from thidua.deciding.registry import heirs
 
 if TYPE_CHECKING:
-    from services.ballots.domain.state import Ballot
+    from services.ballots.domain.voting.ballot import Ballot
 
 HEAD, FIRST, SECOND = "truong-ban", "uy-vien-1", "uy-vien-2"
 _ATTEMPTS: Final = 30

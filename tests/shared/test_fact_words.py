@@ -14,7 +14,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 from pydantic import BaseModel, ValidationError
 
-from services.ballots.domain.state import Ballot, Conference
+from services.ballots.domain.conference.meeting import Conference
+from services.ballots.domain.voting.ballot import Ballot
 from thidua.client.evidence import DownloadStatement, UploadStatement
 from thidua.client.receipts import ReceiptClaims
 from thidua.clock import parse_rfc3339

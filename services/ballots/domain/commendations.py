@@ -7,29 +7,83 @@ yearly title (Nghị định 152/2025/NĐ-CP Điều 4). From judge version 3, t
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from typing import TYPE_CHECKING, Final, Literal, get_args
 
 from services.ballots.domain.awards.conferring import (
     check_not_suspended,
     check_quota,
     check_reward_amount,
+    current_reward_amount,
 )
+from services.ballots.domain.dossiers import working_day_deadline
 from services.ballots.domain.event_context import (
+    DECISION_FIELDS,
     EventContext,
     check_membership,
     check_past_date,
     check_recipient_kind,
+    dependent_event_refusal,
     find_title,
 )
-from thidua.contracts import Role
+from services.ballots.domain.topic import Topic
+from thidua.contracts import Event, Role
 from thidua.contracts import commendations as c
+from thidua.contracts.rulebook import Title
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from services.ballots.domain.decisions import Commendation
-    from thidua.contracts.rulebook import Title
+    from services.ballots.domain.state import Cycle
+
+
+@dataclass(frozen=True)
+class Commendation:
+    """
+    A commendation proposed outside the yearly awards, with the authority's answer.
+
+    ``award`` is the title that was granted, which may differ from the proposed one.
+    """
+
+    proposed: c.CommendationProposed
+    proposed_on: date
+    answer: Literal["decided", "refused", "revoked"] | None = None
+    decided_on: date | None = None
+    award: str | None = None
+
+    @property
+    def status_date(self) -> date:
+        """The date of the proposal or, once the commendation is granted, of the decision."""
+        return self.decided_on or self.proposed_on
+
+    @property
+    def was_granted(self) -> bool:
+        """Whether the commendation was ever granted, after which it cannot be proposed or granted again."""
+        return self.answer in {"decided", "revoked"}
+
+
+@dataclass(frozen=True, kw_only=True)
+class State:
+    """The commendations of a cycle, by name."""
+
+    commendations: Mapping[str, Commendation] = field(default_factory=dict)
+
+
+def decide(data: c.CommendationsEvent, context: EventContext) -> Judgement:
+    match data:
+        case c.CommendationProposed():
+            return validate_commendation_proposed_event(data, context)
+        case c.CommendationDecided():
+            return validate_commendation_decided_event(data, context)
+        case c.CommendationRefused():
+            return validate_commendation_refusal(data, context)
+        case c.CommendationRevoked():
+            return validate_commendation_revoked_event(data, context)
 
 
 def validate_commendation_proposed_event(
@@ -163,3 +217,126 @@ def _find_ungranted_commendation(
     if commendation.was_granted:
         return Refused(Code.ALREADY_DONE, {"what": c.CommendationDecided.word()})
     return commendation
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    decisions = cycle.decisions
+    match event.data:
+        case c.CommendationProposed(commendation=name):
+            proposed = Commendation(event.data, event.day)
+            if event.correction is not None and name in decisions.commendations:
+                proposed = replace(decisions.commendations[name], proposed=event.data)
+            return _with_commendation(cycle, name, proposed)
+        case c.CommendationDecided(commendation=name, decided_on=day, award=award) if (
+            name in decisions.commendations
+        ):
+            decided = replace(
+                decisions.commendations[name], answer="decided", decided_on=day, award=award
+            )
+            return _with_commendation(cycle, name, decided)
+        case c.CommendationRevoked(commendation=name) if name in decisions.commendations:
+            revoked = replace(decisions.commendations[name], answer="revoked")
+            return _with_commendation(cycle, name, revoked)
+        case c.CommendationRefused(commendation=name) if name in decisions.commendations:
+            refused_ = replace(decisions.commendations[name], answer="refused")
+            return _with_commendation(cycle, name, refused_)
+        case _:
+            return cycle
+
+
+def _with_commendation(cycle: Cycle, name: str, commendation: Commendation) -> Cycle:
+    commendations = {**cycle.decisions.commendations, name: commendation}
+    return replace(cycle, decisions=replace(cycle.decisions, commendations=commendations))
+
+
+def undo(cycle: Cycle, item: c.CommendationsEvent) -> Cycle | None:
+    decisions = cycle.decisions
+    commendation = decisions.commendations.get(item.commendation)
+    if commendation is None or commendation.proposed.unit != item.unit:
+        return None
+    match item, commendation.answer:
+        case c.CommendationProposed(), _:
+            remaining = omit(decisions.commendations, item.commendation)
+            return replace(cycle, decisions=replace(decisions, commendations=remaining))
+        case (c.CommendationDecided(), "decided" | "revoked") | (
+            c.CommendationRefused(),
+            "refused",
+        ):
+            earlier = Commendation(commendation.proposed, commendation.proposed_on)
+        case c.CommendationRevoked(), "revoked":
+            earlier = replace(commendation, answer="decided")
+        case _:
+            return None
+    return _with_commendation(cycle, item.commendation, earlier)
+
+
+def check_change(item: c.CommendationsEvent, context: EventContext) -> Refused | None:
+    commendation = context.decisions.commendations[item.commendation]
+    if isinstance(item, c.CommendationProposed) and commendation.was_granted:
+        return dependent_event_refusal(c.CommendationDecided)
+    if isinstance(item, c.CommendationDecided) and commendation.answer == "revoked":
+        return dependent_event_refusal(c.CommendationRevoked)
+    return None
+
+
+def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
+    """Yield the actions with which a unit proposes a new ad hoc commendation or resubmits one of its earlier proposals."""
+    subject, commendations = context.shared_cycle_state.subject, context.decisions.commendations
+    input_fields = frozenset(c.CommendationProposed.model_fields) - {"unit", "commendation"}
+    # Suggest a commendation rather than a title, because titles are won by competing throughout the year.
+    preferred_titles = sorted(
+        context.titles.values(), key=lambda title: title.kind != "commendation"
+    )
+    # These candidates differ only in input fields, so the first one that the judge accepts is offered.
+    for title in (item for item in preferred_titles if not item.state_level):
+        who = "division" if title.may_be_held_by("division") else title.holders[0]
+        new = c.CommendationProposed(
+            unit=unit, commendation=free_name(f"kt-{unit.lower()}", commendations), kind="sudden",
+            award=title.code, who=who, name_vi=TEXT, reason=TEXT,
+        )  # fmt: skip
+        yield Offer(new, subject, input_fields)
+    for item in commendations.values():
+        if item.proposed.unit == unit:
+            yield Offer(item.proposed, subject, input_fields)
+
+
+def authority_actions(context: EventContext) -> Iterator[Offer]:
+    """Yield actions to decide, revoke or refuse each commendation proposed outside the yearly awards."""
+    subject = context.shared_cycle_state.subject
+    for name, commendation in context.decisions.commendations.items():
+        proposed, title = commendation.proposed, context.titles.get(commendation.proposed.award)
+        about = {"unit": proposed.unit, "commendation": name}
+        if (
+            title is not None
+            and (money := current_reward_amount(context, title_for_recipient(title, commendation)))
+            is not None
+        ):
+            decided = c.CommendationDecided.model_validate(
+                {
+                    **about,
+                    "name_vi": proposed.name_vi,
+                    "award": title.code,
+                    "decision": TEXT,
+                    "decided_on": context.day,
+                    "reward": money,
+                }
+            )
+            until = working_day_deadline(context, "decide_within", commendation.status_date)
+            owed = commendation.answer is None
+            yield Offer(decided, subject, DECISION_FIELDS | {"award"}, until, owed=owed)
+        revocation = {**about, "decision": TEXT, "decided_on": context.day, "reason": TEXT}
+        revoked = c.CommendationRevoked.model_validate(revocation)
+        yield Offer(revoked, subject, frozenset({"decision", "decided_on", "reason"}))
+        refused = c.CommendationRefused.model_validate({**about, "reason": TEXT})
+        yield Offer(refused, subject, frozenset({"reason"}))
+
+
+TOPIC: Final = Topic(
+    get_args(c.CommendationsEvent),
+    decide=decide,
+    evolve=evolve,
+    undo=undo,
+    check_change=check_change,
+    member_actions=member_actions,
+    authority_actions=authority_actions,
+)

@@ -1,23 +1,86 @@
-"""Rules for a proposed unit's award dossier (*hồ sơ*), from submission to appraisal, and for the cluster's report."""
+"""A proposed unit's award dossier (*hồ sơ*), from submission to appraisal."""
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
 from datetime import date
+from typing import TYPE_CHECKING, Final, Literal, get_args
 
-from services.ballots.domain.decisions import Dossier
 from services.ballots.domain.event_context import (
     EventContext,
     check_past_date,
-    check_scoring_closed,
+    dependent_event_refusal,
     missing_prerequisites_refusal,
 )
+from services.ballots.domain.topic import Topic
+from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Deadline
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
 from thidua.deciding.deadlines import missed_deadline_refusal
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import HASH, TEXT, Offer
+from thidua.deciding.registry import heirs
 from thidua.deciding.working_days import add_working_days, unpublished_year
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
+
+Events = (
+    b.DossierSubmitted
+    | b.DossierReceived
+    | b.DossierReturned
+    | b.DossierCompleted
+    | b.DossierAppraised
+)
+_PLACEHOLDER_DOCUMENTS: Final = (b.Document(kind="to-trinh", name=TEXT, sha256=HASH),)
+
+
+@dataclass(frozen=True)
+class Dossier:
+    """
+    A unit's award dossier (*hồ sơ*) and the status of its review by the authority.
+
+    ``sent_on`` is the submission date and ``kinds`` lists the kinds of document included. ``returned_on`` is
+    set while the authority waits for missing documents. Both the postmark and the receipt date are kept,
+    because the year's deadline specifies which of them counts. Once the unit has completed the dossier,
+    ``answered`` is the date of the return and ``added`` lists the kinds of document that were new.
+    """
+
+    titles: tuple[str, ...]
+    sent_on: date
+    postmark: date | None = None
+    received_on: date | None = None
+    returned_on: date | None = None
+    result: Literal["qualified", "not-qualified"] | None = None
+    kinds: frozenset[str] = frozenset()
+    answered: date | None = None
+    added: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, kw_only=True)
+class State:
+    """The dossiers of a cycle, by unit."""
+
+    dossiers: Mapping[str, Dossier] = field(default_factory=dict)
+
+
+def decide(data: Events, context: EventContext) -> Judgement:
+    match data:
+        case b.DossierSubmitted():
+            return validate_dossier_submitted_event(data, context)
+        case b.DossierReceived():
+            return validate_dossier_received_event(data, context)
+        case b.DossierReturned():
+            return validate_dossier_returned_event(data, context)
+        case b.DossierCompleted():
+            return validate_dossier_completed_event(data, context)
+        case b.DossierAppraised():
+            return validate_dossier_appraised_event(data, context)
 
 
 def validate_dossier_submitted_event(data: b.DossierSubmitted, context: EventContext) -> Judgement:
@@ -131,37 +194,6 @@ def dossier_completion_deadline(returned_on: date, context: EventContext) -> dat
     return add_working_days(returned_on, within, registry.holidays(), registry.worked_days())
 
 
-def validate_cluster_report_submitted_event(
-    data: b.ClusterReportSubmitted, context: EventContext
-) -> Judgement:
-    """
-    Validate the cluster's report, which must cite the current, approved ranking.
-
-    Only the first report must meet the deadline. A report on a corrected ranking may replace it at any time.
-    """
-    if refusal := check_scoring_closed(context.cycle):
-        return refusal
-    current = context.eligibility_facts.ranking_version
-    if current is None or context.cycle.approved is None:
-        open_ranking = Fact.RANKING_VERSION_NOT_APPROVED
-        state = Fact.RANKING_NOT_APPROVED if current is None else open_ranking(current)
-        return state_fault(state, b.RankingApproved.word())
-    if data.ranking != current:
-        facts = {"given": data.ranking, "expected": current}
-        return Refused(Code.RANKING_OUTDATED, facts)
-    if context.cycle.approved != current:
-        return state_fault(
-            Fact.RANKING_VERSION_APPROVED(context.cycle.approved),
-            Fact.RANKING_VERSION_APPROVED(current),
-        )
-    reported = context.decisions.reported
-    if reported == data.ranking:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.CLUSTER_REPORT_OF_RANKING(current)})
-    if reported is not None or context.event.correction is not None:
-        return Recorded()
-    return missed_deadline_refusal(context.regulation, "cluster_report", context.day) or Recorded()
-
-
 def _find_dossier(unit: str, context: EventContext) -> Dossier | Refused:
     dossier = context.decisions.dossiers.get(unit)
     return state_fault(Fact.NO_DOSSIER, b.DossierSubmitted.word()) if dossier is None else dossier
@@ -219,3 +251,182 @@ def check_submitted_in_time(dossier: Dossier, context: EventContext) -> Refused 
         return None
     day = dossier.postmark if deadline.counts == "sent" else dossier.received_on
     return missed_deadline_refusal(context.regulation, "dossier", day)
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    # A completion adds to the dossier, so its correction must first undo the original.
+    if event.correction is not None and isinstance(event.data, b.DossierCompleted):
+        cycle = undo(cycle, event.data) or cycle
+    decisions = cycle.decisions
+    match event.data:
+        case b.DossierSubmitted(unit=unit, titles=titles, documents=documents):
+            kinds = frozenset(document.kind for document in documents)
+            dossier = decisions.dossiers.get(unit) or Dossier(titles, event.day)
+            dossier = replace(dossier, titles=titles, kinds=kinds | dossier.added)
+            return _with_dossier(cycle, unit, dossier)
+        case b.DossierReceived(unit=unit, postmark=postmark, received_on=received_on):
+            dossier = replace(decisions.dossiers[unit], postmark=postmark, received_on=received_on)
+            return _with_dossier(cycle, unit, dossier)
+        case b.DossierReturned(unit=unit):
+            dossier = decisions.dossiers[unit]
+            returned_on = dossier.returned_on or event.day
+            dossier = replace(dossier, returned_on=returned_on, answered=None, added=frozenset())
+            return _with_dossier(cycle, unit, dossier)
+        case b.DossierCompleted(unit=unit, documents=documents):
+            dossier = decisions.dossiers[unit]
+            added = frozenset(document.kind for document in documents) - dossier.kinds
+            dossier = replace(
+                dossier,
+                returned_on=None,
+                answered=dossier.returned_on,
+                kinds=dossier.kinds | added,
+                added=added,
+            )
+            return _with_dossier(cycle, unit, dossier)
+        case b.DossierAppraised(unit=unit, result=result):
+            return _with_dossier(cycle, unit, replace(decisions.dossiers[unit], result=result))
+        case _:
+            return cycle
+
+
+def _with_dossier(cycle: Cycle, unit: str, dossier: Dossier) -> Cycle:
+    dossiers = {**cycle.decisions.dossiers, unit: dossier}
+    return replace(cycle, decisions=replace(cycle.decisions, dossiers=dossiers))
+
+
+def undo(cycle: Cycle, item: Events) -> Cycle | None:
+    decisions, unit = cycle.decisions, item.unit
+    match item, decisions.dossiers.get(unit):
+        case b.DossierSubmitted(), Dossier():
+            return replace(
+                cycle, decisions=replace(decisions, dossiers=omit(decisions.dossiers, unit))
+            )
+        case b.DossierReceived(), Dossier() as dossier if dossier.received_on:
+            earlier = replace(dossier, postmark=None, received_on=None)
+        case b.DossierReturned(), Dossier() as dossier if dossier.returned_on or dossier.answered:
+            earlier = replace(dossier, returned_on=None)
+        case b.DossierCompleted(), Dossier() as dossier if dossier.answered:
+            earlier = replace(
+                dossier,
+                returned_on=dossier.answered,
+                answered=None,
+                kinds=dossier.kinds - dossier.added,
+                added=frozenset(),
+            )
+        case b.DossierAppraised(), Dossier() as dossier if dossier.result:
+            earlier = replace(dossier, result=None)
+        case _:
+            return None
+    return _with_dossier(cycle, unit, earlier)
+
+
+def check_change(item: Events, context: EventContext) -> Refused | None:
+    dossier = context.decisions.dossiers[item.unit]
+    match item:
+        case b.DossierSubmitted() | b.DossierReturned() | b.DossierCompleted() if dossier.result:
+            return dependent_event_refusal(b.DossierAppraised)
+        case b.DossierReturned() if dossier.returned_on is None:
+            return dependent_event_refusal(b.DossierCompleted)
+        case _:
+            return None
+
+
+def check_withdrawable(item: Events, context: EventContext) -> Refused | None:
+    dossier = context.decisions.dossiers[item.unit]
+    match item:
+        case b.DossierSubmitted() if dossier.received_on is not None:
+            return dependent_event_refusal(b.DossierReceived)
+        case b.DossierReceived() if dossier.result is not None:
+            return dependent_event_refusal(b.DossierAppraised)
+        case b.DossierReceived() if dossier.returned_on or dossier.answered:
+            return dependent_event_refusal(b.DossierReturned)
+        case _:
+            return None
+
+
+def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
+    """
+    Yield the actions with which *unit* submits or completes an award dossier.
+
+    The dossier is its own, or that of a proposed unit that has merged into it.
+    """
+    subject, regulation = context.shared_cycle_state.subject, context.regulation
+    until = None if regulation is None else regulation.deadlines.dossier
+    titles: dict[str, list[str]] = {}
+    for proposed_unit, title in context.active_proposals:
+        titles.setdefault(proposed_unit, []).append(title)
+    for proposed_unit, proposed in titles.items():
+        if unit != proposed_unit and unit not in heirs(
+            context.registry, proposed_unit, context.day
+        ):
+            continue
+        papers = tuple(
+            b.Document(kind=paper.kind, name=paper.name_vi, sha256=HASH)
+            for paper in context.required_documents(proposed)
+        )
+        sent = b.DossierSubmitted(
+            unit=proposed_unit, titles=tuple(proposed), documents=papers or _PLACEHOLDER_DOCUMENTS
+        )
+        yield Offer(sent, subject, frozenset({"documents"}), until, owed=True)
+        dossier = context.decisions.dossiers.get(proposed_unit)
+        if dossier is not None and dossier.returned_on is not None:
+            limit = dossier_completion_deadline(dossier.returned_on, context)
+            last = None if limit is None else Deadline(date=limit, kind="at-latest")
+            missing = tuple(paper for paper in papers if paper.kind not in dossier.kinds)
+            completed = b.DossierCompleted(
+                unit=proposed_unit, documents=missing or papers or _PLACEHOLDER_DOCUMENTS
+            )
+            yield Offer(completed, subject, frozenset({"documents"}), last, owed=True)
+
+
+def authority_actions(context: EventContext) -> Iterator[Offer]:
+    """Yield actions to receive, return and appraise each submitted dossier."""
+    subject, today = context.shared_cycle_state.subject, context.day
+    for unit, dossier in context.decisions.dossiers.items():
+        received = b.DossierReceived(unit=unit, postmark=dossier.sent_on, received_on=today)
+        yield Offer(received, subject, frozenset({"postmark", "received_on"}), owed=True)
+        required_papers = context.required_documents(dossier.titles)
+        missing = tuple(
+            paper.name_vi for paper in required_papers if paper.kind not in dossier.kinds
+        )
+        returned = b.DossierReturned(unit=unit, missing=missing or (TEXT,), reason=TEXT)
+        input_fields = frozenset({"missing", "reason"})
+        yield Offer(
+            returned,
+            subject,
+            input_fields,
+            working_day_deadline(context, "return_within", dossier.received_on),
+        )
+        until = working_day_deadline(context, "appraise_within", dossier.received_on)
+        owed = dossier.result is None
+        for result, reason in (("qualified", None), ("qualified", TEXT), ("not-qualified", TEXT)):
+            appraised = b.DossierAppraised.model_validate(
+                {"unit": unit, "result": result, "reason": reason}
+            )
+            yield Offer(appraised, subject, frozenset({"result", "reason"}), until, owed=owed)
+
+
+def working_day_deadline(context: EventContext, clock: str, since: date | None) -> Deadline | None:
+    """
+    Return the deadline for a step of the dossier process, counted in working days from the date *since*.
+
+    *clock* names the step; the regulation sets its number of working days.
+    """
+    if since is None or context.regulation is None:
+        return None
+    days = getattr(context.regulation.working_days, clock)
+    registry = context.registry
+    last = add_working_days(since, days, registry.holidays(), registry.worked_days())
+    return Deadline(date=last, kind="at-latest")
+
+
+TOPIC: Final = Topic(
+    get_args(Events),
+    decide=decide,
+    evolve=evolve,
+    undo=undo,
+    check_change=check_change,
+    check_withdrawable=check_withdrawable,
+    member_actions=member_actions,
+    authority_actions=authority_actions,
+)

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from datetime import date, datetime
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.decisions import AwardProcessState, UnitTitle
 from services.ballots.domain.nominations.eligibility import OFFICES, VERSION_3, EligibilityFacts
-from services.ballots.domain.state import Conference, Cycle, Proposal
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
+from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.base import next_year
 from thidua.contracts.organisation import Organisation
@@ -33,6 +32,16 @@ from thidua.deciding.registry import (
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
+if TYPE_CHECKING:
+    from services.ballots.domain.conference.meeting import Conference
+    from services.ballots.domain.state import AwardProcessState, Cycle
+    from services.ballots.domain.voting.ballot import Ballot, Proposal
+
+
+UnitTitle = tuple[str, str]
+"""A pair of unit code and title code."""
+DECISION_FIELDS: Final = frozenset({"decision", "decided_on"})
+_OFFICER_ROLES: Final = frozenset({Role.CHAIR, Role.DEPUTY, Role.PRESIDING, Role.AUTHORITY})
 _NOT_FOR: Final = {
     "unit": Fact.NOT_FOR_A_UNIT,
     "division": Fact.NOT_FOR_A_DIVISION,
@@ -57,6 +66,7 @@ class EventContext:
     before: Frame
     acting: str | None
     version: int
+    view: View[Cycle]
     roles: frozenset[Role] = frozenset()
 
     @property
@@ -96,6 +106,17 @@ class EventContext:
     def is_version_3(self) -> bool:
         """Whether version 3 or later of the decision rules is in force."""
         return self.version >= VERSION_3
+
+    @property
+    def election_years(self) -> tuple[Frame, Frame]:
+        """The years for which officers may be elected: this one and the next."""
+        frame = self.shared_cycle_state
+        return frame, self.view.cycle(next_year(frame.subject, frame.year + 1)).frame
+
+    @property
+    def is_officer(self) -> bool:
+        """Whether the publisher is the chair, a deputy, a presiding unit or the authority."""
+        return bool(self.roles & _OFFICER_ROLES)
 
     @property
     def members(self) -> tuple[str, ...]:
@@ -138,6 +159,12 @@ class EventContext:
         requirements = self.registry.papers.get(self.shared_cycle_state.year)
         papers = requirements.papers if requirements is not None else ()
         return tuple(paper for paper in papers if not paper.titles or {*paper.titles} & {*titles})
+
+    def seat(
+        self, ballot: Ballot | b.BallotOpened | b.VoteRecorded | s.ElectionDrafted | None
+    ) -> OfficeHoldersAndSeats:
+        """Return the current holders and the seats of the office that *ballot* fills, if it fills one."""
+        return current_office_holders(self.view, self.event.subject, ballot, self.day)
 
     def with_proposals(self, proposals: tuple[Proposal, ...]) -> EventContext:
         """Return a copy of this context with the cycle's award proposals replaced."""
@@ -183,7 +210,7 @@ def build_event_context(event: Event, view: View[Cycle], rx: datetime) -> EventC
     acting = acting_chair(registry, cycle.frame, before, day, view.version)
     if view.version > 1:
         cycle = _with_current_officers(day, cycle, registry, acting, view.version)
-    return EventContext(event, day, registry, cycle, before, acting, view.version)
+    return EventContext(event, day, registry, cycle, before, acting, view.version, view)
 
 
 def _with_current_officers(
@@ -272,6 +299,23 @@ def office_occupancy(
     )
 
 
+def current_office_holders(
+    view: View[Cycle],
+    subject: str,
+    ballot: Ballot | b.BallotOpened | b.VoteRecorded | s.ElectionDrafted | None,
+    day: date,
+) -> OfficeHoldersAndSeats:
+    """
+    Return which units hold the office that *ballot* fills (chair or deputy) on *day*, and how many seats the office has.
+
+    If the ballot is about an award title instead, the result is empty.
+    """
+    if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
+        return OfficeHoldersAndSeats()
+    year = view.cycle(next_year(subject, ballot.for_year)).frame
+    return office_occupancy(ballot.about, year, view.registry(subject), day, view.version)
+
+
 def find_title(context: EventContext, code: str, *, state_level: bool = False) -> TitleV3 | Refused:
     """Return the year's title with the given code and level, or a refusal if there is none."""
     title = context.titles.get(code)
@@ -341,6 +385,18 @@ def check_membership(context: EventContext, unit: str, year: int | None = None) 
         "year": str(year or context.shared_cycle_state.year),
     }
     return Refused(Code.NOT_MEMBER, facts)
+
+
+def check_responsible_publisher(owners: set[str], context: EventContext) -> Refused | None:
+    """
+    Refuse a publisher that has the right role but is not one of the *owners* of the event that it changes.
+
+    For example, a counting board member cannot withdraw another member's signature.
+    """
+    if context.event.unit in owners:
+        return None
+    required = [Fact.UNIT_SOURCE(unit) for unit in sorted(owners)] or [Fact.COUNTING_BOARD]
+    return Refused(Code.ROLE_REQUIRED, {"required": required, "held": [context.event.source]})
 
 
 def dependent_event_refusal(kind: type[EventData]) -> Refused:

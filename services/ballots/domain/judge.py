@@ -1,72 +1,41 @@
 """
-The decider (judge) of the ballots service.
+The judge of the ballots service: the checks common to all events, after which their topic decides.
 
-It passes each submitted event to the rule that validates it. It also produces the events that the service
-derives itself, such as the closing of an expired ballot.
+It also produces the events that the service derives itself, such as the closing of an expired ballot.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import date, datetime
-from typing import Final, assert_never, cast
+from itertools import chain
+from typing import Final, cast
 
-from services.ballots.domain import commendations, officers
-from services.ballots.domain import dossiers as dossier
-from services.ballots.domain.awards import conferring as awards
-from services.ballots.domain.awards import council
-from services.ballots.domain.conference.meeting import (
-    validate_conference_event,
-    validate_ranking_approved_event,
-)
-from services.ballots.domain.event_context import (
-    EventContext,
-    OfficeHoldersAndSeats,
-    build_event_context,
-    office_occupancy,
-)
-from services.ballots.domain.evolve import STATE_EVENT_TYPES, evolve_cycle_state
-from services.ballots.domain.nominations import nominating as nominations
-from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain import officers
+from services.ballots.domain.awards.award_basis import check_existing_awards_remain_valid
+from services.ballots.domain.conference import meeting
+from services.ballots.domain.event_context import EventContext, build_event_context
 from services.ballots.domain.nominations.eligibility_rules import pending_eligibility_events
-from services.ballots.domain.offers import available_actions
-from services.ballots.domain.remedies import judge_correction, judge_withdrawal
-from services.ballots.domain.secret_ballots.drafting import validate_election_drafted_event
-from services.ballots.domain.secret_ballots.secret_count import (
-    close_secret_ballot,
-    decryption_deadline,
-    void_undecrypted_ballot,
+from services.ballots.domain.state import (
+    STATE_EVENT_TYPES,
+    TOPIC_OF,
+    TOPICS,
+    Cycle,
+    evolve_cycle_state,
+    initial_cycle,
 )
-from services.ballots.domain.secret_ballots.secret_voting import (
-    open_election,
-    validate_credential_registered_event,
-    validate_secret_vote_cast_event,
-    validate_voter_confirmation_of_vote,
-)
-from services.ballots.domain.secret_ballots.trustees import validate_trustee_event
-from services.ballots.domain.show_of_hands import validate_show_of_hands
-from services.ballots.domain.state import Ballot, Cycle, initial_cycle
-from services.ballots.domain.voting.consensus import validate_award_consensus
-from services.ballots.domain.voting.counting import validate_counting_board_event
-from services.ballots.domain.voting.opening import validate_ballot_opened_event
-from services.ballots.domain.voting.outcome import conclude_ballot
-from services.ballots.domain.voting.recorded_votes import validate_vote_recorded_event
-from services.ballots.domain.voting.roll_call import (
-    validate_absentee_written_vote,
-    validate_ballot_extended_event,
-    validate_ballot_voided_event,
-    validate_vote_cast_event,
-)
-from services.ballots.domain.voting.ties import validate_tie_break_decision
+from services.ballots.domain.voting import lifecycle
 from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import secret_ballots as s
-from thidua.contracts.base import OwnEvent, next_year
+from thidua.contracts.base import OwnEvent
 from thidua.contracts.remedies import withdrawn_event_data
 from thidua.deciding import (
     Judge,
     Judgement,
     Own,
+    Recorded,
     Refused,
     View,
     merged_fault,
@@ -75,10 +44,15 @@ from thidua.deciding import (
     role_required,
 )
 from thidua.deciding._recording import with_on_behalf_recording
-from thidua.deciding.corrections import check_correction_allowed
+from thidua.deciding.corrections import (
+    check_correction_allowed,
+    check_publisher_may_withdraw,
+    unknown_item_refusal,
+)
 from thidua.deciding.frozen import replace
 from thidua.deciding.judge_versions import NEWEST
-from thidua.deciding.registry import Registry, heirs, local_day, roles_held
+from thidua.deciding.offers import NOTHING, Offer, may_too, said
+from thidua.deciding.registry import Registry, heirs, roles_held
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
@@ -122,7 +96,7 @@ def judge_event(event: Event, view: View[Cycle], rx: datetime) -> Judgement:
     if version > 1 and _is_dossier_of_unit_or_predecessor(event, registry, day):
         roles |= {Role.MEMBER}
     context = replace(context, roles=roles)
-    judgement = _check_publisher(context) or _run_validation_rule(context, view)
+    judgement = _check_publisher(context) or _run_validation_rule(context)
     presiding = _presiding_unit(event, cycle)
     return naming_officers(judgement, registry, frame, before, day, version, presiding)
 
@@ -136,15 +110,65 @@ def _target_event_data(event: Event) -> EventData | None:
     )
 
 
-def _run_validation_rule(context: EventContext, view: View[Cycle]) -> Judgement:
-    def run_rule(state: EventContext) -> Judgement:
-        return _dispatch_to_validator(state.event, state, state.cycle, view)
+def _run_validation_rule(context: EventContext) -> Judgement:
+    match data := context.event.data:
+        case OwnEvent():
+            return role_required(data.ROLES, context.roles)
+        case b.BallotEventWithdrawn():
+            return _judge_withdrawal(data, context)
+        case _ if context.event.correction is not None:
+            return _judge_correction(data, context)
+        case _:
+            return TOPIC_OF[type(data)].decide(data, context)
 
-    return (
-        run_rule(context)
-        if context.event.correction is None
-        else judge_correction(context, run_rule)
+
+def _judge_withdrawal(data: b.BallotEventWithdrawn, context: EventContext) -> Judgement:
+    """
+    Validate the withdrawal of a recorded event.
+
+    Withdrawing a ballot also derives the events that void it if it is running, or that remove the officers it
+    elected.
+    """
+    item = cast("EventData", withdrawn_event_data(data))
+    if not _is_dossier_of_unit_or_predecessor(context.event, context.registry, context.day) and (
+        refusal := check_publisher_may_withdraw(context.event, item, context.roles)
+    ):
+        return refusal
+    if isinstance(item, officers.Events):
+        return (
+            officers.check_officer_event_changeable(item, context, withdrawing=True) or Recorded()
+        )
+    topic = TOPIC_OF[type(item)]
+    after = topic.undo(context.cycle, item)
+    if after is None:
+        return unknown_item_refusal(item)
+    refusal = (
+        topic.check_change(item, context)
+        or topic.check_withdrawable(item, context)
+        or check_existing_awards_remain_valid(context, replace(context, cycle=after))
     )
+    derived = (
+        Own(event, context.shared_cycle_state.subject)
+        for event in lifecycle.annulment_events(item, data, context.cycle)
+    )
+    return refusal or Recorded(tuple(derived))
+
+
+def _judge_correction(item: EventData, context: EventContext) -> Judgement:
+    """Validate a correction as if it were a new event and the original had never been recorded."""
+    if isinstance(item, officers.Events):
+        return officers.judge_correction(item, context)
+    topic = TOPIC_OF[type(item)]
+    before = topic.undo(context.cycle, item)
+    if before is None:
+        return unknown_item_refusal(item)
+    judgement = topic.check_change(item, context) or topic.decide(
+        item, replace(context, cycle=before)
+    )
+    if isinstance(judgement, Refused):
+        return judgement
+    after = replace(context, cycle=evolve_cycle_state(context.cycle, context.event))
+    return check_existing_awards_remain_valid(context, after) or judgement
 
 
 def _check_publisher(context: EventContext) -> Refused | None:
@@ -210,159 +234,6 @@ def _publisher_roles(event: Event, cycle: Cycle, general_roles: frozenset[Role])
     return frozenset(roles)
 
 
-def _dispatch_to_validator(  # noqa: C901, PLR0911, PLR0912, PLR0915 - a flat dispatch
-    event: Event, context: EventContext, cycle: Cycle, view: View[Cycle]
-) -> Judgement:
-    data = cast("b.BallotsEvent", event.data)
-    match data:
-        case OwnEvent():
-            return role_required(data.ROLES, context.roles)
-        case b.BallotEventWithdrawn():
-            return judge_withdrawal(data, context)
-        case s.ElectionDrafted():
-            seat = _current_office_holders(view, event.subject, data, context.day)
-            return validate_election_drafted_event(data, context, cycle, seat)
-        case s.CredentialRegistered():
-            return validate_credential_registered_event(data, context, cycle)
-        case s.SecretVoteCast():
-            return validate_secret_vote_cast_event(data, context, cycle)
-        case s.TrackerChecked():
-            return validate_voter_confirmation_of_vote(data, context, cycle)
-        case (
-            s.TrusteeCommitted()
-            | s.TrusteePublished()
-            | s.TrusteeSharesSealed()
-            | s.TrusteeKeyConfirmed()
-            | s.TrusteeDrillPassed()
-            | s.PartiallyDecrypted()
-            | s.KeyShareDestroyed()
-        ):
-            election = cycle.elections.get(data.ballot)
-            draft = None if election is None else election.draft
-            seat = _current_office_holders(view, event.subject, draft, context.day)
-            return validate_trustee_event(data, context, cycle, seat)
-        case (
-            b.ConferenceConvened()
-            | b.ConferenceOpened()
-            | b.ConferenceAdjourned()
-            | b.ConferenceTakenOver()
-            | b.AttendanceRecorded()
-            | b.CountingBoardElected()
-            | b.ScoresAccepted()
-            | b.MinutesIssued()
-            | b.ProceedingsRecorded()
-            | b.ConferenceClosed()
-        ):
-            return validate_conference_event(data, context, cycle)
-        case (
-            b.SlipsIssued()
-            | b.BoxSealed()
-            | b.BoxOpened()
-            | b.CountRecorded()
-            | b.CountSigned()
-            | b.CountDisputed()
-        ):
-            seat = _current_office_holders(
-                view, event.subject, cycle.ballots.get(data.ballot), context.day
-            )
-            return validate_counting_board_event(data, context, cycle, seat)
-        case b.BallotOpened():
-            seat = _current_office_holders(view, event.subject, data, context.day)
-            opened = validate_ballot_opened_event(data, context, cycle, seat)
-            return open_election(data, opened, context, cycle) if data.mode == "secret" else opened
-        case b.BallotExtended():
-            return validate_ballot_extended_event(data, context, cycle)
-        case b.BallotVoided():
-            return validate_ballot_voided_event(data, context, cycle)
-        case b.VoteCast() | b.VoteCorrected():
-            seat = _current_office_holders(
-                view, event.subject, cycle.ballots.get(data.ballot), context.day
-            )
-            return validate_vote_cast_event(data, context, cycle, seat)
-        case b.VoteRecorded():
-            seat = _current_office_holders(view, event.subject, data, context.day)
-            return validate_vote_recorded_event(data, context, cycle, seat)
-        case b.HandsRecorded():
-            return validate_show_of_hands(data, context, cycle)
-        case b.WrittenOpinionReceived():
-            seat = _current_office_holders(
-                view, event.subject, cycle.ballots.get(data.ballot), context.day
-            )
-            return validate_absentee_written_vote(data, context, cycle, seat)
-        case b.TieDecided():
-            seat = _current_office_holders(
-                view, event.subject, cycle.ballots.get(data.ballot), context.day
-            )
-            return validate_tie_break_decision(data, context, cycle, seat)
-        case b.TitleAgreed():
-            return validate_award_consensus(data, context, cycle)
-        case b.RankingApproved():
-            return validate_ranking_approved_event(data, context, cycle)
-        case b.NominationSubmitted():
-            return nominations.validate_nomination_submitted_event(data, context)
-        case b.OfficerCarriedOver():
-            return officers.validate_incumbent_officer_registration(data, context)
-        case b.OfficerRecognised():
-            return officers.validate_officer_recognised_event(data, context)
-        case b.RecognitionRefused():
-            return officers.validate_officer_recognition_refusal(data, context)
-        case b.ClusterReportSubmitted():
-            return dossier.validate_cluster_report_submitted_event(data, context)
-        case b.DossierSubmitted():
-            return dossier.validate_dossier_submitted_event(data, context)
-        case b.DossierReceived():
-            return dossier.validate_dossier_received_event(data, context)
-        case b.DossierReturned():
-            return dossier.validate_dossier_returned_event(data, context)
-        case b.DossierCompleted():
-            return dossier.validate_dossier_completed_event(data, context)
-        case b.DossierAppraised():
-            return dossier.validate_dossier_appraised_event(data, context)
-        case b.QuotaSet():
-            return council.validate_quota_change(data, context)
-        case b.CouncilVoted():
-            return council.validate_council_vote(data, context)
-        case b.StateTitleProposed():
-            return awards.validate_national_title_proposal(data, context)
-        case b.AwardDecided():
-            return awards.validate_award_decision(data, context)
-        case b.AwardRefused():
-            return awards.validate_award_refusal(data, context)
-        case b.AwardRevoked():
-            return awards.validate_award_revoked_event(data, context)
-        case b.AwardDowngraded():
-            return awards.validate_award_downgraded_event(data, context)
-        case b.ResultNotified():
-            return awards.validate_result_notification(data, context)
-        case c.CommendationProposed():
-            return commendations.validate_commendation_proposed_event(data, context)
-        case c.CommendationDecided():
-            return commendations.validate_commendation_decided_event(data, context)
-        case c.CommendationRefused():
-            return commendations.validate_commendation_refusal(data, context)
-        case c.CommendationRevoked():
-            return commendations.validate_commendation_revoked_event(data, context)
-        case _:
-            assert_never(data)
-
-
-def _current_office_holders(
-    view: View[Cycle],
-    subject: str,
-    ballot: Ballot | b.BallotOpened | b.VoteRecorded | s.ElectionDrafted | None,
-    day: date,
-) -> OfficeHoldersAndSeats:
-    """
-    Return which units hold the office that *ballot* fills (chair or deputy) on *day*, and how many seats the office has.
-
-    If the ballot is about an award title instead, the result is empty.
-    """
-    if ballot is None or ballot.about not in OFFICES or ballot.for_year is None:
-        return OfficeHoldersAndSeats()
-    year = view.cycle(next_year(subject, ballot.for_year)).frame
-    return office_occupancy(ballot.about, year, view.registry(subject), day, view.version)
-
-
 def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[Own, ...]:
     """
     Return the events that the service must now generate itself.
@@ -373,9 +244,9 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
     if not cycle.frame.opened:
         return ()
     for ballot in cycle.ballots.values():
-        expires_at = _ballot_expiry_time(ballot, cycle)
+        expires_at = lifecycle.ballot_expiry_time(ballot, cycle)
         if expires_at is not None and expires_at <= rx:
-            expiry_events = _expire_ballot(ballot, cycle, view, rx)
+            expiry_events = lifecycle.expire_ballot(ballot, cycle, view, rx)
             return tuple(replace(derived, cause=ballot.opened_by) for derived in expiry_events)
     return pending_eligibility_events(view, subject)
 
@@ -383,29 +254,31 @@ def due_derived_events(view: View[Cycle], subject: str, rx: datetime) -> tuple[O
 def next_timer_deadline(view: View[Cycle], subject: str) -> datetime | None:
     """Return the next time at which a ballot closes, or at which a secret ballot's decryption deadline passes."""
     cycle = view.cycle(subject)
-    ends = (_ballot_expiry_time(ballot, cycle) for ballot in cycle.ballots.values())
+    ends = (lifecycle.ballot_expiry_time(ballot, cycle) for ballot in cycle.ballots.values())
     return min((moment for moment in ends if moment is not None), default=None)
 
 
-def _ballot_expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
-    """Return the time at which *ballot* automatically closes or becomes void, or ``None`` if it has no such time."""
-    if ballot.state == "open" and ballot.mode != "paper":
-        return ballot.closes
-    election = cycle.elections.get(ballot.name)
-    return None if election is None else decryption_deadline(ballot, election)
-
-
-def _expire_ballot(
-    ballot: Ballot, cycle: Cycle, view: View[Cycle], rx: datetime
-) -> tuple[Own, ...]:
-    """Return the derived events that close or void *ballot* when its time runs out."""
-    if ballot.mode != "secret":
-        seat = _current_office_holders(view, cycle.frame.subject, ballot, local_day(rx))
-        return conclude_ballot(ballot, cycle, seat, "deadline", version=view.version)
-    election = cycle.elections[ballot.name]
-    if ballot.state == "open":
-        return close_secret_ballot(ballot, election, cycle, "deadline")
-    return void_undecrypted_ballot(ballot, election, cycle)
+def available_actions(
+    view: View[Cycle], subject: str, source: str, rx: datetime
+) -> Iterable[Offer]:
+    """Return the actions that the unit or authority *source* might take in the cycle *subject*."""
+    if "/" not in subject or not view.cycle(subject).frame.opened:
+        return ()
+    context = build_event_context(said(source, subject, rx, NOTHING), view, rx)
+    unit = context.event.unit
+    if unit is None:
+        return (offer for topic in TOPICS for offer in topic.authority_actions(context))
+    if context.shared_cycle_state.closed:
+        return ()
+    officer_offers = chain(
+        (offer for topic in TOPICS for offer in topic.officer_actions(context)),
+        meeting.available_conference_closing_actions(context, context.cycle),
+    )
+    leads = meeting.conference_presided_by_unit(context) is not None or unit == context.acting
+    return chain(
+        (offer for topic in TOPICS for offer in topic.member_actions(context, unit)),
+        officer_offers if leads else may_too(officer_offers),
+    )
 
 
 def is_year_closed(cycle: Cycle) -> bool:

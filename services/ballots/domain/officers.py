@@ -1,18 +1,49 @@
-"""Rules for appointing and recognising a year's chair and deputy (*Cụm trưởng, Cụm phó*)."""
+"""
+Rules for appointing and recognising a year's chair and deputy (*Cụm trưởng, Cụm phó*).
+
+Officers belong to the state that all services share, so :mod:`thidua.deciding.evolve` applies and undoes
+these events.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Iterator
+from typing import Final, get_args
+
 from services.ballots.domain.event_context import (
+    DECISION_FIELDS,
     EventContext,
     check_membership,
     check_past_date,
+    dependent_event_refusal,
     office_occupancy,
 )
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.topic import Topic
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.corrections import unknown_item_refusal
+from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import Officer, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+Events = b.OfficerCarriedOver | b.OfficerRecognised | b.RecognitionRefused
+_OFFICER_STATUS: Final = {
+    b.OfficerCarriedOver: "carried-over",
+    b.OfficerRecognised: "recognised",
+    b.RecognitionRefused: "refused",
+}
+
+
+def decide(data: Events, context: EventContext) -> Judgement:
+    match data:
+        case b.OfficerCarriedOver():
+            return validate_incumbent_officer_registration(data, context)
+        case b.OfficerRecognised():
+            return validate_officer_recognised_event(data, context)
+        case b.RecognitionRefused():
+            return validate_officer_recognition_refusal(data, context)
 
 
 def validate_incumbent_officer_registration(
@@ -121,3 +152,82 @@ def _check_not_in_other_office(
     ):
         return None
     return Refused(Code.OVERLAP, {"what": other, "given": unit})
+
+
+def judge_correction(item: Events, context: EventContext) -> Judgement:
+    """Validate a correction, which can change the date and the documents cited but not who holds the office."""
+    day = item.elected_on if isinstance(item, b.OfficerCarriedOver) else item.decided_on
+    refusal = check_officer_event_changeable(item, context, withdrawing=False)
+    return refusal or check_past_date(context, day) or Recorded()
+
+
+def check_officer_event_changeable(
+    item: Events, context: EventContext, *, withdrawing: bool
+) -> Refused | None:
+    """
+    Check the correction or withdrawal of an event that appoints, recognises or rejects an officer.
+
+    The original event must still be in force. A rejection cannot be withdrawn once the office has been filled
+    again.
+    """
+    steps = [
+        officer
+        for office, officer in context.shared_cycle_state.appointments
+        if office == item.office
+    ]
+    step = (item.unit, _OFFICER_STATUS[type(item)])
+    matches = [index for index, held in enumerate(steps) if (held.unit, held.status) == step]
+    if not matches:
+        return unknown_item_refusal(item)
+    if withdrawing and isinstance(item, b.RecognitionRefused):
+        later = {officer.status for officer in steps[matches[-1] :]}
+        if "elected" in later:
+            return dependent_event_refusal(b.BallotOpened)
+        if "carried-over" in later:
+            return dependent_event_refusal(b.OfficerCarriedOver)
+    return None
+
+
+def authority_actions(context: EventContext) -> Iterator[Offer]:
+    """
+    Yield the actions that recognise, reject or appoint a cluster's officers.
+
+    Appointing an officer is a required task while no unit acts as chair.
+    """
+    subject, today = context.shared_cycle_state.subject, context.day
+    by_vote = context.cluster_organisation.leadership == "vote"
+    further = {holder.unit: holder for holder in context.shared_cycle_state.further}
+    deputies = more_deputies(context.registry, context.shared_cycle_state, today, context.version)
+    officers = {
+        holder.unit
+        for holder in (context.shared_cycle_state.chair, context.shared_cycle_state.deputy)
+        if holder
+    }
+    officers.update(deputies)
+    members = context.members
+    free = [unit for unit in members if unit not in officers]
+    for office in OFFICES:
+        officer = (
+            context.shared_cycle_state.chair
+            if office == "chair"
+            else context.shared_cycle_state.deputy
+        )
+        for unit in free[:1]:
+            carried = b.OfficerCarriedOver(office=office, unit=unit, elected_on=today, basis=TEXT)
+            vacant = office == "chair" and context.acting is None
+            vacant = vacant or (officer is None and not by_vote)
+            input_fields = frozenset({"unit", "elected_on", "basis"})
+            yield Offer(carried, subject, input_fields, owed=vacant)
+        others = [further[unit] for unit in deputies] if office == "deputy" else []
+        for holder in (*([officer] if officer else []), *others):
+            recognised = b.OfficerRecognised(
+                office=office, unit=holder.unit, decision=TEXT, decided_on=today
+            )
+            yield Offer(recognised, subject, DECISION_FIELDS, owed=holder.status == "elected")
+            refused = b.RecognitionRefused(
+                office=office, unit=holder.unit, reason=TEXT, decided_on=today
+            )
+            yield Offer(refused, subject, frozenset({"reason", "decided_on"}))
+
+
+TOPIC: Final = Topic(get_args(Events), decide=decide, authority_actions=authority_actions)

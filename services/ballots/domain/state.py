@@ -1,199 +1,95 @@
-"""The ballots service's state of a cycle: conferences, ballots, proposals and award decisions."""
+"""The ballots service's topics, and the state of a cycle that they make up."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import datetime
-from typing import Literal
+from typing import Final, get_args
 
-from services.ballots.domain.decisions import AwardProcessState, UnitTitle
-from services.ballots.domain.nominations.eligibility import OFFICES, EligibilityFacts
-from services.ballots.domain.secret_ballots.elections import Election
+from services.ballots.domain import commendations, dossiers, officers
+from services.ballots.domain.awards import conferring, council
+from services.ballots.domain.conference import meeting, report
+from services.ballots.domain.nominations import nominating
+from services.ballots.domain.nominations.eligibility import (
+    ELIGIBILITY_EVENT_TYPES,
+    EligibilityFacts,
+    apply_event_to_eligibility,
+)
+from services.ballots.domain.secret_ballots import drafting, elections, secret_voting, trustees
+from services.ballots.domain.voting import ballot, counting, lifecycle, recorded_votes, roll_call
+from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
-from thidua.contracts.rulebook import Question, VotingRules
+from thidua.contracts.remedies import withdrawn_event_data
+from thidua.deciding.evolve import evolve_frame
 from thidua.deciding.frozen import replace
 from thidua.deciding.registry import Frame
 
 
-@dataclass(frozen=True)
-class Conference:
-    """The state of a conference (*hội nghị*), including its presiding unit, attendees and counting board."""
+@dataclass(frozen=True, kw_only=True)
+class AwardProcessState(
+    nominating.State, dossiers.State, council.State, conferring.State, commendations.State
+):
+    """The state of one cycle's award process, from nominations to awards."""
 
-    name: str
-    state: Literal["convened", "open", "adjourned", "closed"] = "convened"
-    presiding: str | None = None
-    attending: frozenset[str] = frozenset()
-    board: tuple[b.BoardMember, ...] = ()
-    accepted: int | None = None
-    minuted_at: datetime | None = None
-    starts: datetime | None = None
-    resumed: bool = False
+    def titles_held_by(self, unit: str) -> tuple[str, ...]:
+        """Return the titles that *unit* has been awarded, plus the national (State-level) titles it is proposed for."""
+        pairs = sorted({*self.awards, *self.state_titles})
+        return tuple(title for code, title in pairs if code == unit)
 
 
-@dataclass(frozen=True)
-class Ballot:
-    """
-    The state of a ballot, including the rules and voter roll frozen when it was opened.
-
-    - ``opened_by`` is the opening event's hash, and ``by`` the unit that opened the ballot.
-    - ``previous`` is the ballot that ordered this round.
-    - ``tie`` marks a re-vote among units that had all reached the threshold.
-    - ``votes`` and ``written`` hold each unit's counted vote or written opinion. A secret vote is stored
-      without marks.
-    - ``by_hand`` lists the units whose vote the secretary recorded from a show of hands.
-    - ``counts`` holds the current paper counts. The numbers in ``replaced`` are never reused, so that an old
-      signature cannot apply to a new count.
-    - ``closed_before`` is the closing time before the latest extension.
-    - ``opinion_senders`` holds the unit that published each member's written opinion, counted or not.
-    - ``ranking`` and ``revision`` are the facts that the members voted on: the ranking version, and how often the authority had made a decision that changes the title's available places.
-    """
-
-    name: str
-    opened_by: str
-    conference: str | None
-    about: str
-    mode: b.Mode
-    nominees: tuple[str, ...]
-    for_year: int | None
-    closes: datetime | None
-    previous: str | None
-    rulebook: int
-    question: Question
-    rules: VotingRules
-    roll: frozenset[str]
-    places: int
-    round: int = 1
-    tie: bool = False
-    extensions: int = 0
-    state: Literal["open", "closed", "voided"] = "open"
-    closed_at: datetime | None = None
-    votes: Mapping[str, b.Marks] = field(default_factory=dict)
-    written: Mapping[str, b.Marks] = field(default_factory=dict)
-    issued: frozenset[str] | None = None
-    box: Literal["none", "sealed", "opened"] = "none"
-    counts: Mapping[int, b.CountRecorded] = field(default_factory=dict)
-    replaced: frozenset[int] = frozenset()
-    signed: Mapping[int, frozenset[str]] = field(default_factory=dict)
-    outcome: b.OutcomeDecided | None = None
-    ordered: b.RevoteOrdered | None = None
-    tied: b.TieLeftOpen | None = None
-    settled: b.TieDecided | None = None
-    by: str = ""
-    by_hand: frozenset[str] = frozenset()
-    closed_before: datetime | None = None
-    opinion_senders: Mapping[str, str] = field(default_factory=dict)
-    disputed: frozenset[tuple[int, str]] = frozenset()
-    ranking: int | None = None
-    revision: int = 0
-
-    @property
-    def quorum(self) -> int:
-        """The number of units on the voter roll that must take part."""
-        return self.rules.quorum.needed(len(self.roll))
-
-    @property
-    def is_in_progress(self) -> bool:
-        """Whether the ballot is in progress: open, or closed and waiting for trustees to decrypt the tally."""
-        counting = self.mode == "secret" and self.state == "closed" and self.outcome is None
-        return self.state == "open" or counting
-
-    @property
-    def tied_nominees(self) -> tuple[str, ...]:
-        """The nominees that remain tied because they have the same number of votes and the same rank."""
-        return self.tied.among if self.tied is not None and self.settled is None else ()
-
-    @property
-    def ballot_topic_key(self) -> tuple[str, int | None]:
-        """
-        The key that identifies what the ballot decides.
-
-        It is (office, year) for the election of an officer, and (title, ``None``) for an award title.
-        """
-        return self.about, self.for_year if self.about in OFFICES else None
-
-
-@dataclass(frozen=True)
-class Proposal:
-    """A unit proposed for a title, with its position among the proposals for that title."""
-
-    title: str
-    unit: str
-    order: int
-    ballot: str
-
-
-@dataclass(frozen=True)
-class AwardConsensus:
-    """
-    A conference's agreement on a title by consensus, without a ballot.
-
-    An annulled agreement stays in the state, so that its name cannot be reused.
-    """
-
-    conference: str
-    title: str
-    ranking: int | None
-    annulled: bool = False
-
-
-@dataclass(frozen=True)
-class Cycle:
-    """
-    The ballots service's state of one cluster's year.
-
-    ``approved`` is the version of the ranking that was approved, and ``approved_at`` the conference that
-    approved it.
-    """
+@dataclass(frozen=True, kw_only=True)
+class Cycle(meeting.State, report.State, ballot.State, elections.State):
+    """The ballots service's state of one cluster's year."""
 
     frame: Frame
     considered: EligibilityFacts = field(default_factory=EligibilityFacts)
     decisions: AwardProcessState = field(default_factory=AwardProcessState)
-    conferences: Mapping[str, Conference] = field(default_factory=dict)
-    ballots: Mapping[str, Ballot] = field(default_factory=dict)
-    elections: Mapping[str, Election] = field(default_factory=dict)
-    proposals: tuple[Proposal, ...] = ()
-    approved: int | None = None
-    approved_at: str | None = None
-    consents: Mapping[str, AwardConsensus] = field(default_factory=dict)
 
-    def with_ballot(self, ballot: Ballot) -> Cycle:
-        """Return this state with *ballot* added or replaced."""
-        return replace(self, ballots={**self.ballots, ballot.name: ballot})
 
-    def with_conference(self, conference: Conference) -> Cycle:
-        """Return this state with *conference* added or replaced."""
-        return replace(self, conferences={**self.conferences, conference.name: conference})
-
-    @property
-    def proposed_unit_titles(self) -> frozenset[UnitTitle]:
-        """The (unit, title) pairs of all award proposals."""
-        return frozenset((proposal.unit, proposal.title) for proposal in self.proposals)
-
-    def units_competing_for(self, title: str) -> frozenset[str]:
-        """Return the units that compete for *title* in a running ballot, pending round or unresolved tie."""
-        title_ballots = [ballot for ballot in self.ballots.values() if ballot.about == title]
-        followed = {ballot.previous for ballot in title_ballots if ballot.state != "voided"}
-        units: set[str] = set()
-        for ballot in title_ballots:
-            if ballot.is_in_progress:
-                units.update(ballot.nominees)
-            elif ballot.ordered is not None and ballot.name not in followed:
-                units.update(ballot.ordered.among)
-            units.update(ballot.tied_nominees)
-        return frozenset(units)
-
-    @property
-    def counting_board_units(self) -> frozenset[str]:
-        """The units that have a member on the ballot-counting board of a conference that is not yet closed."""
-        return frozenset(
-            member.unit
-            for conference in self.conferences.values()
-            if conference.state != "closed"
-            for member in conference.board
-        )
+TOPICS: Final = (
+    meeting.TOPIC,
+    report.TOPIC,
+    lifecycle.TOPIC,
+    drafting.TOPIC,
+    trustees.TOPIC,
+    roll_call.TOPIC,
+    secret_voting.TOPIC,
+    recorded_votes.TOPIC,
+    officers.TOPIC,
+    council.QUOTAS,
+    nominating.TOPIC,
+    dossiers.TOPIC,
+    council.VOTES,
+    conferring.TOPIC,
+    commendations.TOPIC,
+    counting.TOPIC,
+)
+"""The topics, in the order in which their actions are listed."""
+TOPIC_OF: Final = {kind: topic for topic in TOPICS for kind in topic.events}
+STATE_EVENT_TYPES: Final[frozenset[type[EventData]]] = ELIGIBILITY_EVENT_TYPES | {
+    *get_args(b.BallotsEvent)
+}
+"""The event types whose data changes this service's state, apart from those that update the shared cycle frame."""
 
 
 def initial_cycle(subject: str) -> Cycle:
     """Return the initial state of a cycle that has no events yet."""
-    return Cycle(Frame(subject))
+    return Cycle(frame=Frame(subject))
+
+
+def evolve_cycle_state(cycle: Cycle, event: Event) -> Cycle:
+    """Return the state of *cycle* after applying the recorded *event*, without validating it again."""
+    data = event.data
+    if isinstance(data, roll_call.Events):
+        return roll_call.evolve(cycle, event)
+    frame = evolve_frame(cycle.frame, event)
+    if frame is not cycle.frame:
+        cycle = replace(cycle, frame=frame)
+    if event.subject != frame.subject:
+        return cycle
+    if isinstance(data, b.BallotEventWithdrawn) and (item := withdrawn_event_data(data)):
+        return TOPIC_OF[type(item)].undo(cycle, item) or cycle
+    considered = apply_event_to_eligibility(cycle.considered, event)
+    if considered is not cycle.considered:
+        cycle = replace(cycle, considered=considered)
+    topic = TOPIC_OF.get(type(data))
+    return cycle if topic is None else topic.evolve(cycle, event)

@@ -24,7 +24,8 @@ if TYPE_CHECKING:
     from datetime import date, datetime
 
     from services.ballots.domain.secret_ballots.elections import Election
-    from services.ballots.domain.state import Ballot, Cycle
+    from services.ballots.domain.state import Cycle
+    from services.ballots.domain.voting.ballot import Ballot
     from thidua.deciding.registry import Key, Registry
     from thidua.deciding.state import Folded
 

@@ -9,8 +9,7 @@ from typing import Final
 import pytest
 
 from services.ballots.domain.awards.conferring import reward_amount
-from services.ballots.domain.awards.council import has_council_approved
-from services.ballots.domain.decisions import CouncilVote
+from services.ballots.domain.awards.council import CouncilVote, has_council_approved
 from tests.ballots.decisions.year_2020 import (
     CERTIFICATE,
     CHAIR,

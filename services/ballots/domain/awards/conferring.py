@@ -7,27 +7,100 @@ revokes it.
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
 from datetime import date
 from fractions import Fraction
 from math import ceil
+from typing import TYPE_CHECKING, Final, get_args
 
-from services.ballots.domain.awards.council import has_council_approved, quota_exceeded_refusal
-from services.ballots.domain.decisions import UnitTitle
+from services.ballots.domain.awards.council import (
+    has_council_approved,
+    increment_title_revision,
+    quota_exceeded_refusal,
+)
+from services.ballots.domain.dossiers import working_day_deadline
 from services.ballots.domain.event_context import (
+    DECISION_FIELDS,
     EventContext,
-    check_membership,
+    UnitTitle,
     check_past_date,
     check_recipient_kind,
+    dependent_event_refusal,
     find_title,
     missing_prerequisites_refusal,
 )
-from thidua.contracts import Role
+from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting.places import check_quota_not_exhausted
+from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Title
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.deciding.registry import heirs
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import AwardProcessState, Cycle
+
+
+Events = b.AwardDecided | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded | b.ResultNotified
+_Reapplied = b.AwardRevoked | b.AwardDowngraded | b.ResultNotified
+"""The events that add to the state instead of overwriting it, so that a correction must first undo the original."""
+
+
+@dataclass(frozen=True)
+class EndedAward:
+    """A revoked or downgraded award: the date on which it was conferred, and the lesser title that replaced it."""
+
+    decided_on: date
+    replaced_by: str | None = None
+
+
+@dataclass(frozen=True, kw_only=True)
+class State:
+    """
+    The authority's decisions on a cycle's awards.
+
+    ``awards`` maps each award in force to its decision date. ``decided`` lists every unit that the authority
+    has made a decision about, and ``notified`` those notified since their latest decision.
+    """
+
+    awards: Mapping[UnitTitle, date] = field(default_factory=dict)
+    refused: frozenset[UnitTitle] = frozenset()
+    ended: Mapping[UnitTitle, EndedAward] = field(default_factory=dict)
+    decided: frozenset[str] = frozenset()
+    notified: frozenset[str] = frozenset()
+    notices: Mapping[date, frozenset[str]] = field(default_factory=dict)
+
+    def original_award(self, award: UnitTitle) -> tuple[UnitTitle, date]:
+        """Return an award as it was first conferred, before any downgrades, and the date of that decision."""
+        decided_on, seen = self.awards[award], {award}
+        while replaced := [
+            pair
+            for pair, ended in self.ended.items()
+            if (pair[0], ended.replaced_by) == award and pair not in seen
+        ]:
+            award = replaced[0]
+            decided_on = self.ended[award].decided_on
+            seen.add(award)
+        return award, decided_on
+
+
+def decide(data: Events, context: EventContext) -> Judgement:
+    match data:
+        case b.AwardDecided():
+            return validate_award_decision(data, context)
+        case b.AwardRefused():
+            return validate_award_refusal(data, context)
+        case b.AwardRevoked():
+            return validate_award_revoked_event(data, context)
+        case b.AwardDowngraded():
+            return validate_award_downgraded_event(data, context)
+        case b.ResultNotified():
+            return validate_result_notification(data, context)
 
 
 def reward_amount(title: Title, salary: int, step: int) -> int:
@@ -38,33 +111,6 @@ def reward_amount(title: Title, salary: int, step: int) -> int:
     """
     exact = Fraction(title.multiple) * salary * title.factor
     return max(0, ceil(exact / step)) * step
-
-
-def validate_national_title_proposal(
-    data: b.StateTitleProposed, context: EventContext
-) -> Judgement:
-    """
-    Validate the proposal of a unit for a national (State-level) title.
-
-    Once proposed, the unit cannot receive any title that is incompatible with that one.
-    """
-    title = find_title(context, data.title, state_level=True)
-    if isinstance(title, Refused):
-        return title
-    may_propose_any_unit = context.roles & {Role.CHAIR, Role.DEPUTY, Role.AUTHORITY}
-    if not may_propose_any_unit and context.event.unit != data.unit:
-        facts = {"required": [f"{Role.MEMBER} {data.unit}"], "held": sorted(context.roles)}
-        return Refused(Code.ROLE_REQUIRED, facts)
-    if refusal := check_membership(context, data.unit):
-        return refusal
-    if (data.unit, data.title) in context.decisions.state_titles:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.STATE_TITLE(data.title, data.unit)})
-    return (
-        check_exclusive_titles(
-            context, data.unit, title, context.decisions.titles_held_by(data.unit)
-        )
-        or Recorded()
-    )
 
 
 def validate_award_decision(data: b.AwardDecided, context: EventContext) -> Judgement:
@@ -254,3 +300,203 @@ def _check_award_correction(
         facts = {"given": str(decided_on), "expected": Fact.DAY_OR_LATER(awarded_on)}
         return Refused(Code.DATE_INVALID, facts)
     return check_past_date(context, decided_on)
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    if event.correction is not None and isinstance(event.data, _Reapplied):
+        cycle = undo(cycle, event.data) or cycle
+    decisions = cycle.decisions
+    match event.data:
+        case b.AwardDecided(unit=unit, award=award, decided_on=day):
+            decisions = _with_award(decisions, (unit, award), day)
+        case b.AwardRefused(unit=unit, title=title):
+            refused = decisions.refused | {(unit, title)}
+            decisions = increment_title_revision(
+                _mark_unit_awaiting_notification(replace(decisions, refused=refused), unit), title
+            )
+        case b.AwardRevoked(unit=unit, award=award):
+            decisions = _revoke_or_downgrade_award(decisions, (unit, award), None)
+        case b.AwardDowngraded(unit=unit, award=award, to=to, decided_on=day):
+            decisions = _with_award(
+                _revoke_or_downgrade_award(decisions, (unit, award), to), (unit, to), day
+            )
+        case b.ResultNotified(units=units, notified_on=day):
+            notices = {**decisions.notices, day: decisions.notices.get(day, frozenset()) | {*units}}
+            decisions = replace(decisions, notified=decisions.notified | {*units}, notices=notices)
+        case _:
+            return cycle
+    return replace(cycle, decisions=decisions)
+
+
+def _with_award(decisions: AwardProcessState, award: UnitTitle, day: date) -> AwardProcessState:
+    awards, refused = {**decisions.awards, award: day}, decisions.refused - {award}
+    ended = omit(decisions.ended, award)
+    return _mark_unit_awaiting_notification(
+        replace(decisions, awards=awards, refused=refused, ended=ended), award[0]
+    )
+
+
+def _mark_unit_awaiting_notification(decisions: AwardProcessState, unit: str) -> AwardProcessState:
+    """Record that the authority has made a decision about *unit* and has not yet notified the unit."""
+    decided, notified = decisions.decided | {unit}, decisions.notified - {unit}
+    return replace(decisions, decided=decided, notified=notified)
+
+
+def _revoke_or_downgrade_award(
+    decisions: AwardProcessState, award: UnitTitle, replaced_by: str | None
+) -> AwardProcessState:
+    if award not in decisions.awards:
+        return decisions
+    ended = {**decisions.ended, award: EndedAward(decisions.awards[award], replaced_by)}
+    remaining = replace(decisions, awards=omit(decisions.awards, award), ended=ended)
+    return increment_title_revision(remaining, award[1])
+
+
+def undo(cycle: Cycle, item: Events) -> Cycle | None:
+    decisions = cycle.decisions
+    if not isinstance(item, b.ResultNotified):
+        earlier = _undo_award_decision(decisions, item)
+    elif (day := item.notified_on) in decisions.notices:
+        notified = decisions.notified - decisions.notices[day]
+        earlier = replace(decisions, notices=omit(decisions.notices, day), notified=notified)
+    else:
+        return None
+    return None if earlier is None else replace(cycle, decisions=earlier)
+
+
+def _undo_award_decision(
+    decisions: AwardProcessState,
+    item: b.AwardDecided | b.AwardRefused | b.AwardRevoked | b.AwardDowngraded,
+) -> AwardProcessState | None:
+    unit = item.unit
+    award = (unit, item.title if isinstance(item, b.AwardRefused) else item.award)
+    ended = decisions.ended.get(award)
+    lesser = item.to if isinstance(item, b.AwardDowngraded) else None
+    match item:
+        case b.AwardDecided() if ended or (
+            award in decisions.awards and decisions.original_award(award)[0] == award
+        ):
+            earlier = replace(decisions, awards=omit(decisions.awards, award))
+        case b.AwardRefused() if award in decisions.refused:
+            earlier = replace(decisions, refused=decisions.refused - {award})
+        case b.AwardRevoked() | b.AwardDowngraded() if ended and ended.replaced_by == lesser:
+            awards = {**omit(decisions.awards, (unit, lesser or "")), award: ended.decided_on}
+            earlier = replace(decisions, awards=awards, ended=omit(decisions.ended, award))
+        case _:
+            return None
+    if any(code == unit for code, _ in (*earlier.awards, *earlier.refused, *earlier.ended)):
+        return earlier
+    return replace(earlier, decided=earlier.decided - {unit})
+
+
+def check_change(item: Events, context: EventContext) -> Refused | None:
+    match item:
+        case b.AwardDecided(unit=unit, award=title) | b.AwardDowngraded(unit=unit, to=title) if (
+            ended := context.decisions.ended.get((unit, title))
+        ):
+            return dependent_event_refusal(
+                b.AwardDowngraded if ended.replaced_by else b.AwardRevoked
+            )
+        case _:
+            return None
+
+
+def check_withdrawable(item: Events, context: EventContext) -> Refused | None:
+    """Refuse to reinstate a rejected award proposal if the cluster has since proposed another unit instead."""
+    return (
+        check_quota_not_exhausted(item.title, 1, context)
+        if isinstance(item, b.AwardRefused)
+        else None
+    )
+
+
+def authority_actions(context: EventContext) -> Iterator[Offer]:
+    yield from _available_award_actions(context, context.cycle)
+    yield from _available_award_correction_actions(context)
+    yield from _available_notification_actions(context)
+
+
+def _available_award_actions(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
+    """
+    Yield the actions that confer or refuse the proposed awards.
+
+    An award can be conferred once the awards council has voted on it, or at once if it needs no council vote.
+    """
+    subject, today, decisions = context.shared_cycle_state.subject, context.day, context.decisions
+    held_on: dict[UnitTitle, date | None] = {
+        **{
+            pair: None
+            for pair in sorted(cycle.proposed_unit_titles)
+            if not context.needs_council(pair[1])
+        },
+        **{pair: vote.held_on for pair, vote in decisions.council.items()},
+    }
+    for (unit, code), voted_on in held_on.items():
+        title = context.titles.get(code)
+        if title is None or (money := current_reward_amount(context, title)) is None:
+            continue
+        decided = b.AwardDecided(
+            unit=unit, award=code, decision=TEXT, decided_on=today, reward=money
+        )
+        until = working_day_deadline(context, "decide_within", voted_on)
+        refused = (unit, code) in decisions.refused
+        yield Offer(decided, subject, DECISION_FIELDS, until, owed=not refused)
+    for proposal in cycle.proposals:
+        turned_down = b.AwardRefused(unit=proposal.unit, title=proposal.title, reason=TEXT)
+        yield Offer(turned_down, subject, frozenset({"reason"}))
+
+
+def current_reward_amount(context: EventContext, title: Title) -> int | None:
+    """
+    Return the reward in đồng for an award of *title* made today.
+
+    Return ``None`` if the authority has not set the base salary or issued the year's regulation.
+    """
+    salary, regulation = context.registry.salary(context.day), context.regulation
+    if salary is None or regulation is None:
+        return None
+    return reward_amount(title, salary, regulation.reward_step)
+
+
+def _available_award_correction_actions(context: EventContext) -> Iterator[Offer]:
+    """Yield actions to revoke each award or replace it with a lesser one."""
+    subject, later = (
+        context.shared_cycle_state.subject,
+        {"decision": TEXT, "decided_on": context.day},
+    )
+    input_fields = DECISION_FIELDS | {"reason"}
+    for unit, award in context.decisions.awards:
+        fields = {"unit": unit, "award": award, "reason": TEXT, **later}
+        yield Offer(b.AwardRevoked.model_validate(fields), subject, input_fields)
+        for title in context.titles.values():
+            money = current_reward_amount(context, title)
+            if title.code != award and not title.state_level and money is not None:
+                lesser = {**fields, "to": title.code, "reward": money}
+                yield Offer(b.AwardDowngraded.model_validate(lesser), subject, input_fields)
+
+
+def _available_notification_actions(context: EventContext) -> Iterator[Offer]:
+    """Yield the action that notifies units of the decisions about them."""
+    decisions = context.decisions
+    if decisions.decided:
+        waiting = decisions.decided - decisions.notified
+        units = tuple(sorted(waiting or decisions.decided))
+        notified = b.ResultNotified(units=units, notified_on=context.day)
+        until = working_day_deadline(
+            context, "notify_within", max(decisions.awards.values(), default=None)
+        )
+        input_fields = frozenset({"units", "notified_on"})
+        yield Offer(
+            notified, context.shared_cycle_state.subject, input_fields, until, owed=bool(waiting)
+        )
+
+
+TOPIC: Final = Topic(
+    get_args(Events),
+    decide=decide,
+    evolve=evolve,
+    undo=undo,
+    check_change=check_change,
+    check_withdrawable=check_withdrawable,
+    authority_actions=authority_actions,
+)

@@ -2,18 +2,65 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.decisions import CouncilVote
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import date
+from typing import TYPE_CHECKING, Final
+
 from services.ballots.domain.event_context import (
     EventContext,
+    UnitTitle,
     check_past_date,
     find_title,
     missing_prerequisites_refusal,
 )
+from services.ballots.domain.topic import Topic
+from thidua.contracts import Event, EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Council
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import AwardProcessState, Cycle
+
+
+Events = b.QuotaSet | b.CouncilVoted
+
+
+@dataclass(frozen=True)
+class CouncilVote:
+    """The council's latest vote on awarding a title to a unit; the regulation determines whether it passed."""
+
+    held_on: date
+    votes: int
+    chair_agrees: bool
+
+
+@dataclass(frozen=True, kw_only=True)
+class State:
+    """
+    The quotas and council votes of a cycle.
+
+    ``revisions`` counts, by title, the authority's decisions that may free a place or change the number of
+    places; after each one, the cluster may vote on the title again.
+    """
+
+    quotas: Mapping[str, int] = field(default_factory=dict)
+    council: Mapping[UnitTitle, CouncilVote] = field(default_factory=dict)
+    council_sessions: Mapping[str, tuple[b.CouncilVoted, ...]] = field(default_factory=dict)
+    revisions: Mapping[str, int] = field(default_factory=dict)
+
+
+def decide(data: Events, context: EventContext) -> Judgement:
+    match data:
+        case b.QuotaSet():
+            return validate_quota_change(data, context)
+        case b.CouncilVoted():
+            return validate_council_vote(data, context)
 
 
 def has_council_approved(vote: CouncilVote, council: Council) -> bool:
@@ -98,3 +145,105 @@ def _check_dossiers_qualified(data: b.CouncilVoted, context: EventContext) -> Re
         if dossier is None or dossier.result != "qualified":
             return missing_prerequisites_refusal(unit, data.title, Fact.DOSSIER_APPRAISED_QUALIFIED)
     return None
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    # A session adds to the earlier ones, so its correction must first undo the original.
+    if event.correction is not None and isinstance(event.data, b.CouncilVoted):
+        cycle = undo(cycle, event.data) or cycle
+    decisions = cycle.decisions
+    match event.data:
+        case b.QuotaSet(title=title, quota=quota):
+            quotas = {**decisions.quotas, title: quota}
+            decisions = increment_title_revision(replace(decisions, quotas=quotas), title)
+        case b.CouncilVoted(title=title):
+            sessions = (*decisions.council_sessions.get(title, ()), event.data)
+            decisions = _with_council_sessions(decisions, title, sessions)
+        case _:
+            return cycle
+    return replace(cycle, decisions=decisions)
+
+
+def increment_title_revision(decisions: AwardProcessState, title: str) -> AwardProcessState:
+    """
+    Return a copy of *decisions* in which the revision counter of *title* is increased by one.
+
+    A revision is a decision of the authority that may change how many awards are available. After a revision,
+    the cluster may vote on the title again.
+    """
+    revisions = {**decisions.revisions, title: decisions.revisions.get(title, 0) + 1}
+    return replace(decisions, revisions=revisions)
+
+
+def _with_council_sessions(
+    decisions: AwardProcessState, title: str, sessions: tuple[b.CouncilVoted, ...]
+) -> AwardProcessState:
+    """
+    Return the award process state with a new list of the council's voting sessions on *title*.
+
+    If several sessions voted on the same unit, the latest vote counts.
+    """
+    others = {award: vote for award, vote in decisions.council.items() if award[1] != title}
+    voted = {
+        (unit, title): CouncilVote(session.held_on, votes, unit in session.chair_agrees)
+        for session in sessions
+        for unit, votes in session.votes.items()
+    }
+    return replace(
+        decisions,
+        council={**others, **voted},
+        council_sessions={**decisions.council_sessions, title: sessions},
+    )
+
+
+def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+    decisions = cycle.decisions
+    match item:
+        case b.QuotaSet(title=title) if title in decisions.quotas:
+            earlier = replace(decisions, quotas=omit(decisions.quotas, title))
+        case b.CouncilVoted(title=title) if decisions.council_sessions.get(title):
+            earlier = _with_council_sessions(
+                decisions, title, decisions.council_sessions[title][:-1]
+            )
+        case _:
+            return None
+    return replace(cycle, decisions=earlier)
+
+
+def quota_actions(context: EventContext) -> Iterator[Offer]:
+    for title in context.titles.values():
+        if not title.state_level:
+            awarded = context.count_awards(title.code)
+            quota = b.QuotaSet(title=title.code, quota=awarded, basis=TEXT)
+            yield Offer(quota, context.shared_cycle_state.subject, frozenset({"quota", "basis"}))
+
+
+def vote_actions(context: EventContext) -> Iterator[Offer]:
+    """
+    Yield, for each award title, the action that records the awards council's vote.
+
+    The vote covers the proposed units whose dossiers passed the appraisal.
+    """
+    regulation, decisions = context.regulation, context.decisions
+    if regulation is None:
+        return
+    proposed = set(context.active_proposals)
+    present = regulation.council.quorum.needed(regulation.council.members)
+    qualified = [
+        unit for unit, dossier in decisions.dossiers.items() if dossier.result == "qualified"
+    ]
+    for title in context.titles:
+        units = [unit for unit in qualified if (unit, title) in proposed] or qualified
+        if not units or not context.needs_council(title):
+            continue
+        voted = b.CouncilVoted(
+            title=title, held_on=context.day, present=present, votes=dict.fromkeys(units, 0)
+        )
+        waiting = {(unit, title) for unit in units} & proposed - decisions.council.keys()
+        input_fields = frozenset({"held_on", "present", "votes", "chair_agrees"})
+        yield Offer(voted, context.shared_cycle_state.subject, input_fields, owed=bool(waiting))
+
+
+QUOTAS: Final = Topic((b.QuotaSet,), decide, evolve, undo, authority_actions=quota_actions)
+VOTES: Final = Topic((b.CouncilVoted,), decide, evolve, undo, authority_actions=vote_actions)
+"""Separate from the quotas, because the dossiers come between them in the authority's work."""

@@ -2,20 +2,34 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import TYPE_CHECKING, Final, Literal, Self, get_args
+
 from services.ballots.domain.event_context import (
     EventContext,
     check_membership,
+    check_responsible_publisher,
     check_scoring_closed,
+    dependent_event_refusal,
 )
 from services.ballots.domain.nominations.eligibility import OFFICES
-from services.ballots.domain.state import Conference, Cycle
-from thidua.contracts import Role
+from services.ballots.domain.topic import Topic
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
+from thidua.contracts import secret_ballots as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import HASH, TEXT, Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-ConferenceEvent = (
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
+
+Events = (
     b.ConferenceConvened
     | b.ConferenceOpened
     | b.ConferenceAdjourned
@@ -29,10 +43,47 @@ ConferenceEvent = (
 )
 
 
-def validate_conference_event(  # noqa: C901, PLR0911 - one return per rule
-    data: ConferenceEvent, context: EventContext, cycle: Cycle
+@dataclass(frozen=True)
+class Conference:
+    """The state of a conference (*hội nghị*), including its presiding unit, attendees and counting board."""
+
+    name: str
+    state: Literal["convened", "open", "adjourned", "closed"] = "convened"
+    presiding: str | None = None
+    attending: frozenset[str] = frozenset()
+    board: tuple[b.BoardMember, ...] = ()
+    accepted: int | None = None
+    minuted_at: datetime | None = None
+    starts: datetime | None = None
+    resumed: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class State:
+    """The conferences of a cycle, by name."""
+
+    conferences: Mapping[str, Conference] = field(default_factory=dict)
+
+    def with_conference(self, conference: Conference) -> Self:
+        """Return this state with *conference* added or replaced."""
+        return replace(self, conferences={**self.conferences, conference.name: conference})
+
+    @property
+    def counting_board_units(self) -> frozenset[str]:
+        """The units that have a member on the ballot-counting board of a conference that is not yet closed."""
+        return frozenset(
+            member.unit
+            for conference in self.conferences.values()
+            if conference.state != "closed"
+            for member in conference.board
+        )
+
+
+def decide(  # noqa: C901, PLR0911 - one return per rule
+    data: Events, context: EventContext
 ) -> Judgement:
     """Validate a conference event against the conference's state and presiding unit."""
+    cycle = context.cycle
     conference = cycle.conferences.get(data.conference)
     if isinstance(data, b.ConferenceConvened):
         if conference is not None:
@@ -66,34 +117,6 @@ def validate_conference_event(  # noqa: C901, PLR0911 - one return per rule
             return check_current_ranking(data.ranking, cycle) or Recorded()
         case b.ConferenceClosed():
             return _check_no_running_ballot(cycle, conference) or Recorded()
-
-
-def validate_ranking_approved_event(
-    data: b.RankingApproved, context: EventContext, cycle: Cycle
-) -> Judgement:
-    """
-    Validate the approval of the current ranking.
-
-    At a conference the presiding unit approves it; otherwise the chair or a deputy does.
-    """
-    if data.conference is not None:
-        conference = cycle.conferences.get(data.conference)
-        if conference is None:
-            return Refused(
-                Code.REFERENCE_UNKNOWN, {"what": Fact.CONFERENCE, "given": data.conference}
-            )
-        if context.event.unit != conference.presiding:
-            return Refused(
-                Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
-            )
-    elif not {Role.CHAIR, Role.DEPUTY} & context.roles:
-        return Refused(
-            Code.ROLE_REQUIRED,
-            {"required": [Fact.CHAIR, Fact.DEPUTY], "held": sorted(context.roles)},
-        )
-    if cycle.approved == data.ranking:
-        return Refused(Code.ALREADY_DONE, {"what": Fact.RANKING_VERSION(data.ranking)})
-    return check_current_ranking(data.ranking, cycle) or Recorded()
 
 
 def check_current_ranking(version: int, cycle: Cycle) -> Refused | None:
@@ -236,3 +259,265 @@ def _wrong_state_refusal(conference: Conference, needed: str) -> Refused:
 
 def _invalid_counting_board_refusal(expected: str, given: str) -> Refused:
     return Refused(Code.BOARD_INVALID, {"fault": expected, "given": given})
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    match event.data:
+        case b.ConferenceConvened(conference=name, starts=starts):
+            convened = cycle.conferences.get(name, Conference(name))
+            return cycle.with_conference(replace(convened, starts=starts))
+        case b.ConferenceOpened(conference=name):
+            opened = replace(
+                cycle.conferences[name],
+                state="open",
+                presiding=event.unit,
+                attending=frozenset(),
+                resumed=cycle.conferences[name].state == "adjourned",
+            )
+            return cycle.with_conference(opened)
+        case b.ConferenceAdjourned(conference=name):
+            return cycle.with_conference(replace(cycle.conferences[name], state="adjourned"))
+        case b.ConferenceTakenOver(conference=name):
+            return cycle.with_conference(replace(cycle.conferences[name], presiding=event.unit))
+        case b.AttendanceRecorded(conference=name, present=present, remote=remote):
+            attending = frozenset((*present, *remote))
+            return cycle.with_conference(replace(cycle.conferences[name], attending=attending))
+        case b.CountingBoardElected(conference=name, members=members):
+            return cycle.with_conference(replace(cycle.conferences[name], board=members))
+        case b.ScoresAccepted(conference=name, ranking=ranking):
+            return cycle.with_conference(replace(cycle.conferences[name], accepted=ranking))
+        case b.MinutesIssued(conference=name):
+            return cycle.with_conference(replace(cycle.conferences[name], minuted_at=event.rx))
+        case b.ConferenceClosed(conference=name):
+            return cycle.with_conference(replace(cycle.conferences[name], state="closed"))
+        case _:
+            return cycle
+
+
+def undo(cycle: Cycle, item: Events) -> Cycle | None:
+    conference = cycle.conferences.get(item.conference)
+    if conference is None:
+        return None
+    match item:
+        case b.ConferenceConvened():
+            return replace(cycle, conferences=omit(cycle.conferences, conference.name))
+        case b.ConferenceOpened() if conference.state != "convened":
+            earlier = Conference(conference.name, starts=conference.starts)
+        case b.ConferenceAdjourned() if conference.state == "adjourned":
+            earlier = replace(conference, state="open")
+        case b.ConferenceClosed() if conference.state == "closed":
+            earlier = replace(conference, state="open")
+        case b.AttendanceRecorded() if conference.attending:
+            earlier = replace(conference, attending=frozenset())
+        case b.CountingBoardElected() if conference.board:
+            earlier = replace(conference, board=())
+        case b.ScoresAccepted(ranking=ranking) if conference.accepted == ranking:
+            earlier = replace(conference, accepted=None)
+        case b.MinutesIssued() if conference.minuted_at is not None:
+            earlier = replace(conference, minuted_at=None)
+        case _:
+            return None
+    return cycle.with_conference(earlier)
+
+
+def check_change(item: Events, context: EventContext) -> Refused | None:
+    presiding = context.cycle.conferences[item.conference].presiding
+    if isinstance(item, b.ConferenceConvened) or Role.AUTHORITY in context.roles or not presiding:
+        return None
+    return check_responsible_publisher({presiding}, context)
+
+
+def check_withdrawable(item: Events, context: EventContext) -> Refused | None:
+    conference = context.cycle.conferences[item.conference]
+    if isinstance(item, b.ConferenceOpened) and conference.resumed:
+        return state_fault(Fact.CONFERENCE_RESUMED, b.ConferenceAdjourned.word())
+    blocking = _find_dependent_conference_event(item, conference, context.cycle)
+    if blocking is s.ElectionDrafted:
+        return state_fault(s.ElectionDrafted.word(), b.BallotVoided.word())
+    return None if blocking is None else dependent_event_refusal(blocking)
+
+
+def _find_dependent_conference_event(
+    item: EventData, conference: Conference, cycle: Cycle
+) -> type[EventData] | None:
+    name = conference.name
+    live = [ballot for ballot in cycle.ballots.values() if ballot.state != "voided"]
+    ballots = [ballot for ballot in live if ballot.conference == name]
+    consents = [
+        consent
+        for consent in cycle.consents.values()
+        if consent.conference == name and not consent.annulled
+    ]
+    steps: dict[type[EventData], object] = {}
+    match item:
+        case b.ConferenceConvened():
+            drafts = (election for election in cycle.elections.values() if not election.is_voided)
+            steps[b.ConferenceOpened] = conference.state != "convened"
+            steps[s.ElectionDrafted] = any(draft.draft.conference == name for draft in drafts)
+        case b.ConferenceOpened():
+            steps = {
+                b.ConferenceClosed: conference.state == "closed",
+                b.ConferenceAdjourned: conference.state == "adjourned",
+                b.MinutesIssued: conference.minuted_at,
+                b.RankingApproved: cycle.approved and cycle.approved_at == name,
+                b.TieDecided: any(x.settled and x.settled.conference == name for x in live),
+                b.TitleAgreed: consents,
+                b.BallotOpened: ballots,
+                b.CountingBoardElected: conference.board,
+                b.ScoresAccepted: conference.accepted,
+            }
+        case b.CountingBoardElected():
+            steps[b.BallotOpened] = any(ballot.mode == "paper" for ballot in ballots)
+        case b.ScoresAccepted(ranking=ranking):
+            steps[b.TitleAgreed] = any(consent.ranking == ranking for consent in consents)
+            steps[b.BallotOpened] = any(
+                ballot.about not in OFFICES and ballot.ranking == ranking for ballot in ballots
+            )
+        case _:
+            pass
+    return next((kind for kind, exists in steps.items() if exists), None)
+
+
+def officer_actions(context: EventContext) -> Iterator[Offer]:
+    """
+    Yield the actions with which an officer runs a conference.
+
+    Convening has the same deadline as the cluster's report, which it must precede.
+    """
+    cycle, subject, regulation = (
+        context.cycle,
+        context.shared_cycle_state.subject,
+        context.regulation,
+    )
+    until = None if regulation is None else regulation.deadlines.cluster_report
+    ranking = context.eligibility_facts.ranking
+    convened = b.ConferenceConvened(
+        conference=free_name("hoi-nghi", cycle.conferences), starts=context.event.rx, place=TEXT
+    )
+    owed = ranking is not None and not cycle.conferences
+    yield Offer(convened, subject, frozenset({"starts", "place", "agenda"}), until, owed=owed)
+    for conference in cycle.conferences.values():
+        yield from _available_open_or_take_over_actions(conference, context)
+        if context.event.unit == conference.presiding:
+            yield from _available_agenda_actions(conference, context)
+
+
+def conference_presided_by_unit(context: EventContext) -> str | None:
+    """Return the name of the open conference that the event's publisher presides over, or ``None``."""
+    open_conferences = (
+        conference
+        for conference in context.cycle.conferences.values()
+        if conference.state == "open"
+    )
+    return next(
+        (
+            conference.name
+            for conference in open_conferences
+            if conference.presiding == context.event.unit
+        ),
+        None,
+    )
+
+
+def _available_open_or_take_over_actions(
+    conference: Conference, context: EventContext
+) -> Iterator[Offer]:
+    """Yield actions to open or take over a conference; a deputy must explain the chair's absence."""
+    is_chair = context.event.unit == context.acting
+    absent, input_fields = (None, ()) if is_chair else (TEXT, ("chair_absent",))
+    name, subject = conference.name, context.shared_cycle_state.subject
+    opened = b.ConferenceOpened(conference=name, chair_absent=absent)
+    yield Offer(opened, subject, frozenset(input_fields), conference.starts, owed=is_chair)
+    takeover = b.ConferenceTakenOver(conference=name, chair_absent=absent)
+    yield Offer(takeover, subject, frozenset(input_fields))
+
+
+def _available_agenda_actions(conference: Conference, context: EventContext) -> Iterator[Offer]:
+    """Yield the presiding unit's actions during a conference, in agenda order."""
+    name, subject, ranking = (
+        conference.name,
+        context.shared_cycle_state.subject,
+        context.eligibility_facts.ranking,
+    )
+    members = context.members
+    attending = b.AttendanceRecorded(conference=name, present=members)
+    lists = frozenset({"present", "remote", "absent"})
+    yield Offer(attending, subject, lists, owed=not conference.attending)
+    if ranking is not None and conference.accepted != ranking.version:
+        accepted = b.ScoresAccepted(conference=name, ranking=ranking.version)
+        yield Offer(accepted, subject, owed=True)
+    yield from _available_counting_board_actions(conference, context, members)
+    adjourned = b.ConferenceAdjourned(conference=name, reason=TEXT)
+    yield Offer(adjourned, subject, frozenset({"reason", "resumes"}))
+
+
+def available_conference_closing_actions(context: EventContext, cycle: Cycle) -> Iterator[Offer]:
+    """
+    Yield actions to issue the minutes and close each conference over which the publisher presides.
+
+    These are separate from the other conference actions so that they can be listed after the ballots.
+    """
+    for conference in cycle.conferences.values():
+        if context.event.unit == conference.presiding:
+            yield from _available_minutes_and_closing_actions(
+                conference, context.shared_cycle_state.subject, cycle
+            )
+
+
+def _available_minutes_and_closing_actions(
+    conference: Conference, subject: str, cycle: Cycle
+) -> Iterator[Offer]:
+    name = conference.name
+    ranking_divergences = tuple(
+        b.Divergence(title=title, proposed=proposed, passed_over=passed_over)
+        for title, proposed, passed_over in sorted(find_proposals_that_skip_ranking_order(cycle))
+    )
+    minuted = conference.minuted_at is not None
+    decided = any(
+        ballot.conference == name and ballot.outcome is not None
+        for ballot in cycle.ballots.values()
+    )
+    minutes = b.MinutesIssued(conference=name, document=HASH, divergences=ranking_divergences)
+    yield Offer(minutes, subject, frozenset({"document"}), owed=decided and not minuted)
+    # The minutes may be issued before or after the conference closes.
+    yield Offer(b.ConferenceClosed(conference=name), subject, owed=decided)
+
+
+def _available_counting_board_actions(
+    conference: Conference, context: EventContext, members: tuple[str, ...]
+) -> Iterator[Offer]:
+    """
+    Yield the action that elects the board that counts paper ballots.
+
+    The rulebook sets the board's size. The suggested members are the attending units that are not nominated
+    for an office, with the presiding unit last.
+    """
+    size = (
+        3
+        if context.shared_cycle_state.rulebook is None
+        else context.shared_cycle_state.rulebook.voting.board_size
+    )
+    office_nominees = {unit for about, unit, _ in context.decisions.nominations if about in OFFICES}
+    attending = [unit for unit in members if unit in conference.attending] or members
+    available = [unit for unit in attending if unit not in office_nominees]
+    available.sort(key=lambda unit: unit == conference.presiding)
+    if available:
+        board = tuple(
+            b.BoardMember(
+                member=f"uy-vien-{place}", unit=available[place % len(available)], head=place == 0
+            )
+            for place in range(size)
+        )
+        elected = b.CountingBoardElected(conference=conference.name, members=board)
+        yield Offer(elected, context.shared_cycle_state.subject, frozenset({"members"}))
+
+
+TOPIC: Final = Topic(
+    get_args(Events),
+    decide=decide,
+    evolve=evolve,
+    undo=undo,
+    check_change=check_change,
+    check_withdrawable=check_withdrawable,
+    officer_actions=officer_actions,
+)

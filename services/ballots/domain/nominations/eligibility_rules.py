@@ -37,6 +37,7 @@ from thidua.refusals.fact_steps import Fact
 if TYPE_CHECKING:
     from services.ballots.domain.state import Cycle
 
+
 _PER_TITLE_EVENTS_VERSION: Final = 2
 """The first judge version that publishes a separate eligibility event for each title."""
 _MAX_REASON_LENGTH: Final = 80

@@ -1,19 +1,58 @@
-"""Rules for nominating (*đề cử*) a unit for a title or an office."""
+"""Nominating (*đề cử*) a unit for a title or an office, and proposing it for a State-level title."""
 
 from __future__ import annotations
 
-from services.ballots.domain.decisions import nomination_key
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, Final, get_args
+
+from services.ballots.domain.awards.conferring import check_exclusive_titles
+from services.ballots.domain.conference.meeting import conference_presided_by_unit
 from services.ballots.domain.event_context import (
     EventContext,
+    UnitTitle,
     check_candidate,
+    check_membership,
     check_recipient_kind,
+    check_responsible_publisher,
     find_title,
+    office_occupancy,
 )
 from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.topic import Topic
+from thidua.contracts import Event, EventData, Role
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
+
+Events = b.NominationSubmitted | b.StateTitleProposed
+
+
+@dataclass(frozen=True, kw_only=True)
+class State:
+    """
+    The nominations of a cycle.
+
+    ``nominations`` maps (title or office, nominee, year) to the nominating unit.
+    """
+
+    nominations: Mapping[tuple[str, str, int], str] = field(default_factory=dict)
+    state_titles: frozenset[UnitTitle] = frozenset()
+
+
+def decide(data: Events, context: EventContext) -> Judgement:
+    match data:
+        case b.NominationSubmitted():
+            return validate_nomination_submitted_event(data, context)
+        case b.StateTitleProposed():
+            return validate_national_title_proposal(data, context)
 
 
 def validate_nomination_submitted_event(
@@ -32,6 +71,33 @@ def validate_nomination_submitted_event(
         else _check_title_nomination(data, context)
     )
     return refusal or Recorded()
+
+
+def validate_national_title_proposal(
+    data: b.StateTitleProposed, context: EventContext
+) -> Judgement:
+    """
+    Validate the proposal of a unit for a national (State-level) title.
+
+    Once proposed, the unit cannot receive any title that is incompatible with that one.
+    """
+    title = find_title(context, data.title, state_level=True)
+    if isinstance(title, Refused):
+        return title
+    may_propose_any_unit = context.roles & {Role.CHAIR, Role.DEPUTY, Role.AUTHORITY}
+    if not may_propose_any_unit and context.event.unit != data.unit:
+        facts = {"required": [f"{Role.MEMBER} {data.unit}"], "held": sorted(context.roles)}
+        return Refused(Code.ROLE_REQUIRED, facts)
+    if refusal := check_membership(context, data.unit):
+        return refusal
+    if (data.unit, data.title) in context.decisions.state_titles:
+        return Refused(Code.ALREADY_DONE, {"what": Fact.STATE_TITLE(data.title, data.unit)})
+    return (
+        check_exclusive_titles(
+            context, data.unit, title, context.decisions.titles_held_by(data.unit)
+        )
+        or Recorded()
+    )
 
 
 def check_eligibility(nominee: str, title: str, context: EventContext) -> Refused | None:
@@ -71,3 +137,138 @@ def _check_office_nomination(data: b.NominationSubmitted, context: EventContext)
         facts = {"needed": Fact.NOMINEES_OFF_THE_BOARD, "given": data.nominee}
         return Refused(Code.BOARD_INVALID, facts)
     return None
+
+
+def nomination_key(data: b.NominationSubmitted, year: int) -> tuple[str, str, int]:
+    """Return the title or office, the nominee and the year of a nomination made in the cycle of *year*."""
+    return data.about, data.nominee, year if data.for_year is None else data.for_year
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    decisions, year = cycle.decisions, cycle.frame.year
+    match event.data:
+        case b.NominationSubmitted():
+            nomination = {nomination_key(event.data, year): event.unit or ""}
+            decisions = replace(decisions, nominations={**nomination, **decisions.nominations})
+        case b.StateTitleProposed(unit=unit, title=title):
+            decisions = replace(decisions, state_titles=decisions.state_titles | {(unit, title)})
+        case _:
+            return cycle
+    return replace(cycle, decisions=decisions)
+
+
+def undo(cycle: Cycle, item: EventData) -> Cycle | None:
+    decisions, year = cycle.decisions, cycle.frame.year
+    match item:
+        case b.NominationSubmitted() if nomination_key(item, year) in decisions.nominations:
+            nominations = omit(decisions.nominations, nomination_key(item, year))
+            earlier = replace(decisions, nominations=nominations)
+        case b.StateTitleProposed(unit=unit, title=title) if (
+            unit,
+            title,
+        ) in decisions.state_titles:
+            earlier = replace(decisions, state_titles=decisions.state_titles - {(unit, title)})
+        case _:
+            return None
+    return replace(cycle, decisions=earlier)
+
+
+def check_change(item: Events, context: EventContext) -> Refused | None:
+    if not isinstance(item, b.NominationSubmitted) or context.is_officer:
+        return None
+    key = nomination_key(item, context.shared_cycle_state.year)
+    return check_responsible_publisher({context.decisions.nominations[key]}, context)
+
+
+def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
+    yield from _available_nomination_actions(context, unit)
+    for title in context.titles.values():
+        if title.state_level:
+            proposed = b.StateTitleProposed(unit=unit, title=title.code, basis=TEXT)
+            yield Offer(proposed, context.shared_cycle_state.subject, frozenset({"basis"}))
+
+
+def _available_nomination_actions(context: EventContext, unit: str) -> Iterator[Offer]:
+    """
+    Yield a nomination action for each title and each vacant office.
+
+    The suggested nominee is *unit* itself if it qualifies, or else the first unit that does. The presiding
+    unit is required to make the first nomination for an office, because nobody can be elected without one.
+    """
+    subject, input_fields = context.shared_cycle_state.subject, frozenset({"nominee", "reason"})
+    members = context.members
+    nominations = context.decisions.nominations
+    units = sorted(members, key=lambda code: (code != unit, code))
+    determined = context.eligibility_facts.determined
+    rows = () if determined is None else determined.rows
+    eligible = {(row.unit, row.title) for row in rows if row.eligible}
+    year = context.shared_cycle_state.year
+    for title in context.titles:
+        candidates = (candidate for candidate in units if (candidate, title) in eligible)
+        nominee = next(
+            (candidate for candidate in candidates if (title, candidate, year) not in nominations),
+            None,
+        )
+        if nominee is not None:
+            yield Offer(b.NominationSubmitted(about=title, nominee=nominee), subject, input_fields)
+    by_vote = context.cluster_organisation.leadership == "vote"
+    presides = by_vote and conference_presided_by_unit(context) is not None
+    for frame in context.election_years:
+        for office in OFFICES:
+            seat = office_occupancy(office, frame, context.registry, context.day, context.version)
+            if seat.blocking_holder() is not None:
+                continue
+            # A unit cannot be elected to both offices.
+            nominated_elsewhere = {
+                candidate
+                for about, candidate, for_year in nominations
+                if about != office and for_year == frame.year
+            }
+            possible = sorted(
+                context.members_in_year(frame.year), key=lambda code: (code != unit, code)
+            )
+            candidates = (
+                candidate
+                for candidate in sorted(possible, key=nominated_elsewhere.__contains__)
+                if candidate not in context.cycle.counting_board_units
+                and candidate not in seat.barred | {*seat.held}
+            )
+            nominee = next(
+                (
+                    candidate
+                    for candidate in candidates
+                    if (office, candidate, frame.year) not in nominations
+                ),
+                None,
+            )
+            if nominee is not None:
+                nominated = b.NominationSubmitted(
+                    about=office, nominee=nominee, for_year=frame.year
+                )
+                first = not any(
+                    (office, candidate, frame.year) in nominations for candidate in members
+                )
+                yield Offer(nominated, subject, input_fields, owed=presides and first)
+
+
+def authority_actions(context: EventContext) -> Iterator[Offer]:
+    subject = context.shared_cycle_state.subject
+    members = context.members
+    for title in context.titles.values():
+        if title.state_level:
+            for unit in [unit for unit in members if not context.decisions.titles_held_by(unit)][
+                :1
+            ]:
+                proposed = b.StateTitleProposed(unit=unit, title=title.code, basis=TEXT)
+                yield Offer(proposed, subject, frozenset({"unit", "basis"}))
+
+
+TOPIC: Final = Topic(
+    get_args(Events),
+    decide=decide,
+    evolve=evolve,
+    undo=undo,
+    check_change=check_change,
+    member_actions=member_actions,
+    authority_actions=authority_actions,
+)

@@ -6,8 +6,11 @@ The encrypted vote must fit the size limit, and no single trustee may be able to
 
 from __future__ import annotations
 
-from datetime import datetime
+from collections.abc import Iterator, Mapping
+from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Final, cast
 
+from services.ballots.domain.conference.meeting import conference_presided_by_unit
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
@@ -20,19 +23,20 @@ from services.ballots.domain.secret_ballots.crypto_records import (
     invalid_ballot_refusal,
     verified_trustees,
 )
-from services.ballots.domain.secret_ballots.elections import Election
-from services.ballots.domain.state import Cycle
+from services.ballots.domain.secret_ballots.elections import Election, KeyGenerationState
+from services.ballots.domain.topic import Topic
 from services.ballots.domain.voting.opening import (
     check_nominees_are_members,
     number_of_winners_allowed,
     voter_roll,
 )
-from thidua.contracts import Role
+from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding.offers import Offer, free_name
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 from thidua.voting import setup
@@ -41,8 +45,20 @@ from thidua.voting.canonical import hex_hash
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import places
 
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
+
 _LARGE_GROUP_SIZE = 5
 """The size from which a trustee group must tolerate the loss of two key holders."""
+_DAY: Final = timedelta(days=1)
+_MEMBER_TRUSTEE_COUNT: Final = 3
+_PLACEHOLDER_UUID: Final = "1" * 14
+"""A placeholder for the random UUID of a new election."""
+
+
+def decide(data: s.ElectionDrafted, context: EventContext) -> Judgement:
+    return validate_election_drafted_event(data, context, context.cycle, context.seat(data))
 
 
 def validate_election_drafted_event(
@@ -293,3 +309,74 @@ def _current_unit_name(code: str, context: EventContext) -> str:
 
 def _invalid_trustees_refusal(rule: str, given: str) -> Refused:
     return Refused(Code.TRUSTEES_INVALID, {"rule": rule, "given": given})
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    data = cast("s.ElectionDrafted", event.data)
+    keys = _initial_key_generation_state(cycle.elections, data)
+    return cycle.with_election(Election(data, event.hash, keys))
+
+
+def _initial_key_generation_state(
+    elections: Mapping[str, Election], draft: s.ElectionDrafted
+) -> KeyGenerationState:
+    if draft.keys_of is not None:
+        return elections[draft.keys_of].keys
+    return KeyGenerationState(draft.uuid, places(draft.trustees))
+
+
+def officer_actions(context: EventContext) -> Iterator[Offer]:
+    """
+    Yield the actions with which the unit that presides over a conference drafts and opens secret ballots.
+
+    If there is no conference, the actions are those of a cluster officer.
+    """
+    cycle, subject = context.cycle, context.shared_cycle_state.subject
+    for name, election in cycle.elections.items():
+        if name not in cycle.ballots and election.fixed is not None:
+            opened = build_opening_event_from_draft(election.draft, context.event.rx + _DAY)
+            yield Offer(opened, subject, frozenset({"closes"}), owed=True)
+    rulebook = context.shared_cycle_state.rulebook
+    members = context.members
+    if rulebook is None or len(members) < _MEMBER_TRUSTEE_COUNT:
+        return
+    question = rulebook.voting.questions[0]
+    drafted = s.ElectionDrafted(
+        ballot=free_name("phieu", {*cycle.ballots, *cycle.elections}),
+        conference=conference_presided_by_unit(context),
+        about=question.about,
+        nominees=members[:1],
+        for_year=context.shared_cycle_state.year + 1 if question.about in OFFICES else None,
+        uuid=_PLACEHOLDER_UUID,
+        form="list" if question.form == "choose" else "each",
+        trustees=_default_trustee_groups(context.registry.authority, members),
+        min_ballots=3,
+        decrypt_hours=48,
+        complaint_days=30,
+    )
+    input_fields = frozenset(s.ElectionDrafted.model_fields) - {"ballot", "conference"}
+    yield Offer(drafted, subject, input_fields)
+
+
+def _default_trustee_groups(authority: str, members: tuple[str, ...]) -> tuple[s.TrusteeGroup, ...]:
+    """
+    Return the two suggested groups of trustees (key holders) for a secret ballot.
+
+    The first has two offices of the authority, and decryption needs one of them. The second has three member
+    units, and decryption needs two of them.
+    """
+    source = f"/authorities/{authority}"
+    offices = tuple(s.Holder(source=source, office=f"khoa-{number}") for number in (1, 2))
+    units = tuple(
+        s.Holder(source=f"/units/{unit}", office="khoa")
+        for unit in members[-_MEMBER_TRUSTEE_COUNT:]
+    )
+    return (
+        s.TrusteeGroup(threshold=1, holders=offices),
+        s.TrusteeGroup(threshold=2, holders=units),
+    )
+
+
+TOPIC: Final = Topic(
+    (s.ElectionDrafted,), decide=decide, evolve=evolve, officer_actions=officer_actions
+)

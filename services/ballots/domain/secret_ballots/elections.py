@@ -5,15 +5,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
-from typing import TypeVar
+from typing import Self
 
-from thidua.contracts import Event
-from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
-from thidua.voting.rounds import Place, places
-
-K = TypeVar("K")
-V = TypeVar("V")
+from thidua.voting.rounds import Place
 
 
 @dataclass(frozen=True, slots=True)
@@ -67,6 +62,10 @@ class Election:
         """Whether the election was voided."""
         return self.voided_at is not None
 
+    def voided(self, at: datetime) -> Election:
+        """Return this election as voided at the time *at*."""
+        return replace(self, voided_at=at)
+
     def find_trustee_position(self, owner: int) -> Place | None:
         """
         Return the position of a trustee within the trustee groups, or ``None`` if there is no such trustee.
@@ -76,98 +75,12 @@ class Election:
         return self.keys.seats[owner - 1] if owner <= len(self.keys.seats) else None
 
 
-def apply_event_to_elections(
-    elections: Mapping[str, Election], event: Event
-) -> Mapping[str, Election]:
-    """Return the elections updated with *event*, or the same object if the event does not affect them."""
-    data = event.data
-    if isinstance(data, s.ElectionDrafted):
-        drafted = Election(data, event.hash, _initial_key_generation_state(elections, data))
-        return {**elections, data.ballot: drafted}
-    name = getattr(data, "ballot", None)
-    election = elections.get(name) if isinstance(name, str) else None
-    if election is None:
-        return elections
-    if isinstance(data, s.KeyShareDestroyed):
-        return _mark_share_destroyed(elections, election, data.owner)
-    after = _apply_event(election, event)
-    return elections if after is election else {**elections, election.draft.ballot: after}
+@dataclass(frozen=True, kw_only=True)
+class State:
+    """The secret ballots of a cycle, by name."""
 
+    elections: Mapping[str, Election] = field(default_factory=dict)
 
-def _initial_key_generation_state(
-    elections: Mapping[str, Election], draft: s.ElectionDrafted
-) -> KeyGenerationState:
-    if draft.keys_of is not None:
-        return elections[draft.keys_of].keys
-    return KeyGenerationState(draft.uuid, places(draft.trustees))
-
-
-def _apply_event(election: Election, event: Event) -> Election:  # noqa: C901, PLR0911 - a flat dispatch
-    keys = election.keys
-    match event.data:
-        case s.TrusteeCommitted() as data:
-            keys = replace(
-                keys, committed=_copy_mapping_with_entry(keys.committed, data.owner, data)
-            )
-            return replace(election, keys=keys)
-        case s.TrusteePublished() as data:
-            keys = replace(
-                keys, published=_copy_mapping_with_entry(keys.published, data.owner, data)
-            )
-            return replace(election, keys=keys)
-        case s.TrusteeSharesSealed() as data:
-            keys = replace(keys, sealed=_copy_mapping_with_entry(keys.sealed, data.owner, data))
-            return replace(election, keys=keys)
-        case s.TrusteeKeyConfirmed() as data:
-            keys = replace(
-                keys, confirmed=_copy_mapping_with_entry(keys.confirmed, data.owner, data)
-            )
-            return replace(election, keys=keys)
-        case s.ElectionFixed() as data:
-            return replace(election, fixed=data)
-        case s.TrusteeDrillPassed(owner=owner):
-            return replace(election, drilled=election.drilled | {owner})
-        case s.CredentialRegistered(credential=credential):
-            unit = event.unit or ""
-            return replace(
-                election,
-                credentials=_copy_mapping_with_entry(election.credentials, unit, credential),
-            )
-        case s.ElectionOpened() as data:
-            return replace(election, opened=data)
-        case s.SecretVoteCast() as data:
-            unit = event.unit or ""
-            votes = (*election.votes.get(unit, ()), data)
-            return replace(election, votes=_copy_mapping_with_entry(election.votes, unit, votes))
-        case s.TrackerChecked(tracker=tracker):
-            return replace(election, checked=election.checked | {tracker})
-        case s.TallyEncrypted() as data:
-            return replace(election, tally=data)
-        case s.PartiallyDecrypted(owner=owner, decryption=text):
-            return replace(
-                election, decrypted=_copy_mapping_with_entry(election.decrypted, owner, text)
-            )
-        case s.ResultPublished() as data:
-            return replace(election, result=data)
-        case b.BallotVoided():
-            return replace(election, voided_at=event.rx)
-        case _:
-            return election
-
-
-def _mark_share_destroyed(
-    elections: Mapping[str, Election], target: Election, owner: int
-) -> Mapping[str, Election]:
-    """Mark a trustee's key share as destroyed in every election that uses the same keys."""
-    return {
-        name: replace(
-            election, keys=replace(election.keys, destroyed=election.keys.destroyed | {owner})
-        )
-        if election.keys.uuid == target.keys.uuid
-        else election
-        for name, election in elections.items()
-    }
-
-
-def _copy_mapping_with_entry(mapping: Mapping[K, V], key: K, value: V) -> Mapping[K, V]:
-    return {**mapping, key: value}
+    def with_election(self, election: Election) -> Self:
+        """Return this state with *election* added or replaced."""
+        return replace(self, elections={**self.elections, election.draft.ballot: election})

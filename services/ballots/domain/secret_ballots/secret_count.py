@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from datetime import datetime, timedelta
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from services.ballots.domain.event_context import OfficeHoldersAndSeats
 from services.ballots.domain.secret_ballots.crypto_records import parse_election, verified_trustees
 from services.ballots.domain.secret_ballots.elections import Election
-from services.ballots.domain.state import Ballot, Cycle
+from services.ballots.domain.voting.ballot import Ballot
 from services.ballots.domain.voting.outcome import build_ballot_outcome_events, count_participants
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
@@ -22,6 +22,9 @@ from thidua.voting.tally import (
     open_tally,
     read_partial_decryption,
 )
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
 
 
 def close_secret_ballot(

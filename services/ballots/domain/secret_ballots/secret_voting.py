@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Iterator
 from dataclasses import replace
+from typing import TYPE_CHECKING, Final, cast, get_args
 
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.secret_ballots.crypto_records import (
@@ -14,10 +16,13 @@ from services.ballots.domain.secret_ballots.crypto_records import (
 from services.ballots.domain.secret_ballots.drafting import build_opening_event_from_draft
 from services.ballots.domain.secret_ballots.elections import Election
 from services.ballots.domain.secret_ballots.secret_count import close_secret_ballot
-from services.ballots.domain.state import Cycle
+from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting.ballot import Ballot
+from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
+from thidua.deciding.offers import Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_phrases import Shape
 from thidua.refusals.fact_steps import Fact
@@ -26,6 +31,25 @@ from thidua.voting.canonical import hex_hash, short_hash
 from thidua.voting.credentials import check_registration
 from thidua.voting.faults import BallotFaultError
 from thidua.voting.rounds import proof_in
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
+
+Events = s.CredentialRegistered | s.SecretVoteCast | s.TrackerChecked
+_Derived = s.ElectionOpened | s.TallyEncrypted
+_PLACEHOLDER_DIGEST: Final = "A" * 43
+_PLACEHOLDER_PROOF: Final = s.Proof(challenge="0", response="0")
+
+
+def decide(data: Events, context: EventContext) -> Judgement:
+    match data:
+        case s.CredentialRegistered():
+            return validate_credential_registered_event(data, context, context.cycle)
+        case s.SecretVoteCast():
+            return validate_secret_vote_cast_event(data, context, context.cycle)
+        case s.TrackerChecked():
+            return validate_voter_confirmation_of_vote(data, context, context.cycle)
 
 
 def validate_credential_registered_event(
@@ -211,3 +235,71 @@ def _check_unchanged_since_draft(fixed: s.ElectionFixed, frozen: b.RollFrozen) -
 
 def _credentials_of_eligible_voters(election: Election, roll: frozenset[str]) -> dict[str, str]:
     return {unit: credential for unit, credential in election.credentials.items() if unit in roll}
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    data = cast("Events | _Derived", event.data)
+    if isinstance(data, s.SecretVoteCast):
+        ballot = cycle.ballots[data.ballot]
+        cycle = cycle.with_ballot(replace(ballot, votes={**ballot.votes, event.unit or "": {}}))
+    election = cycle.elections.get(data.ballot)
+    return cycle if election is None else cycle.with_election(_apply_event(election, event))
+
+
+def _apply_event(election: Election, event: Event) -> Election:
+    match event.data:
+        case s.CredentialRegistered(credential=credential):
+            unit = event.unit or ""
+            return replace(
+                election,
+                credentials={**election.credentials, unit: credential},
+            )
+        case s.ElectionOpened() as data:
+            return replace(election, opened=data)
+        case s.SecretVoteCast() as data:
+            unit = event.unit or ""
+            votes = (*election.votes.get(unit, ()), data)
+            return replace(election, votes={**election.votes, unit: votes})
+        case s.TrackerChecked(tracker=tracker):
+            return replace(election, checked=election.checked | {tracker})
+        case s.TallyEncrypted() as data:
+            return replace(election, tally=data)
+        case _:
+            return election
+
+
+def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
+    cycle = context.cycle
+    for name, election in cycle.elections.items():
+        yield from _available_secret_ballot_actions(
+            election, cycle.ballots.get(name), cycle.frame.subject, unit
+        )
+
+
+def _available_secret_ballot_actions(
+    election: Election, ballot: Ballot | None, subject: str, unit: str
+) -> Iterator[Offer]:
+    """
+    Yield a voter's actions in a secret ballot: register a credential, vote, then confirm the vote's tracking code.
+
+    The actions carry placeholders, because only the member's own client can generate the proofs.
+    """
+    name = election.draft.ballot
+    if ballot is None:
+        registered = s.CredentialRegistered(ballot=name, credential="1", proof=_PLACEHOLDER_PROOF)
+        input_fields = frozenset({"credential", "proof"})
+        yield Offer(registered, subject, input_fields, owed=unit not in election.credentials)
+        return
+    votes = election.votes.get(unit, ())
+    if ballot.state == "open":
+        new = s.SecretVoteCast(
+            ballot=name, vote="{}", tracker=_PLACEHOLDER_DIGEST, sequence=len(votes) + 1
+        )
+        yield Offer(new, subject, frozenset({"vote", "tracker"}), ballot.closes, owed=not votes)
+    for vote in votes[-1:]:
+        yield Offer(s.TrackerChecked(ballot=name, tracker=vote.tracker), subject)
+
+
+TOPIC: Final = Topic(
+    get_args(Events | _Derived), decide=decide, evolve=evolve, member_actions=member_actions
+)

@@ -6,8 +6,10 @@ Trustees generate the key, rehearse a decryption, decrypt the result and finally
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
+from typing import TYPE_CHECKING, Final, cast, get_args
 
 from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
 from services.ballots.domain.secret_ballots.crypto_records import (
@@ -22,8 +24,9 @@ from services.ballots.domain.secret_ballots.secret_count import (
     decrypt_result,
     has_enough_decryptions,
 )
-from services.ballots.domain.state import Cycle
+from services.ballots.domain.topic import Topic
 from thidua.clock import local_day
+from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
@@ -42,16 +45,21 @@ from thidua.voting.rounds import (
 )
 from thidua.voting.tally import read_partial_decryption, tally_in
 
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
+
 _KeyEvent = s.TrusteeCommitted | s.TrusteePublished | s.TrusteeSharesSealed | s.TrusteeKeyConfirmed
+_Derived = s.ElectionFixed | s.ResultPublished
 
 
-def validate_trustee_event(
-    data: s.TrusteeEvent, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
-) -> Judgement:
+def decide(data: s.TrusteeEvent, context: EventContext) -> Judgement:
     """Validate a trustee's event: the publisher must hold the key share, and every proof must verify."""
+    cycle = context.cycle
     election = cycle.elections.get(data.ballot)
     if election is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
+    seat = context.seat(election.draft)
     place = election.find_trustee_position(data.owner)
     if place is None or place.source != context.event.source:
         holder = Fact.TRUSTEE_NUMBER(data.owner) if place is None else place.source
@@ -223,3 +231,59 @@ def _complaint_period_start(name: str, election: Election, cycle: Cycle) -> date
 
 def _duplicate_submission_refusal(data: s.TrusteeEvent) -> Refused:
     return Refused(Code.ALREADY_DONE, {"what": Fact.EVENT_OF_TRUSTEE(data.word(), data.owner)})
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    data = cast("s.TrusteeEvent | _Derived", event.data)
+    election = cycle.elections.get(data.ballot)
+    if election is None:
+        return cycle
+    if isinstance(data, s.KeyShareDestroyed):
+        return replace(
+            cycle, elections=_mark_share_destroyed(cycle.elections, election, data.owner)
+        )
+    return cycle.with_election(_apply_event(election, event))
+
+
+def _apply_event(election: Election, event: Event) -> Election:
+    keys = election.keys
+    match event.data:
+        case s.TrusteeCommitted() as data:
+            keys = replace(keys, committed={**keys.committed, data.owner: data})
+            return replace(election, keys=keys)
+        case s.TrusteePublished() as data:
+            keys = replace(keys, published={**keys.published, data.owner: data})
+            return replace(election, keys=keys)
+        case s.TrusteeSharesSealed() as data:
+            keys = replace(keys, sealed={**keys.sealed, data.owner: data})
+            return replace(election, keys=keys)
+        case s.TrusteeKeyConfirmed() as data:
+            keys = replace(keys, confirmed={**keys.confirmed, data.owner: data})
+            return replace(election, keys=keys)
+        case s.ElectionFixed() as data:
+            return replace(election, fixed=data)
+        case s.TrusteeDrillPassed(owner=owner):
+            return replace(election, drilled=election.drilled | {owner})
+        case s.PartiallyDecrypted(owner=owner, decryption=text):
+            return replace(election, decrypted={**election.decrypted, owner: text})
+        case s.ResultPublished() as data:
+            return replace(election, result=data)
+        case _:
+            return election
+
+
+def _mark_share_destroyed(
+    elections: Mapping[str, Election], target: Election, owner: int
+) -> Mapping[str, Election]:
+    """Mark a trustee's key share as destroyed in every election that uses the same keys."""
+    return {
+        name: replace(
+            election, keys=replace(election.keys, destroyed=election.keys.destroyed | {owner})
+        )
+        if election.keys.uuid == target.keys.uuid
+        else election
+        for name, election in elections.items()
+    }
+
+
+TOPIC: Final = Topic(get_args(s.TrusteeEvent | _Derived), decide=decide, evolve=evolve)

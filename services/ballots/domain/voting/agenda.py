@@ -25,7 +25,7 @@ from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
     from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
-    from services.ballots.domain.state import Ballot
+    from services.ballots.domain.voting.ballot import Ballot
     from thidua.contracts.rulebook import Question
     from thidua.deciding.registry import Frame
 

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.conference.meeting import check_current_ranking
+from typing import TYPE_CHECKING
+
+from services.ballots.domain.conference.meeting import Conference, check_current_ranking
 from services.ballots.domain.event_context import (
     EventContext,
     check_candidate,
@@ -10,7 +12,6 @@ from services.ballots.domain.event_context import (
     find_title,
 )
 from services.ballots.domain.nominations.nominating import check_eligibility
-from services.ballots.domain.state import Conference, Cycle
 from services.ballots.domain.voting.opening import check_no_exclusive_title, voter_roll
 from services.ballots.domain.voting.outcome import current_ranks
 from services.ballots.domain.voting.places import (
@@ -22,6 +23,9 @@ from thidua.contracts.rulebook import TitleV3
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
 
 
 def validate_award_consensus(data: b.TitleAgreed, context: EventContext, cycle: Cycle) -> Judgement:

@@ -2,30 +2,45 @@
 
 from __future__ import annotations
 
-from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
-from services.ballots.domain.state import Ballot, Conference, Cycle
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Final, get_args
+
+from services.ballots.domain.conference.meeting import Conference
+from services.ballots.domain.event_context import (
+    EventContext,
+    OfficeHoldersAndSeats,
+    check_responsible_publisher,
+    dependent_event_refusal,
+)
+from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting.ballot import Ballot, final_ballot_refusal
 from services.ballots.domain.voting.outcome import BallotCount, conclude_ballot
 from thidua.contracts import Event
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Recorded, Refused, state_fault
-from thidua.deciding.frozen import replace
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-BoardEvent = (
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
+
+Events = (
     b.SlipsIssued | b.BoxSealed | b.BoxOpened | b.CountRecorded | b.CountSigned | b.CountDisputed
 )
 
 
-def validate_counting_board_event(
-    data: BoardEvent, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
-) -> Judgement:
+def decide(data: Events, context: EventContext) -> Judgement:
     """
     Validate an event of the board that counts a paper ballot.
 
     The ballot must be open, and the publisher must be the unit of one of the board's members.
     """
+    cycle = context.cycle
     ballot = cycle.ballots.get(data.ballot)
+    seat = context.seat(ballot)
     if ballot is None:
         return Refused(Code.BALLOT_NOT_OPEN, {"ballot": data.ballot})
     if ballot.state != "open":
@@ -197,3 +212,187 @@ def extract_count_figures(count: b.CountRecorded) -> tuple[object, ...]:
 def inconsistent_counts_refusal(rule: str, expected: int, given: int) -> Refused:
     """Return the refusal for a count that breaks the counting *rule*."""
     return Refused(Code.COUNT_ARITHMETIC, {"rule": rule, "expected": expected, "given": given})
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    data = event.data
+    match data:
+        case b.SlipsIssued(ballot=name, issued_to=issued_to):
+            return cycle.with_ballot(replace(cycle.ballots[name], issued=frozenset(issued_to)))
+        case b.BoxSealed(ballot=name):
+            return cycle.with_ballot(replace(cycle.ballots[name], box="sealed"))
+        case b.BoxOpened(ballot=name):
+            return cycle.with_ballot(replace(cycle.ballots[name], box="opened"))
+        case b.CountRecorded(ballot=name, count=number, replaces=replaced):
+            ballot = cycle.ballots[name]
+            counts = {n: count for n, count in ballot.counts.items() if n != replaced}
+            replaced_numbers = ballot.replaced if replaced is None else ballot.replaced | {replaced}
+            return cycle.with_ballot(
+                replace(ballot, counts={**counts, number: data}, replaced=replaced_numbers)
+            )
+        case b.CountSigned(ballot=name, count=number, member=member):
+            ballot = cycle.ballots[name]
+            signed: Mapping[int, frozenset[str]] = {
+                **ballot.signed,
+                number: ballot.signed.get(number, frozenset()) | {member},
+            }
+            return cycle.with_ballot(replace(ballot, signed=signed))
+        case b.CountDisputed(ballot=name, count=number, member=member):
+            ballot = cycle.ballots[name]
+            return cycle.with_ballot(replace(ballot, disputed=ballot.disputed | {(number, member)}))
+        case _:
+            return cycle
+
+
+def undo(cycle: Cycle, item: Events) -> Cycle | None:
+    ballot = cycle.ballots.get(item.ballot)
+    if ballot is None:
+        return None
+    match item:
+        case b.SlipsIssued() if ballot.issued is not None:
+            earlier = replace(ballot, issued=None)
+        case b.BoxSealed() if ballot.box != "none":
+            earlier = replace(ballot, box="none")
+        case b.BoxOpened() if ballot.box == "opened":
+            earlier = replace(ballot, box="sealed")
+        case b.CountRecorded(count=number) if number in ballot.counts:
+            counts = omit(ballot.counts, number)
+            earlier = replace(ballot, counts=counts, replaced=ballot.replaced | {number})
+        case b.CountSigned(count=number, member=member) if (
+            number in ballot.counts and member in ballot.signed.get(number, ())
+        ):
+            signed = {**ballot.signed, number: ballot.signed[number] - {member}}
+            earlier = replace(ballot, signed=signed)
+        case b.CountDisputed(count=number, member=member) if (
+            number in ballot.counts and (number, member) in ballot.disputed
+        ):
+            earlier = replace(ballot, disputed=ballot.disputed - {(number, member)})
+        case _:
+            return None
+    return cycle.with_ballot(earlier)
+
+
+def check_change(item: Events, context: EventContext) -> Refused | None:
+    ballot = context.cycle.ballots[item.ballot]
+    owners = _responsible_counting_board_units(item, ballot, context.cycle)
+    if refusal := check_responsible_publisher(owners, context):
+        return refusal
+    if ballot.state != "open":
+        return final_ballot_refusal(ballot)
+    if isinstance(item, b.SlipsIssued) and ballot.counts:
+        return dependent_event_refusal(b.CountRecorded)
+    return None
+
+
+def _responsible_counting_board_units(item: Events, ballot: Ballot, cycle: Cycle) -> set[str]:
+    """
+    Return the units that are responsible for a logged step of counting paper ballots (*item*), and so may change it.
+
+    They are the units whose members of the counting board performed that step.
+    """
+    conference = cycle.conferences.get(ballot.conference or "")
+    units = {member.member: member.unit for member in conference.board} if conference else {}
+    if isinstance(item, b.CountRecorded):
+        return {units[name] for name in ballot.counts[item.count].counters if name in units}
+    if isinstance(item, b.CountSigned | b.CountDisputed):
+        return {unit for name, unit in units.items() if name == item.member}
+    return set(units.values())
+
+
+def check_withdrawable(item: Events, context: EventContext) -> Refused | None:
+    ballot = context.cycle.ballots[item.ballot]
+    match item:
+        case b.BoxOpened() if ballot.counts or ballot.replaced:
+            # The board knows the figures, so voting must not resume even if its counts are withdrawn.
+            return dependent_event_refusal(b.BallotOpened)
+        case b.SlipsIssued() if ballot.box != "none":
+            return dependent_event_refusal(b.BoxSealed)
+        case b.BoxSealed() if ballot.box == "opened":
+            return dependent_event_refusal(b.BoxOpened)
+        case _:
+            return None
+
+
+def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
+    """Yield the actions that *unit* might take in each open paper ballot, if it has a member on the counting board."""
+    cycle = context.cycle
+    for ballot in cycle.ballots.values():
+        conference = cycle.conferences.get(ballot.conference or "")
+        if ballot.state != "open" or ballot.mode != "paper" or conference is None:
+            continue
+        board_members = tuple(member.member for member in conference.board if member.unit == unit)
+        if board_members:
+            yield from _available_board_member_actions(
+                ballot, conference, board_members, cycle.frame.subject
+            )
+
+
+def _available_board_member_actions(
+    ballot: Ballot, conference: Conference, board_members: tuple[str, ...], subject: str
+) -> Iterator[Offer]:
+    name = ballot.name
+    recipients = tuple(sorted((ballot.roll & conference.attending) - ballot.written.keys()))
+    slips = b.SlipsIssued(ballot=name, prepared=len(recipients), issued_to=recipients, unused=0)
+    yield Offer(slips, subject, frozenset({"prepared", "issued_to", "unused"}), owed=True)
+    yield Offer(b.BoxSealed(ballot=name), subject, owed=True)
+    yield Offer(b.BoxOpened(ballot=name), subject, owed=True)
+    agreed = _confirmed_counts(ballot)
+    yield _available_next_count_action(ballot, board_members[0], subject, owed=not agreed)
+    signed = {member for signatures in ballot.signed.values() for member in signatures}
+    for number in ballot.counts:
+        for member in board_members:
+            signature = b.CountSigned(ballot=name, count=number, member=member)
+            yield Offer(signature, subject, owed=agreed[:1] == [number] and member not in signed)
+            disputed = b.CountDisputed(ballot=name, count=number, member=member, reason=TEXT)
+            yield Offer(disputed, subject, frozenset({"reason"}))
+
+
+def _confirmed_counts(ballot: Ballot) -> list[int]:
+    """
+    Return the sequence numbers of the paper ballot counts whose figures match another count.
+
+    The counting board should sign the first of them.
+    """
+    counts = ballot.counts
+    return [
+        number
+        for number, count in counts.items()
+        if any(
+            extract_count_figures(other) == extract_count_figures(count)
+            for other_number, other in counts.items()
+            if other_number != number
+        )
+    ]
+
+
+def _available_next_count_action(
+    ballot: Ballot, counter: str, subject: str, *, owed: bool
+) -> Offer:
+    """
+    Return the action that records another count of the paper ballots, with all figures preset to zero.
+
+    The action is optional for a board member who has already counted.
+    """
+    counted = {member for count in ballot.counts.values() for member in count.counters}
+    recorded = b.CountRecorded(
+        ballot=ballot.name,
+        count=min(set(range(1, 10)) - ballot.counts.keys() - ballot.replaced, default=9),
+        counters=(counter,),
+        issued=len(ballot.issued or ()),
+        returned=0,
+        valid=0,
+        marks={unit: b.Answers(yes=0) for unit in ballot.nominees},
+    )
+    input_fields = frozenset({"counters", "returned", "valid", "invalid", "marks", "replaces"})
+    return Offer(recorded, subject, input_fields, owed=owed and counter not in counted)
+
+
+TOPIC: Final = Topic(
+    get_args(Events),
+    decide=decide,
+    evolve=evolve,
+    undo=undo,
+    check_change=check_change,
+    check_withdrawable=check_withdrawable,
+    member_actions=member_actions,
+)

@@ -7,8 +7,10 @@ They check the voting mode, the round and the nominees, and they fix the list of
 from __future__ import annotations
 
 from datetime import datetime
+from typing import TYPE_CHECKING
 
 from services.ballots.domain.awards.council import quota_exceeded_refusal
+from services.ballots.domain.conference.meeting import Conference
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
@@ -19,7 +21,6 @@ from services.ballots.domain.event_context import (
 )
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.nominations.nominating import check_eligibility
-from services.ballots.domain.state import Conference, Cycle
 from services.ballots.domain.voting.places import (
     check_nominee_not_already_voted_on,
     check_quota_not_exhausted,
@@ -34,6 +35,9 @@ from thidua.contracts.rulebook import Question, Title
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
 
 
 def validate_ballot_opened_event(

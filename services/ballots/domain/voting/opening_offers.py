@@ -6,6 +6,7 @@ from dataclasses import replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Final
 
+from services.ballots.domain.conference.meeting import conference_presided_by_unit
 from services.ballots.domain.event_context import check_candidate, office_occupancy
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.voting.places import (
@@ -19,8 +20,8 @@ if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.ballots.domain.event_context import EventContext
-    from services.ballots.domain.state import Ballot, Cycle
-    from thidua.deciding.registry import Frame
+    from services.ballots.domain.state import Cycle
+    from services.ballots.domain.voting.ballot import Ballot
 
 _DAY: Final = timedelta(days=1)
 _CONFERENCE_ROLL_CALL_DURATION: Final = timedelta(minutes=5)
@@ -32,14 +33,13 @@ closing time.
 """
 
 
-def available_opening_actions(
-    context: EventContext, cycle: Cycle, conference: str | None, years: tuple[Frame, ...]
-) -> Iterator[Offer]:
+def officer_actions(context: EventContext) -> Iterator[Offer]:
     """
-    Yield the actions with which the unit that presides over *conference* opens and manages ballots.
+    Yield the actions with which the unit that presides over a conference opens and manages ballots.
 
     If there is no conference, the actions are those of a cluster officer.
     """
+    cycle, conference = context.cycle, conference_presided_by_unit(context)
     followed = {other.previous for other in cycle.ballots.values() if other.state != "voided"}
     for ballot in cycle.ballots.values():
         if ballot.state == "open":
@@ -69,7 +69,7 @@ def available_opening_actions(
                 )
                 yield replace(opened, owed=opened.owed and not held and not agreed)
             continue
-        for frame in years:
+        for frame in context.election_years:
             seat = office_occupancy(
                 question.about, frame, context.registry, context.day, context.version
             )
@@ -83,9 +83,10 @@ def available_opening_actions(
                 # Opening an election is not required until a unit has been nominated.
                 named = any((question.about, unit, frame.year) in nominations for unit in nominees)
                 yield replace(opened, owed=opened.owed and named)
+    yield from _available_consensus_actions(context, cycle, conference)
 
 
-def available_consensus_actions(
+def _available_consensus_actions(
     context: EventContext, cycle: Cycle, conference: str | None
 ) -> Iterator[Offer]:
     """

@@ -11,14 +11,18 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from services.ballots.domain.event_context import OfficeHoldersAndSeats
 from services.ballots.domain.nominations.eligibility import OFFICES, VERSION_3
-from services.ballots.domain.state import Ballot, Cycle
+from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.deciding import Own
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
 
 BallotCount = b.CountRecorded | b.VoteRecorded
 """The figures of a ballot that people counted, as opposed to one whose individual votes are in the log."""

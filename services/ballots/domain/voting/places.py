@@ -5,7 +5,7 @@ from __future__ import annotations
 from services.ballots.domain.awards.council import quota_exceeded_refusal
 from services.ballots.domain.event_context import EventContext
 from services.ballots.domain.nominations.eligibility import OFFICES
-from services.ballots.domain.state import Ballot
+from services.ballots.domain.voting.ballot import Ballot
 from thidua.contracts import ballots as b
 from thidua.deciding import Refused, state_fault
 from thidua.deciding.registry import heirs

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
-from services.ballots.domain.evolve import evolve_cycle_state
+from services.ballots.domain.event_context import EventContext
+from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting import lifecycle
+from services.ballots.domain.voting.ballot import Ballot
 from services.ballots.domain.voting.counting import check_count_totals, inconsistent_counts_refusal
 from services.ballots.domain.voting.opening import validate_ballot_opened_event
 from services.ballots.domain.voting.outcome import conclude_ballot
@@ -14,19 +17,17 @@ from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
 if TYPE_CHECKING:
-    from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
-    from services.ballots.domain.state import Ballot, Cycle
+    from services.ballots.domain.state import Cycle
 
 
-def validate_vote_recorded_event(
-    data: b.VoteRecorded, context: EventContext, cycle: Cycle, seat: OfficeHoldersAndSeats
-) -> Judgement:
+def decide(data: b.VoteRecorded, context: EventContext) -> Judgement:
     """
     Validate a finished vote, and derive the events that open, close and decide its ballot.
 
     The ballot passes the same rules as one that is held step by step, and leaves the same events in the log.
     It is therefore displayed, audited and annulled like any other.
     """
+    cycle, seat = context.cycle, context.seat(data)
     if data.ballot in cycle.elections:
         return Refused(Code.ALREADY_DONE, {"what": Fact.BALLOT_NAMED(data.ballot)})
     opened = b.BallotOpened(
@@ -43,7 +44,7 @@ def validate_vote_recorded_event(
         return judgement
     opening = (Own(opened, cycle.frame.subject), *judgement.follows)
     for derived in opening:
-        cycle = evolve_cycle_state(cycle, context.event._replace(data=derived.data))
+        cycle = lifecycle.evolve(cycle, context.event._replace(data=derived.data))
     ballot = cycle.ballots[data.ballot]
     voters = ballot.roll & cycle.conferences[data.conference].attending
     refusal = (
@@ -77,3 +78,6 @@ def _check_voters(data: b.VoteRecorded, ballot: Ballot, voters: frozenset[str]) 
             if answers.yes > (others := len(voters - {nominee})):
                 return inconsistent_counts_refusal(Fact.P3_OWN_VOTE, others, answers.yes)
     return None
+
+
+TOPIC: Final = Topic((b.VoteRecorded,), decide=decide)

@@ -1,97 +1,53 @@
-"""Rules for roll-call votes (*biểu quyết*) and written opinions, and for extending or voiding a ballot."""
+"""
+Roll-call votes (*biểu quyết*) and written opinions.
+
+In a show of hands (*biểu quyết giơ tay*), the presiding unit records the members' roll-call votes.
+"""
 
 from __future__ import annotations
 
-from datetime import datetime
+from collections import Counter
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final, cast, get_args
 
-from services.ballots.domain.event_context import EventContext, OfficeHoldersAndSeats
-from services.ballots.domain.evolve import is_written_opinion_counted
-from services.ballots.domain.secret_ballots.drafting import check_publisher_presides
-from services.ballots.domain.state import Ballot, Cycle
-from services.ballots.domain.voting.outcome import conclude_ballot, count_participants
-from thidua.contracts import Role
+from services.ballots.domain.event_context import (
+    EventContext,
+    OfficeHoldersAndSeats,
+    check_responsible_publisher,
+)
+from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting.ballot import (
+    Ballot,
+    ballot_closed_refusal,
+    final_ballot_refusal,
+    find_ballot_presided_by_publisher,
+    find_open_ballot,
+)
+from services.ballots.domain.voting.outcome import conclude_ballot
+from thidua.contracts import Event, Role
 from thidua.contracts import ballots as b
 from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
-from thidua.deciding.frozen import replace
-from thidua.deciding.registry import heirs
+from thidua.deciding.frozen import omit, replace
+from thidua.deciding.offers import HASH, TEXT, Offer
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
 
-
-def validate_ballot_extended_event(
-    data: b.BallotExtended, context: EventContext, cycle: Cycle
-) -> Judgement:
-    """
-    Validate an extension of a ballot's closing time, up to the number of extensions that the rulebook allows.
-
-    An extension is refused once the quorum has voted, so that nobody can wait for a favourable count.
-    """
-    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
-    if isinstance(ballot, Refused):
-        return ballot
-    if ballot.mode == "paper" or ballot.closes is None:
-        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL_SECRET})
-    if ballot.extensions >= ballot.rules.extensions:
-        return Refused(
-            Code.ALREADY_DONE, {"what": Fact.EXTENSIONS_OF(ballot.extensions, ballot.name)}
-        )
-    if count_participants(ballot) >= ballot.quorum:
-        return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED)
-    if data.closes <= ballot.closes:
-        return _invalid_date_refusal("/data/closes", data.closes, f"> {ballot.closes.isoformat()}")
-    return Recorded()
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
 
 
-def validate_ballot_voided_event(
-    data: b.BallotVoided, context: EventContext, cycle: Cycle
-) -> Judgement:
-    """
-    Validate the presiding unit's voiding of an open ballot, or of a secret ballot that has no result yet.
-
-    An officer must not be able to discard an unfavourable count. From version 2 of the decision rules, an
-    officer therefore cannot void another officer's ballot once it has enough votes. From version 3, an
-    officer cannot void its own ballot then either, unless the votes are secret.
-    """
-    election = cycle.elections.get(data.ballot)
-    if election is not None:
-        if election.is_voided or election.result is not None:
-            return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID_COUNTED})
-        opened = cycle.ballots.get(data.ballot)
-        return (
-            check_publisher_presides(election.draft.conference, context, cycle)
-            or (
-                None if opened is None else _check_publisher_may_void_ballot(opened, context, cycle)
-            )
-            or Recorded()
-        )
-    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
-    if isinstance(ballot, Refused):
-        return ballot
-    return _check_publisher_may_void_ballot(ballot, context, cycle) or Recorded()
+Events = b.VoteCast | b.VoteCorrected | b.HandsRecorded | b.WrittenOpinionReceived
+"""The non-secret vote events, which change only their own ballot."""
 
 
-def _check_publisher_may_void_ballot(
-    ballot: Ballot, context: EventContext, cycle: Cycle
-) -> Refused | None:
-    """
-    Refuse to void a ballot that already has enough votes to conclude.
-
-    The officer who opened a secret ballot may still void it. Older versions of the decision rules allow more.
-    """
-    registry, day = context.registry, context.day
-    votes_are_visible = context.is_version_3 and ballot.mode != "secret"
-    is_own = ballot.by == context.event.unit or ballot.by not in context.members
-    if context.version == 1 or (is_own and not votes_are_visible):
-        return None
-    if ballot.mode == "paper":
-        board = cycle.conferences[ballot.conference or ""].board
-        board_intact = all(member.unit in heirs(registry, member.unit, day) for member in board)
-        too_late = board_intact and bool(ballot.counts or ballot.replaced)
-    else:
-        too_late = count_participants(ballot) >= ballot.quorum
-    if too_late and context.is_version_3:
-        return state_fault(Fact.QUORUM_REACHED, Fact.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word()))
-    return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED) if too_late else None
+def decide(data: Events, context: EventContext) -> Judgement:
+    cycle = context.cycle
+    if isinstance(data, b.HandsRecorded):
+        return validate_show_of_hands(data, context, cycle)
+    seat = context.seat(cycle.ballots.get(data.ballot))
+    if isinstance(data, b.WrittenOpinionReceived):
+        return validate_absentee_written_vote(data, context, cycle, seat)
+    return validate_vote_cast_event(data, context, cycle, seat)
 
 
 def validate_vote_cast_event(
@@ -107,7 +63,7 @@ def validate_vote_cast_event(
     """
     if data.ballot in cycle.elections:
         return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/marks"})
-    ballot = _find_open_ballot(data.ballot, cycle)
+    ballot = find_open_ballot(data.ballot, cycle)
     if isinstance(ballot, Refused):
         return ballot
     if refusal := check_roll_call_open(ballot, context):
@@ -163,6 +119,15 @@ def validate_absentee_written_vote(
     return Recorded()
 
 
+def is_written_opinion_counted(ballot: Ballot) -> bool:
+    """
+    Return whether a written opinion arriving now would be counted.
+
+    The rulebook must allow it, the ballot must be open, and the ballot box must not have been opened.
+    """
+    return ballot.rules.written_opinions and ballot.state == "open" and ballot.box != "opened"
+
+
 def check_roll_call_open(ballot: Ballot, context: EventContext) -> Refused | None:
     """Refuse a roll-call vote if the ballot uses another mode or its closing time has passed."""
     if ballot.mode != "roll-call":
@@ -206,39 +171,189 @@ def _close_if_all_voted(
     return conclude_ballot(ballot, cycle, seat, "all-voted", version=version)
 
 
-def find_ballot_presided_by_publisher(
-    name: str, context: EventContext, cycle: Cycle
-) -> Ballot | Refused:
+def validate_show_of_hands(data: b.HandsRecorded, context: EventContext, cycle: Cycle) -> Judgement:
     """
-    Return the open ballot with the given name, if the event's publisher may manage it.
+    Validate a recorded show of hands by the usual voting rules.
 
-    Return a refusal if the ballot belongs to a conference that the publisher does not preside over.
+    It never replaces a vote that a member signed itself. It does not close the ballot either: until the
+    closing time, each member may correct the vote recorded for it.
     """
-    ballot = _find_open_ballot(name, cycle)
-    if isinstance(ballot, Refused) or ballot.conference is None:
+    if data.ballot in cycle.elections:
+        return Refused(Code.VOTE_IN_PLAIN, {"path": "/data/yes"})
+    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
+    if isinstance(ballot, Refused):
         return ballot
-    if context.event.unit == cycle.conferences[ballot.conference].presiding:
-        return ballot
-    return Refused(
-        Code.ROLE_REQUIRED, {"required": [Fact.PRESIDING], "held": sorted(context.roles)}
-    )
+    if refusal := check_roll_call_open(ballot, context):
+        return refusal
+    if ballot.conference is None:
+        return state_fault(Fact.NO_HANDS_IN_WRITING, b.VoteCast.word())
+    if ballot.about not in cycle.frame.rulebooks[ballot.rulebook].by_hands:
+        return state_fault(Fact.NOT_BY_HANDS(ballot.about), b.VoteCast.word())
+    if ballot.by_hand and data.reason is None:
+        return Refused(Code.REASON_REQUIRED, {"path": "/data/reason"})
+    return _check_voters(data, ballot, cycle) or _check_raised_hands(data, ballot) or Recorded()
 
 
-def _find_open_ballot(name: str, cycle: Cycle) -> Ballot | Refused:
-    ballot = cycle.ballots.get(name)
-    if ballot is None:
-        return Refused(Code.BALLOT_NOT_OPEN, {"ballot": name})
-    if ballot.state != "open":
-        return ballot_closed_refusal(ballot, ballot.closed_at)
-    return ballot
+def show_of_hands_voters(ballot: Ballot, cycle: Cycle) -> frozenset[str]:
+    """
+    Return the units whose votes may be recorded by show of hands.
+
+    These are attending members on the voter roll that have not voted themselves, and members whose hands were
+    already recorded, even if they have since left.
+    """
+    there = ballot.roll & cycle.conferences[ballot.conference or ""].attending
+    return there.difference(ballot.votes, ballot.written) | ballot.by_hand
 
 
-def ballot_closed_refusal(ballot: Ballot, when: datetime | None) -> Refused:
-    """Return the refusal for an event that arrives after *ballot* has closed."""
-    facts = {"ballot": ballot.name, "closed": when.isoformat() if when is not None else ""}
-    return Refused(Code.BALLOT_CLOSED, facts)
+def _check_voters(data: b.HandsRecorded, ballot: Ballot, cycle: Cycle) -> Refused | None:
+    allowed_voters = show_of_hands_voters(ballot, cycle)
+    for unit in data.voters:
+        if unit not in allowed_voters:
+            answered = unit in ballot.votes or unit in ballot.written
+            return Refused(Code.ALREADY_COUNTED if answered else Code.NOT_ON_ROLL, {"unit": unit})
+    return _check_no_duplicates(data.voters)
 
 
-def _invalid_date_refusal(path: str, given: datetime | None, expected: str) -> Refused:
-    text = given.isoformat() if given is not None else ""
-    return Refused(Code.DATE_INVALID, {"path": path, "given": text, "expected": expected})
+def _check_raised_hands(data: b.HandsRecorded, ballot: Ballot) -> Refused | None:
+    for nominee in sorted({*data.yes, *data.no}):
+        if nominee not in ballot.nominees:
+            return Refused(Code.NOT_A_NOMINEE, {"given": nominee})
+        hands = (*data.yes.get(nominee, ()), *data.no.get(nominee, ()))
+        if others := set(hands).difference(data.voters):
+            return Refused(Code.REFERENCE_UNKNOWN, {"what": Fact.HAND_VOTER, "given": min(others)})
+        if refusal := _check_no_duplicates(hands):
+            return refusal
+    for voter, marks in data.votes().items():
+        if refusal := check_vote_choices(marks, voter, ballot):
+            return Refused(refusal.code, {**refusal.facts, "voter": voter})
+    return None
+
+
+def _check_no_duplicates(units: tuple[str, ...]) -> Refused | None:
+    duplicates = [unit for unit, times in Counter(units).items() if times > 1]
+    return Refused(Code.OVERLAP, {"what": Fact.HANDS_OF(duplicates[0])}) if duplicates else None
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:
+    data = cast("Events", event.data)
+    return cycle.with_ballot(_apply_vote(cycle.ballots[data.ballot], data, event.unit or ""))
+
+
+def _apply_vote(ballot: Ballot, data: Events, publisher: str) -> Ballot:
+    match data:
+        case b.VoteCast(marks=marks) | b.VoteCorrected(marks=marks):
+            votes = {**ballot.votes, publisher: marks}
+            return replace(ballot, votes=votes, by_hand=ballot.by_hand - {publisher})
+        case b.HandsRecorded(voters=voters):
+            self_cast = {
+                unit: vote for unit, vote in ballot.votes.items() if unit not in ballot.by_hand
+            }
+            return replace(ballot, votes={**self_cast, **data.votes()}, by_hand=frozenset(voters))
+        case b.WrittenOpinionReceived(member=member, marks=marks):
+            ballot = replace(ballot, opinion_senders={**ballot.opinion_senders, member: publisher})
+            if not is_written_opinion_counted(ballot):
+                return ballot
+            return replace(ballot, written={**ballot.written, member: marks})
+
+
+def undo(cycle: Cycle, item: Events) -> Cycle | None:
+    ballot = cycle.ballots.get(item.ballot)
+    if (
+        ballot is None
+        or not isinstance(item, b.WrittenOpinionReceived)
+        or item.member not in ballot.opinion_senders
+    ):
+        return None
+    written, senders = omit(ballot.written, item.member), omit(ballot.opinion_senders, item.member)
+    return cycle.with_ballot(replace(ballot, written=written, opinion_senders=senders))
+
+
+def check_change(item: b.WrittenOpinionReceived, context: EventContext) -> Refused | None:
+    ballot = context.cycle.ballots[item.ballot]
+    is_relayed = context.is_officer and ballot.opinion_senders[item.member] != item.member
+    if not is_relayed and (refusal := check_responsible_publisher({item.member}, context)):
+        return refusal
+    is_final = item.member in ballot.written and not is_written_opinion_counted(ballot)
+    return final_ballot_refusal(ballot) if is_final else None
+
+
+def member_actions(context: EventContext, unit: str) -> Iterator[Offer]:
+    """Yield the candidate voting actions of *unit* in every open ballot that is not secret."""
+    cycle, subject = context.cycle, context.shared_cycle_state.subject
+    for ballot in cycle.ballots.values():
+        if ballot.state == "open" and ballot.name not in cycle.elections:
+            yield from _available_roll_call_actions(ballot, subject, unit)
+            yield from _available_show_of_hands_actions(ballot, cycle, subject, unit)
+            yield from _available_written_opinion_actions(ballot, cycle, subject, unit)
+
+
+def _available_roll_call_actions(ballot: Ballot, subject: str, unit: str) -> Iterator[Offer]:
+    """Yield actions to cast or correct a roll-call vote, prefilled with the unit's current vote."""
+    current_vote = ballot.votes.get(unit)
+    marks = _build_blank_vote(ballot) | (current_vote or {})
+    vote = b.VoteCast(ballot=ballot.name, marks=marks)
+    yield Offer(vote, subject, frozenset({"marks"}), ballot.closes, owed=current_vote is None)
+    corrected = b.VoteCorrected(ballot=ballot.name, marks=marks, reason=TEXT)
+    yield Offer(corrected, subject, frozenset({"marks", "reason"}), ballot.closes)
+
+
+def _available_show_of_hands_actions(
+    ballot: Ballot, cycle: Cycle, subject: str, unit: str
+) -> Iterator[Offer]:
+    """Yield the presiding unit's action to record a show of hands, prefilled with the current record."""
+    conference = cycle.conferences.get(ballot.conference or "")
+    if conference is None or conference.presiding != unit:
+        return
+    if voters := show_of_hands_voters(ballot, cycle):
+        recorded = b.HandsRecorded(
+            ballot=ballot.name,
+            voters=tuple(sorted(voters)),
+            yes=_show_of_hands_voters_by_nominee(ballot, "yes"),
+            no=_show_of_hands_voters_by_nominee(ballot, "no"),
+            reason=TEXT if ballot.by_hand else None,
+        )
+        input_fields = {"voters", "yes", "no", *(("reason",) if ballot.by_hand else ())}
+        yield Offer(recorded, subject, frozenset(input_fields), ballot.closes)
+
+
+def _show_of_hands_voters_by_nominee(
+    ballot: Ballot, answer: b.Answer
+) -> dict[str, tuple[str, ...]]:
+    voters = sorted(ballot.by_hand)
+    return {
+        nominee: tuple(unit for unit in voters if ballot.votes[unit].get(nominee) == answer)
+        for nominee in ballot.nominees
+    }
+
+
+def _available_written_opinion_actions(
+    ballot: Ballot, cycle: Cycle, subject: str, unit: str
+) -> Iterator[Offer]:
+    """
+    Yield the actions that record the written opinion of an absent member.
+
+    The member itself or the unit that presides over the conference may record it.
+    """
+    conference = cycle.conferences.get(ballot.conference or "")
+    attending = frozenset() if conference is None else conference.attending
+    absent = sorted(ballot.roll - attending - ballot.written.keys() - ballot.votes.keys())
+    for member in absent:
+        opinion = b.WrittenOpinionReceived(
+            ballot=ballot.name, member=member, document=HASH, marks=_build_blank_vote(ballot)
+        )
+        input_fields = {"document", "marks"} if member == unit else {"document", "marks", "member"}
+        yield Offer(opinion, subject, frozenset(input_fields), ballot.closes)
+
+
+def _build_blank_vote(ballot: Ballot) -> b.Marks:
+    return dict.fromkeys(ballot.nominees, "none")
+
+
+TOPIC: Final = Topic(
+    get_args(Events),
+    decide=decide,
+    evolve=evolve,
+    undo=undo,
+    check_change=check_change,
+    member_actions=member_actions,
+)

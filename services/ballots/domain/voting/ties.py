@@ -6,6 +6,8 @@ The conference, the chair or a deputy makes the decision.
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING
+
 from services.ballots.domain.event_context import (
     EventContext,
     OfficeHoldersAndSeats,
@@ -14,7 +16,7 @@ from services.ballots.domain.event_context import (
 )
 from services.ballots.domain.nominations.eligibility import OFFICES
 from services.ballots.domain.nominations.nominating import check_eligibility
-from services.ballots.domain.state import Ballot, Cycle
+from services.ballots.domain.voting.ballot import Ballot
 from services.ballots.domain.voting.opening import voter_roll
 from services.ballots.domain.voting.outcome import build_events_for_winners
 from services.ballots.domain.voting.places import (
@@ -27,6 +29,9 @@ from thidua.deciding import Judgement, Own, Recorded, Refused, state_fault
 from thidua.deciding.registry import heirs, more_deputies
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
 
 
 def validate_tie_break_decision(

@@ -1,0 +1,367 @@
+"""
+The life of a ballot in any mode: opening, extension, voiding, expiry, outcome and annulment.
+
+A tie decision and an agreement by consensus belong here because they lead to the same proposals and are
+annulled in the same way.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+from typing import TYPE_CHECKING, Final, cast, get_args
+
+from services.ballots.domain.awards.council import increment_title_revision
+from services.ballots.domain.event_context import (
+    EventContext,
+    current_office_holders,
+    dependent_event_refusal,
+)
+from services.ballots.domain.nominations.eligibility import OFFICES
+from services.ballots.domain.secret_ballots.drafting import check_publisher_presides
+from services.ballots.domain.secret_ballots.secret_count import (
+    close_secret_ballot,
+    decryption_deadline,
+    void_undecrypted_ballot,
+)
+from services.ballots.domain.secret_ballots.secret_voting import open_election
+from services.ballots.domain.topic import Topic
+from services.ballots.domain.voting.ballot import (
+    AwardConsensus,
+    Ballot,
+    Proposal,
+    find_ballot_presided_by_publisher,
+)
+from services.ballots.domain.voting.consensus import validate_award_consensus
+from services.ballots.domain.voting.opening import validate_ballot_opened_event
+from services.ballots.domain.voting.opening_offers import officer_actions
+from services.ballots.domain.voting.outcome import conclude_ballot, count_participants
+from services.ballots.domain.voting.ties import validate_tie_break_decision
+from thidua.clock import local_day
+from thidua.contracts import Event, EventData
+from thidua.contracts import ballots as b
+from thidua.deciding import Judgement, Own, Recorded, Refused, View, state_fault
+from thidua.deciding.frozen import replace
+from thidua.deciding.registry import heirs
+from thidua.refusals import Code
+from thidua.refusals.fact_steps import Fact
+
+if TYPE_CHECKING:
+    from services.ballots.domain.state import Cycle
+
+
+Events = b.BallotOpened | b.BallotExtended | b.BallotVoided | b.TieDecided | b.TitleAgreed
+_Derived = (
+    b.RollFrozen
+    | b.BallotClosed
+    | b.OutcomeDecided
+    | b.RevoteOrdered
+    | b.TieLeftOpen
+    | b.ProposalRecorded
+)
+
+
+def decide(data: Events, context: EventContext) -> Judgement:
+    cycle = context.cycle
+    match data:
+        case b.BallotOpened():
+            opened = validate_ballot_opened_event(data, context, cycle, context.seat(data))
+            return open_election(data, opened, context, cycle) if data.mode == "secret" else opened
+        case b.BallotExtended():
+            return validate_ballot_extended_event(data, context, cycle)
+        case b.BallotVoided():
+            return validate_ballot_voided_event(data, context, cycle)
+        case b.TieDecided():
+            seat = context.seat(cycle.ballots.get(data.ballot))
+            return validate_tie_break_decision(data, context, cycle, seat)
+        case b.TitleAgreed():
+            return validate_award_consensus(data, context, cycle)
+
+
+def validate_ballot_extended_event(
+    data: b.BallotExtended, context: EventContext, cycle: Cycle
+) -> Judgement:
+    """
+    Validate an extension of a ballot's closing time, up to the number of extensions that the rulebook allows.
+
+    An extension is refused once the quorum has voted, so that nobody can wait for a favourable count.
+    """
+    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
+    if isinstance(ballot, Refused):
+        return ballot
+    if ballot.mode == "paper" or ballot.closes is None:
+        return Refused(Code.MODE_WRONG, {"mode": ballot.mode, "needed": Fact.ROLL_CALL_SECRET})
+    if ballot.extensions >= ballot.rules.extensions:
+        return Refused(
+            Code.ALREADY_DONE, {"what": Fact.EXTENSIONS_OF(ballot.extensions, ballot.name)}
+        )
+    if count_participants(ballot) >= ballot.quorum:
+        return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED)
+    if data.closes <= ballot.closes:
+        return _invalid_date_refusal("/data/closes", data.closes, f"> {ballot.closes.isoformat()}")
+    return Recorded()
+
+
+def validate_ballot_voided_event(
+    data: b.BallotVoided, context: EventContext, cycle: Cycle
+) -> Judgement:
+    """
+    Validate the presiding unit's voiding of an open ballot, or of a secret ballot that has no result yet.
+
+    An officer must not be able to discard an unfavourable count. From version 2 of the decision rules, an
+    officer therefore cannot void another officer's ballot once it has enough votes. From version 3, an
+    officer cannot void its own ballot then either, unless the votes are secret.
+    """
+    election = cycle.elections.get(data.ballot)
+    if election is not None:
+        if election.is_voided or election.result is not None:
+            return Refused(Code.BALLOT_CLOSED, {"ballot": data.ballot, "closed": Fact.VOID_COUNTED})
+        opened = cycle.ballots.get(data.ballot)
+        return (
+            check_publisher_presides(election.draft.conference, context, cycle)
+            or (
+                None if opened is None else _check_publisher_may_void_ballot(opened, context, cycle)
+            )
+            or Recorded()
+        )
+    ballot = find_ballot_presided_by_publisher(data.ballot, context, cycle)
+    if isinstance(ballot, Refused):
+        return ballot
+    return _check_publisher_may_void_ballot(ballot, context, cycle) or Recorded()
+
+
+def _check_publisher_may_void_ballot(
+    ballot: Ballot, context: EventContext, cycle: Cycle
+) -> Refused | None:
+    """
+    Refuse to void a ballot that already has enough votes to conclude.
+
+    The officer who opened a secret ballot may still void it. Older versions of the decision rules allow more.
+    """
+    registry, day = context.registry, context.day
+    votes_are_visible = context.is_version_3 and ballot.mode != "secret"
+    is_own = ballot.by == context.event.unit or ballot.by not in context.members
+    if context.version == 1 or (is_own and not votes_are_visible):
+        return None
+    if ballot.mode == "paper":
+        board = cycle.conferences[ballot.conference or ""].board
+        board_intact = all(member.unit in heirs(registry, member.unit, day) for member in board)
+        too_late = board_intact and bool(ballot.counts or ballot.replaced)
+    else:
+        too_late = count_participants(ballot) >= ballot.quorum
+    if too_late and context.is_version_3:
+        return state_fault(Fact.QUORUM_REACHED, Fact.UNDONE_BY_THE_AUTHORITY(b.BallotOpened.word()))
+    return state_fault(Fact.QUORUM_REACHED, Fact.QUORUM_NOT_REACHED) if too_late else None
+
+
+def _invalid_date_refusal(path: str, given: datetime | None, expected: str) -> Refused:
+    text = given.isoformat() if given is not None else ""
+    return Refused(Code.DATE_INVALID, {"path": path, "given": text, "expected": expected})
+
+
+def ballot_expiry_time(ballot: Ballot, cycle: Cycle) -> datetime | None:
+    """Return the time at which *ballot* automatically closes or becomes void, or ``None`` if it has no such time."""
+    if ballot.state == "open" and ballot.mode != "paper":
+        return ballot.closes
+    election = cycle.elections.get(ballot.name)
+    return None if election is None else decryption_deadline(ballot, election)
+
+
+def expire_ballot(ballot: Ballot, cycle: Cycle, view: View[Cycle], rx: datetime) -> tuple[Own, ...]:
+    """Return the derived events that close or void *ballot* when its time runs out."""
+    if ballot.mode != "secret":
+        seat = current_office_holders(view, cycle.frame.subject, ballot, local_day(rx))
+        return conclude_ballot(ballot, cycle, seat, "deadline", version=view.version)
+    election = cycle.elections[ballot.name]
+    if ballot.state == "open":
+        return close_secret_ballot(ballot, election, cycle, "deadline")
+    return void_undecrypted_ballot(ballot, election, cycle)
+
+
+def evolve(cycle: Cycle, event: Event) -> Cycle:  # noqa: C901, PLR0911 - a flat dispatch
+    data = event.data
+    match data:
+        case b.BallotOpened():
+            return _add_ballot(cycle, event, data)
+        case b.RollFrozen(ballot=name, roll=roll, places=places):
+            frozen = replace(cycle.ballots[name], roll=frozenset(roll), places=places)
+            return cycle.with_ballot(frozen)
+        case b.BallotExtended(ballot=name, closes=closes):
+            # A correction replaces the latest extension instead of adding one.
+            if event.correction is not None:
+                cycle = undo(cycle, data) or cycle
+            ballot = cycle.ballots[name]
+            return cycle.with_ballot(
+                replace(
+                    ballot,
+                    closes=closes,
+                    closed_before=ballot.closes,
+                    extensions=ballot.extensions + 1,
+                )
+            )
+        case b.BallotVoided(ballot=name):
+            if election := cycle.elections.get(name):
+                cycle = cycle.with_election(election.voided(event.rx))
+            if name not in cycle.ballots:
+                return cycle
+            return cycle.with_ballot(
+                replace(cycle.ballots[name], state="voided", closed_at=event.rx)
+            )
+        case b.BallotClosed(ballot=name):
+            return cycle.with_ballot(
+                replace(cycle.ballots[name], state="closed", closed_at=event.rx)
+            )
+        case b.OutcomeDecided(ballot=name):
+            return cycle.with_ballot(replace(cycle.ballots[name], outcome=data))
+        case b.RevoteOrdered(ballot=name):
+            return cycle.with_ballot(replace(cycle.ballots[name], ordered=data))
+        case b.TieLeftOpen(ballot=name):
+            return cycle.with_ballot(replace(cycle.ballots[name], tied=data))
+        case b.TieDecided(ballot=name):
+            return cycle.with_ballot(replace(cycle.ballots[name], settled=data))
+        case b.TitleAgreed(ballot=ballot, conference=name, title=title):
+            consent = AwardConsensus(name, title, cycle.considered.ranking_version)
+            return replace(cycle, consents={**cycle.consents, ballot: consent})
+        case b.ProposalRecorded(title=title, unit=unit, order=order, ballot=ballot):
+            proposal = Proposal(title, unit, order, ballot)
+            return replace(cycle, proposals=(*cycle.proposals, proposal))
+        case _:
+            return cycle
+
+
+def _add_ballot(cycle: Cycle, event: Event, data: b.BallotOpened) -> Cycle:
+    rulebook = cycle.frame.rulebook
+    if rulebook is None:
+        return cycle
+    question = next(q for q in rulebook.voting.questions if q.about == data.about)
+    previous = cycle.ballots.get(data.previous) if data.previous else None
+    ordered = previous.ordered if previous is not None else None
+    ballot = Ballot(
+        name=data.ballot,
+        opened_by=event.hash,
+        conference=data.conference,
+        about=data.about,
+        mode=data.mode,
+        nominees=data.nominees,
+        for_year=data.for_year,
+        closes=data.closes,
+        previous=data.previous,
+        rulebook=rulebook.version,
+        question=question,
+        rules=rulebook.voting,
+        roll=frozenset(),
+        places=0,
+        round=ordered.round if ordered is not None else 1,
+        tie=ordered is not None and ordered.reason == "tie",
+        by=event.unit or "",
+        ranking=cycle.considered.ranking_version,
+        revision=cycle.decisions.revisions.get(data.about, 0),
+    )
+    return cycle.with_ballot(ballot)
+
+
+def undo(cycle: Cycle, item: Events) -> Cycle | None:
+    if isinstance(item, b.BallotOpened | b.TieDecided | b.TitleAgreed):
+        return _annul_voting_result(cycle, item)
+    ballot = cycle.ballots.get(item.ballot)
+    if isinstance(item, b.BallotExtended) and ballot is not None and ballot.extensions:
+        earlier = replace(ballot, closes=ballot.closed_before, extensions=ballot.extensions - 1)
+        return cycle.with_ballot(earlier)
+    return None
+
+
+def _annul_voting_result(
+    cycle: Cycle, item: b.BallotOpened | b.TieDecided | b.TitleAgreed
+) -> Cycle | None:
+    """
+    Return the year's state with one voting result annulled and the award proposals that came from it removed.
+
+    The result is that of a ballot, a tie decision or an agreement by consensus.
+    """
+    ballot, consent = cycle.ballots.get(item.ballot), cycle.consents.get(item.ballot)
+    lapsed = [proposal for proposal in cycle.proposals if proposal.ballot == item.ballot]
+    match item:
+        case b.TitleAgreed() if consent is not None and not consent.annulled:
+            about = consent.title
+            consents = {**cycle.consents, item.ballot: replace(consent, annulled=True)}
+            cycle = replace(cycle, consents=consents)
+        case b.TieDecided() if ballot is not None and ballot.settled is not None:
+            about = ballot.about
+            lapsed = [proposal for proposal in lapsed if proposal.unit in ballot.settled.chosen]
+            cycle = cycle.with_ballot(replace(ballot, settled=None))
+        case b.BallotOpened() if ballot is not None and ballot.state != "voided":
+            about = ballot.about
+            cycle = cycle.with_ballot(
+                replace(ballot, state="voided", outcome=None, ordered=None, tied=None, settled=None)
+            )
+        case _:
+            return None
+    return _remove_award_proposals(cycle, about, lapsed)
+
+
+def _remove_award_proposals(cycle: Cycle, title: str, lapsed: list[Proposal]) -> Cycle:
+    """
+    Remove award proposals from the state, so that their units can be proposed again.
+
+    The authority's rejections of those proposals are removed too.
+    """
+    lapsed = [proposal for proposal in lapsed if proposal.title == title]
+    refused = cycle.decisions.refused - {(proposal.unit, title) for proposal in lapsed}
+    return replace(
+        cycle,
+        proposals=tuple(proposal for proposal in cycle.proposals if proposal not in lapsed),
+        decisions=increment_title_revision(replace(cycle.decisions, refused=refused), title),
+    )
+
+
+def check_withdrawable(item: Events, context: EventContext) -> Refused | None:
+    if not isinstance(item, b.BallotOpened | b.TieDecided):
+        return None
+    ballots = context.cycle.ballots
+    names, ballot = list(ballots), ballots[item.ballot]
+    later = (ballots[name] for name in names[names.index(ballot.name) + 1 :])
+    blocked = any(_is_follow_up_ballot(other, ballot) for other in later if other.state != "voided")
+    return dependent_event_refusal(b.BallotOpened) if blocked else None
+
+
+def _is_follow_up_ballot(later: Ballot, ballot: Ballot) -> bool:
+    """Return whether *later* is a further round of *ballot* or a new election for the same office."""
+    same_office = ballot.about in OFFICES and later.ballot_topic_key == ballot.ballot_topic_key
+    return same_office or later.previous == ballot.name
+
+
+def annulment_events(
+    item: EventData, data: b.BallotEventWithdrawn, cycle: Cycle
+) -> list[EventData]:
+    """
+    Return the events that the service generates when a ballot is annulled.
+
+    A ballot in progress is voided, and any officers that it elected lose their office.
+    """
+    if not isinstance(item, b.BallotOpened | b.TieDecided):
+        return []
+    ballot = cycle.ballots[item.ballot]
+    if ballot.outcome is None:
+        return [b.BallotVoided(ballot=ballot.name, reason=data.reason)]
+    if ballot.about not in OFFICES:
+        return []
+    elected = ballot.outcome.passed if isinstance(item, b.BallotOpened) else ()
+    chosen = () if ballot.settled is None else ballot.settled.chosen
+    return [
+        b.OfficerElectionAnnulled(
+            office=cast("b.Office", ballot.about),
+            unit=unit,
+            for_year=ballot.for_year or cycle.frame.year,
+            ballot=ballot.name,
+        )
+        for unit in (*elected, *chosen)
+    ]
+
+
+TOPIC: Final = Topic(
+    get_args(Events | _Derived),
+    decide=decide,
+    evolve=evolve,
+    undo=undo,
+    check_withdrawable=check_withdrawable,
+    officer_actions=officer_actions,
+)
