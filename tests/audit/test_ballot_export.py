@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 import pytest
 from typer.testing import CliRunner
 
-from tests.ballots.secret.phieu_kin import NAME
+from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.reporting.secret_ballot import counted, entries
 from thidua.audit.secret_ballots import archives_in
 from thidua.cli.app import main

@@ -5,8 +5,8 @@ from __future__ import annotations
 from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import collect_cycle_events
-from tests.ballots.decisions.year_2020 import UNITS
-from tests.ballots.secret.phieu_kin import NAME, Held, draft, is_open
+from tests.ballots.secret_ballots.phieu_kin import NAME, Held, draft, is_open
+from tests.ballots.year_2020 import UNITS
 from tests.reporting.entries import CYCLE
 from tests.reporting.secret_ballot import counted, entries
 from thidua.contracts import ballots as b

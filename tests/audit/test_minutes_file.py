@@ -15,7 +15,7 @@ from services.reporting.projector import Projector
 from services.tools.auditing.minutes import DocumentNotWrittenError, write_document
 from tests.audit.copies import Copy
 from tests.audit.test_replay import run
-from tests.ballots.secret.phieu_kin import NAME
+from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.portal.documents.word_files import read_word
 from tests.portal.pages.conftest import site_on
 from tests.reporting.archives import archive_in

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Mapping
 from typing import Final, TypeVar
 
 from services.ballots.domain import Cycle
-from tests.ballots.decisions import year_2020 as year
-from tests.ballots.decisions.year_2020 import CHAIR, UNITS, accept
+from tests.ballots import year_2020 as year
+from tests.ballots.year_2020 import CHAIR, UNITS, accept
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

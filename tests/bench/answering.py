@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, Final
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import sandbox
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
-from tests.ballots.decisions.year_2020 import UNITS
-from tests.ballots.secret.phieu_kin import draft
+from tests.ballots.secret_ballots.phieu_kin import draft
+from tests.ballots.year_2020 import UNITS
 from tests.bench.voting import ANSWERED_MS
 from tests.conftest import SEED
 from thidua.client.door_client import DoorClient

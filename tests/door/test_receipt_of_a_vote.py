@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from services.door.openapi import RecordedReceipt
 from services.door.responses import build_receipt
-from tests.ballots.decisions.year_2020 import UNITS
-from tests.ballots.secret.phieu_kin import is_open
+from tests.ballots.secret_ballots.phieu_kin import is_open
+from tests.ballots.year_2020 import UNITS
 from tests.reporting.secret_ballot import entries
 from thidua.client.receipts import hash_in
 from thidua.contracts import secret_ballots as s

@@ -6,13 +6,13 @@ from datetime import timedelta
 from functools import cache
 from typing import TYPE_CHECKING
 
-from tests.ballots.decisions.year_2020 import CHAIR, UNITS
-from tests.ballots.secret.phieu_kin import NAME, draft, drafted, is_open
+from tests.ballots.secret_ballots.phieu_kin import NAME, draft, drafted, is_open
+from tests.ballots.year_2020 import CHAIR, UNITS
 from tests.reporting.entries import Entries
 from thidua.contracts import ballots as b
 
 if TYPE_CHECKING:
-    from tests.ballots.secret.phieu_kin import Held
+    from tests.ballots.secret_ballots.phieu_kin import Held
 
 
 @cache

@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any, Final
 import pytest
 
 from tests.ballots import conference_2020 as conf
-from tests.ballots.decisions import test_commendations as commended
-from tests.ballots.decisions import year_2020 as decided
-from tests.ballots.decisions.test_dossier import returned_before_new_year
+from tests.ballots import test_commendations as commended
+from tests.ballots import year_2020 as decided
+from tests.ballots.test_dossiers import returned_before_new_year
 from tests.ballots.voting import test_hands as hands
 from tests.ballots.voting import test_ties as ties
 from tests.pledges import scenarios as pledges

@@ -8,7 +8,7 @@ from decimal import Decimal
 from typing import Final
 
 from services.ballots.domain.conference.meeting import find_proposals_that_skip_ranking_order
-from tests.ballots.decisions.year_2020 import REWARDS, SHA256, completed, returned, submitted
+from tests.ballots.year_2020 import REWARDS, SHA256, completed, returned, submitted
 from tests.pledges.scenarios import draft, target
 from tests.rules.any_vote import attendance, vote
 from tests.rules.disturbed_year import AWAY, CONFERENCE, Cluster

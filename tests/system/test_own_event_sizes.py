@@ -14,7 +14,7 @@ import pytest
 from services.ballots.domain import Cycle
 from services.units.domain.registry.clusters import MAX_MEMBERS
 from services.units.domain.rulebook.adoption import MAX_GROUPS
-from tests.ballots.decisions import year_2020 as year
+from tests.ballots import year_2020 as year
 from thidua.contracts import CONTRACTS, EventData, Role, event_of
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

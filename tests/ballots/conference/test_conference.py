@@ -6,7 +6,7 @@ import pytest
 
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, attendance, attended, ballot, convened, ready
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CHAIR,
     SHA256,
     UNITS,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from tests.ballots.conference_2020 import attended
-from tests.ballots.decisions.year_2020 import CHAIR, UNITS
+from tests.ballots.year_2020 import CHAIR, UNITS
 from thidua.contracts import ballots as b
 from thidua.deciding.offers import offers
 from thidua.testing.story import local

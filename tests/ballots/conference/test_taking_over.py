@@ -21,8 +21,8 @@ from tests.ballots.conference_2020 import (
     outcome,
     ready,
 )
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, SHA256, UNITS, accept, refusal
 from tests.ballots.voting.test_ties import judged_by
+from tests.ballots.year_2020 import CHAIR, MINISTRY, SHA256, UNITS, accept, refusal
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b

@@ -16,7 +16,7 @@ from playwright.sync_api import Page, expect
 from services.tools.scenarios.format import read_scenario
 from services.tools.scenarios.sandbox import Sandbox
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
-from tests.ballots.secret.phieu_kin import draft
+from tests.ballots.secret_ballots.phieu_kin import draft
 from tests.conftest import SEED
 from tests.portal.desk.test_invitation_pages import PASSPHRASE, issue, join
 from tests.shared.browser.actions import screenshot

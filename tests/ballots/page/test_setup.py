@@ -9,8 +9,7 @@ import pytest
 
 from services.ballots.page.queries import find_running_ballots, find_setup, find_vote
 from tests.ballots import conference_2020 as conf
-from tests.ballots.decisions.year_2020 import CHAIR, CYCLE, MINISTRY, UNITS, accept
-from tests.ballots.secret.phieu_kin import (
+from tests.ballots.secret_ballots.phieu_kin import (
     AFTER,
     DRAFTED,
     FIRST,
@@ -22,6 +21,7 @@ from tests.ballots.secret.phieu_kin import (
     fixed,
     is_open,
 )
+from tests.ballots.year_2020 import CHAIR, CYCLE, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u
@@ -30,7 +30,7 @@ from thidua.testing.story import local
 
 if TYPE_CHECKING:
     from services.ballots.page.setup import BallotBoxVote, BallotSetup
-    from tests.ballots.secret.phieu_kin import Held
+    from tests.ballots.secret_ballots.phieu_kin import Held
 
 
 def told(held: Held, *, sandbox: bool = False) -> dict[str, Any]:

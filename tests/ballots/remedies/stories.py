@@ -9,8 +9,8 @@ from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from services.reporting.snapshot import read_snapshot
 from tests.ballots import conference_2020 as conf
-from tests.ballots.decisions import year_2020 as year
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, UNITS, accept
+from tests.ballots import year_2020 as year
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from tests.reporting.entries import Entries
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

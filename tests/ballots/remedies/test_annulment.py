@@ -13,9 +13,8 @@ from services.reporting.projections.voting.ballot_queries import list_ballots
 from services.reporting.projections.voting.outdated import outdated_results
 from services.units.domain import JUDGE as UNITS_JUDGE
 from tests.ballots import conference_2020 as conf
+from tests.ballots import year_2020 as year
 from tests.ballots.conference_2020 import CONFERENCE, book, question
-from tests.ballots.decisions import year_2020 as year
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, NEXT, accept
 from tests.ballots.remedies.stories import (
     CYCLE,
     LATER,
@@ -29,8 +28,9 @@ from tests.ballots.remedies.stories import (
     vote,
     withdraw,
 )
-from tests.ballots.secret.phieu_kin import is_open
+from tests.ballots.secret_ballots.phieu_kin import is_open
 from tests.ballots.voting import test_ties as ties
+from tests.ballots.year_2020 import CHAIR, MINISTRY, NEXT, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation

@@ -14,10 +14,8 @@ from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.officers.officers import read_officers
 from services.reporting.projections.voting.ballot_queries import ballot_details, list_nominations
 from tests.ballots import conference_2020 as conf
+from tests.ballots import year_2020 as year
 from tests.ballots.conference_2020 import CONFERENCE, OF_BOARD
-from tests.ballots.decisions import year_2020 as year
-from tests.ballots.decisions.test_commendations import DECIDED, RESCUE, TURNED_DOWN
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from tests.ballots.remedies.stories import (
     CYCLE,
     LATER,
@@ -28,6 +26,8 @@ from tests.ballots.remedies.stories import (
     read_models,
     withdraw,
 )
+from tests.ballots.test_commendations import DECIDED, RESCUE, TURNED_DOWN
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u

@@ -5,12 +5,12 @@ from __future__ import annotations
 import httpx
 
 from tests.ballots import conference_2020 as conf
+from tests.ballots import year_2020 as year
 from tests.ballots.conference_2020 import book, question
-from tests.ballots.decisions import year_2020 as year
-from tests.ballots.decisions.year_2020 import CHAIR
 from tests.ballots.remedies.stories import CYCLE, projected, publish, rank_again, vote, withdraw
 from tests.ballots.remedies.test_annulment import award_flag, one_flag
 from tests.ballots.voting import test_ties as ties
+from tests.ballots.year_2020 import CHAIR
 from tests.portal.pages.conftest import site_on
 from tests.portal.pages.html import Page
 from thidua.contracts.registry import upcast

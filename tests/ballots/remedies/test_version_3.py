@@ -9,13 +9,13 @@ import pytest
 from services.ballots.queries import commendation_titles
 from services.reporting.projections.voting.ballot_queries import list_ballots
 from tests.ballots import conference_2020 as conf
+from tests.ballots import year_2020 as year
 from tests.ballots.conference_2020 import CONFERENCE, book, question
-from tests.ballots.decisions import year_2020 as year
-from tests.ballots.decisions.test_commendations import DECIDED, RESCUE
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from tests.ballots.remedies.stories import CYCLE, LATER, MORNING, answer, publish, read_models, vote
+from tests.ballots.test_commendations import DECIDED, RESCUE
 from tests.ballots.voting import test_ties as ties
 from tests.ballots.voting.test_ties import judged_by
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import commendations as c
 from thidua.contracts import units as u

@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import BOARD, CONFERENCE, OF_BOARD, book, question, ready
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, SHA256, UNITS
+from tests.ballots.year_2020 import CHAIR, MINISTRY, SHA256, UNITS
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b

@@ -12,8 +12,8 @@ from services.ballots.domain import Cycle
 from services.ballots.domain.voting.outcome import RanksByUnit, compute_outcome
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import ballot, book, boxed, question, ready, recorded_data
-from tests.ballots.decisions.year_2020 import CHAIR, NEXT, UNITS, accept, prepared, ranking
 from tests.ballots.voting.any_votes import STANDING, Step, held, rulebooks, shares, stories
+from tests.ballots.year_2020 import CHAIR, NEXT, UNITS, accept, prepared, ranking
 from tests.units.year_2020 import titles
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u

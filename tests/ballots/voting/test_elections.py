@@ -9,7 +9,7 @@ import pytest
 from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import all_cast, ballot, book, call, cast, outcome, ready
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
     MINISTRY,

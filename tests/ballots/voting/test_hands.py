@@ -7,7 +7,7 @@ import pytest
 from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CALL_ENDS, call, cast, question
-from tests.ballots.decisions.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
+from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.rulebook import Question

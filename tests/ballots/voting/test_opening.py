@@ -8,7 +8,7 @@ import pytest
 
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, ballot, book, call, cast, question, ready
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CHAIR,
     MINISTRY,
     NEXT,

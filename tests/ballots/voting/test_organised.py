@@ -6,7 +6,7 @@ from datetime import date
 from typing import TYPE_CHECKING
 
 from tests.ballots import conference_2020 as conf
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, NEXT, accept
+from tests.ballots.year_2020 import CHAIR, MINISTRY, NEXT, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import units as u
 from thidua.contracts.organisation import Organisation

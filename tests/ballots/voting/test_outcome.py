@@ -21,8 +21,8 @@ from tests.ballots.conference_2020 import (
     ready,
     voted_on_paper,
 )
-from tests.ballots.decisions.year_2020 import CHAIR, UNITS, accept, refusal
 from tests.ballots.voting.test_ties import judged_by
+from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.contracts.base import Share
 from thidua.contracts.rulebook import Question

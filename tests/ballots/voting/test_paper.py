@@ -22,7 +22,7 @@ from tests.ballots.conference_2020 import (
     signature,
     slips,
 )
-from tests.ballots.decisions.year_2020 import CHAIR, UNITS, accept, refusal
+from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import Question

@@ -10,10 +10,10 @@ from services.tools.auditing.balloting import explain_ballot
 from services.tools.auditing.chain import Explanation
 from services.tools.auditing.facts import CycleEvents, RecordedEvent
 from tests.ballots import conference_2020 as conf
-from tests.ballots.decisions.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from tests.ballots.remedies.stories import answer, read_models, withdraw
 from tests.ballots.voting.test_hands import allowed
 from tests.ballots.voting.test_ties import equal_in_rank
+from tests.ballots.year_2020 import CHAIR, CYCLE, UNITS, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.refusals import Code
 from thidua.refusals.fact_steps import Fact

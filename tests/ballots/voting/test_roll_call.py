@@ -18,7 +18,7 @@ from tests.ballots.conference_2020 import (
     question,
     ready,
 )
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
     MINISTRY,

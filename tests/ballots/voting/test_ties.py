@@ -10,6 +10,7 @@ import pytest
 from services.ballots.domain import JUDGE, Cycle
 from services.ballots.domain.conference.meeting import find_proposals_that_skip_ranking_order
 from tests.ballots import conference_2020 as conf
+from tests.ballots import year_2020 as year
 from tests.ballots.conference_2020 import (
     CONFERENCE,
     book,
@@ -19,8 +20,7 @@ from tests.ballots.conference_2020 import (
     question,
     recorded_data,
 )
-from tests.ballots.decisions import year_2020 as year
-from tests.ballots.decisions.year_2020 import CHAIR, UNITS, accept, refusal
+from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
 from tests.units.year_2020 import DEPUTY
 from thidua.contracts import ballots as b
 from thidua.contracts.rulebook import TieRule, TieRuleV2

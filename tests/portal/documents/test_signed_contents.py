@@ -16,7 +16,7 @@ from services.portal.documents.word import to_word
 from services.reporting.as_of import read_models_as_of
 from services.reporting.snapshot import read_snapshot
 from tests.audit.played import played
-from tests.ballots.decisions.test_commendations import DECIDED, RESCUE
+from tests.ballots.test_commendations import DECIDED, RESCUE
 from tests.portal.documents.word_files import read_word
 from tests.reporting import year
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit

@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import date
 from typing import TYPE_CHECKING
 
-from tests.ballots.decisions.test_commendations import DECIDED, RESCUE, TURNED_DOWN
+from tests.ballots.test_commendations import DECIDED, RESCUE, TURNED_DOWN
 from tests.portal.pages.test_who_acts import told
 from tests.units.year_2020 import MINISTRY
 

@@ -12,7 +12,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from services.portal.documents.counting_minutes import format_percentage
-from tests.ballots.secret.phieu_kin import NAME
+from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.portal.pages.conftest import followed, site_on
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE, MINISTRY, Entries, unit

@@ -6,7 +6,7 @@ from datetime import date
 from decimal import Decimal
 from typing import TYPE_CHECKING
 
-from tests.ballots.decisions.test_commendations import DECIDED, RESCUE
+from tests.ballots.test_commendations import DECIDED, RESCUE
 from tests.pledges.test_inspections import FOUND, MENDED, PLAN
 from tests.pledges.test_movement import HOMESTAY
 from tests.portal.pages.conftest import followed, site_on

@@ -7,8 +7,8 @@ from typing import Any
 
 import httpx
 
-from tests.ballots.decisions.year_2020 import UNITS
-from tests.ballots.secret.phieu_kin import NAME
+from tests.ballots.secret_ballots.phieu_kin import NAME
+from tests.ballots.year_2020 import UNITS
 from tests.reporting.entries import CYCLE
 from tests.reporting.secret_ballot import counted
 from thidua.voting.archive import roll_text

@@ -10,8 +10,8 @@ import pytest
 
 from services.reporting.projections.secret_ballots.tracker_search import MIN_PREFIX_LENGTH
 from services.reporting.settings import ArchiveReaderSettings
-from tests.ballots.decisions.year_2020 import UNITS, accept
-from tests.ballots.secret.phieu_kin import NAME, VOTED, is_open
+from tests.ballots.secret_ballots.phieu_kin import NAME, VOTED, is_open
+from tests.ballots.year_2020 import UNITS, accept
 from tests.portal.pages.conftest import followed, site_on
 from tests.portal.pages.html import Page
 from tests.reporting.entries import CYCLE

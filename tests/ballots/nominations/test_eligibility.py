@@ -9,7 +9,7 @@ from decimal import Decimal
 import pytest
 
 from services.ballots.domain import JUDGE, Cycle
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CHAIR,
     MINISTRY,
     UNITS,

@@ -7,8 +7,7 @@ import pytest
 from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import book, question, ready
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, UNITS, accept, join, refusal
-from tests.ballots.secret.phieu_kin import (
+from tests.ballots.secret_ballots.phieu_kin import (
     DRAFTED,
     GROUPS,
     NAME,
@@ -20,6 +19,7 @@ from tests.ballots.secret.phieu_kin import (
     fixed,
     is_open,
 )
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept, join, refusal
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts import units as u

@@ -7,7 +7,7 @@ from datetime import date
 import pytest
 
 from services.ballots.domain import Cycle
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CYCLE,
     MINISTRY,
     NEXT,

@@ -13,7 +13,7 @@ from hypothesis import strategies as st
 
 from services.ballots.domain import Cycle
 from services.ballots.domain.awards.conferring import reward_amount
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
     MINISTRY,

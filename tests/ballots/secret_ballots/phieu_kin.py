@@ -16,7 +16,7 @@ from services.ballots.domain import Cycle
 from services.tools.scenarios.voters import SimulatedTrustees, Voters
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import CONFERENCE, book, question, ready
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, UNITS, accept
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, accept
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.contracts.rulebook import Question

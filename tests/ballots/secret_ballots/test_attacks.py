@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 import pytest
 from pydantic import ValidationError
 
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, UNITS, join, refusal
-from tests.ballots.secret.phieu_kin import AFTER, CLOSES, NAME, VOTED, Held, is_open
+from tests.ballots.secret_ballots.phieu_kin import AFTER, CLOSES, NAME, VOTED, Held, is_open
+from tests.ballots.year_2020 import CHAIR, MINISTRY, UNITS, join, refusal
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Recorded, Refused
 from thidua.errors import MalformedError

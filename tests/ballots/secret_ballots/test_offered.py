@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from tests.ballots.decisions.year_2020 import CHAIR
-from tests.ballots.secret.phieu_kin import (
+from tests.ballots.secret_ballots.phieu_kin import (
     AFTER,
     CLOSES,
     DRAFTED,
@@ -14,6 +13,7 @@ from tests.ballots.secret.phieu_kin import (
     fixed,
     is_open,
 )
+from tests.ballots.year_2020 import CHAIR
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding.offers import Offer, offers

@@ -8,8 +8,7 @@ import pytest
 
 from tests.ballots import conference_2020 as conf
 from tests.ballots.conference_2020 import outcome, proposed, tally
-from tests.ballots.decisions.year_2020 import CHAIR, MINISTRY, SHA256, UNITS, accept, refusal
-from tests.ballots.secret.phieu_kin import (
+from tests.ballots.secret_ballots.phieu_kin import (
     AFTER,
     FIRST,
     NAME,
@@ -19,6 +18,7 @@ from tests.ballots.secret.phieu_kin import (
     drafted,
     is_open,
 )
+from tests.ballots.year_2020 import CHAIR, MINISTRY, SHA256, UNITS, accept, refusal
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s
 from thidua.deciding import Recorded

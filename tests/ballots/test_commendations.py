@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Final
 import pytest
 
 from services.ballots.domain import JUDGE, Cycle
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     MINISTRY,
     accept,
     appraised,

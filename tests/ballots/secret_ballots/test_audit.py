@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from tests.ballots.decisions.year_2020 import UNITS
-from tests.ballots.secret.phieu_kin import NAME, Held, is_open
+from tests.ballots.secret_ballots.phieu_kin import NAME, Held, is_open
+from tests.ballots.year_2020 import UNITS
 from thidua.audit.secret_ballots import hold_archives
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

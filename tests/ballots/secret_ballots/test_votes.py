@@ -13,8 +13,17 @@ from hypothesis import strategies as st
 
 from services.ballots.domain import Cycle
 from tests.ballots import conference_2020 as conf
-from tests.ballots.decisions.year_2020 import CHAIR, UNITS, accept, refusal
-from tests.ballots.secret.phieu_kin import AFTER, CLOSES, NAME, VOTED, Held, draft, fixed, is_open
+from tests.ballots.secret_ballots.phieu_kin import (
+    AFTER,
+    CLOSES,
+    NAME,
+    VOTED,
+    Held,
+    draft,
+    fixed,
+    is_open,
+)
+from tests.ballots.year_2020 import CHAIR, UNITS, accept, refusal
 from thidua.contracts import EventData
 from thidua.contracts import ballots as b
 from thidua.contracts import secret_ballots as s

@@ -10,7 +10,7 @@ import pytest
 
 from services.ballots.domain.awards.conferring import reward_amount
 from services.ballots.domain.awards.council import CouncilVote, has_council_approved
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CERTIFICATE,
     CHAIR,
     FLAG,

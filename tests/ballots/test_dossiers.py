@@ -7,7 +7,7 @@ from datetime import date
 
 from services.ballots.domain import JUDGE
 from services.ballots.domain.state import Cycle
-from tests.ballots.decisions.year_2020 import (
+from tests.ballots.year_2020 import (
     CHAIR,
     CYCLE,
     HOLIDAYS,
