@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final, NamedTuple
 
-from services.portal.desk.remedies import FINAL_RESULTS
+from services.portal.desk.remedy_labels import FINAL_RESULTS
 from services.portal.desk.request_context import ROOT
 from services.reporting.projections.log.corrections import latest_event_per_item
 from services.reporting.projections.log.timeline import find_timeline_entry

@@ -6,7 +6,7 @@ from functools import cached_property
 from typing import TYPE_CHECKING, Any, Final, get_args
 
 from services.portal.desk.criterion_sections import criterion_notes
-from services.portal.desk.remedies import FINAL_RESULTS, correction_task_label
+from services.portal.desk.remedy_labels import FINAL_RESULTS, correction_task_label
 from services.portal.desk.resubmission import RESUBMISSION_TITLES, position_of_replaced_submission
 from services.reporting.name_order import sorted_by_name
 from services.reporting.projections.classes import read_performance_classes

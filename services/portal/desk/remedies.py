@@ -11,14 +11,13 @@ from typing import TYPE_CHECKING, Final
 
 from services.portal.desk.dry_run import try_event
 from services.portal.desk.field_specs import field_specs
+from services.portal.desk.remedy_labels import correction_task_label
 from services.portal.desk.represented_tasks import tasks_on_behalf_of_unit
 from services.portal.desk.tasks import OriginalEvent, Task
 from services.reporting.projections.log.corrections import latest_event_per_item, recorded_item_key
 from thidua.contracts import Role, service_of
 from thidua.contracts._declared import ABOUT
-from thidua.contracts.ballots import BallotOpened
 from thidua.contracts.remedies import REMEDIES, Bilingual, Remedy, identifying_fields
-from thidua.contracts.units import CycleClosed, ScoringClosed
 from thidua.contracts.withdrawal import Withdrawal
 from thidua.deciding.offers import TEXT, Offer
 from thidua.refusals import Code
@@ -35,14 +34,6 @@ if TYPE_CHECKING:
 
 _CORRECT: Final = "dinh-chinh"
 _WITHDRAW: Final = "rut-lai"
-_CORRECTION_LABEL: Final = Bilingual("Đính chính", "Correct")
-_WITHDRAWAL_LABEL: Final = Bilingual("Rút lại", "Withdraw")
-FINAL_RESULTS: Final = {
-    CycleClosed.word(): Bilingual("Mở lại năm thi đua", "Reopen the year"),
-    ScoringClosed.word(): Bilingual("Mở lại việc chấm điểm", "Reopen scoring"),
-    BallotOpened.word(): Bilingual("Hủy cuộc bỏ phiếu", "Annul the ballot"),
-}
-"""The event types that lead to final results, with the usual name of their withdrawal."""
 _COMPUTED_FIELDS: Final = frozenset({"reward", "rulebook"})
 _WITHDRAWALS: Final = {
     (service_of(kind.TYPE), kind.SCOPE): kind for kind in Withdrawal.__subclasses__()
@@ -52,16 +43,6 @@ _WITHDRAWALS: Final = {
 def supports_corrections(ledger: Ledger, kind: type[EventData]) -> bool:
     """Return whether the active decision rules for events of type *kind* accept corrections and withdrawals."""
     return ledger.folds[service_of(kind.TYPE) or ""].view().version >= Withdrawal.SINCE
-
-
-def correction_task_label(task: Task) -> Bilingual:
-    """Return the display label of a task that corrects or withdraws an event."""
-    data = task.offer.data
-    return (
-        FINAL_RESULTS.get(data.event, _WITHDRAWAL_LABEL)
-        if isinstance(data, Withdrawal)
-        else _CORRECTION_LABEL
-    )
 
 
 def find_correction_task(desk_request: DeskRequest, live: LiveLedger, name: str) -> Task | None:

@@ -12,11 +12,11 @@ from fastapi.responses import HTMLResponse
 from services.portal.desk.blocking_entries import find_blocking_entry
 from services.portal.desk.display_names import task_title
 from services.portal.desk.remedies import (
-    FINAL_RESULTS,
     correction_options,
     superseding_tasks,
     supports_corrections,
 )
+from services.portal.desk.remedy_labels import FINAL_RESULTS
 from services.portal.desk.request_context import ROOT, DeskPages
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found

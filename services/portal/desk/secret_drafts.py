@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import secrets
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from datetime import timedelta
-from typing import TYPE_CHECKING, Final, get_args
+from typing import TYPE_CHECKING, Final
 
 from services.portal.desk.form_parsing import format_input, to_form_input
 from services.portal.desk.form_validation import input_field_specs
@@ -19,50 +19,18 @@ from thidua.contracts import secret_ballots as s
 from thidua.voting.credentials import draw_base58
 
 if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterable
     from datetime import datetime
 
     from services.portal.desk.form_parsing import FormInput
-    from services.portal.desk.ledger import Ledger
     from services.portal.desk.tasks import Task
     from services.reporting.projections.conference.conferences import Conference
     from services.reporting.projections.secret_ballots.secret_queries import ReusableKeys
     from services.reporting.snapshot import ReadSnapshot
-    from thidua.deciding.offers import Offer
 
 ELECTION_DRAFTED: Final = s.ElectionDrafted.word()
 _UUID_LENGTH: Final = 14
 _CONFERENCE_VOTING_PERIOD: Final = timedelta(minutes=30)
-
-
-def split_by_question(ledger: Ledger, offer: Offer) -> Iterator[Offer]:
-    """
-    Split the action that drafts a secret ballot into one action per title or office that can be voted on.
-
-    Any other action is yielded unchanged. The ballots service offers one action for all titles and offices.
-    Separate forms ensure that nominees saved for a title are never restored into an officer election. A draft
-    that names no conference may be assigned to one that is already convened.
-    """
-    drafted = offer.data
-    rulebook = ledger.shared_cycle_state(offer.subject).rulebook if "/" in offer.subject else None
-    if not isinstance(drafted, s.ElectionDrafted) or rulebook is None:
-        yield offer
-        return
-    asked = offer.asked - {"about"} | ({"conference"} if drafted.conference is None else set())
-    next_year = int(offer.subject.rpartition("/")[2]) + 1
-    for question in rulebook.voting.questions:
-        by_names, is_office = question.form == "choose", question.about in get_args(b.Office)
-        draft = drafted.model_copy(
-            update={
-                "about": question.about,
-                "for_year": next_year if is_office else None,
-                "form": "list" if by_names else "each",
-            }
-        )
-        settled = {
-            name for name, is_fixed in (("form", by_names), ("for_year", not is_office)) if is_fixed
-        }
-        yield replace(offer, data=draft, asked=asked - settled)
 
 
 @dataclass(frozen=True, slots=True)

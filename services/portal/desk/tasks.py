@@ -8,7 +8,7 @@ from datetime import timedelta
 from math import inf
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from services.portal.desk.secret_drafts import split_by_question
+from services.portal.desk.question_tasks import split_by_question
 from services.units import queries as units
 from thidua.clock import local_day
 from thidua.contracts._declared import ABOUT

@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 
 if TYPE_CHECKING:
     from collections.abc import Callable
 
-    from services.portal.rendering.formatting import Formatter
     from services.reporting.projections.voting.ballot_queries import Ballot
     from services.reporting.projections.voting.ties import Tie
 
 
+class Wording(Protocol):
+    """The part of the page formatter that these sentences need."""
+
+    def t(self, vi: str, en: str, /) -> str: ...
+
+    def label(self, group: str, code: str, /) -> str: ...
+
+
 def describe_ballot_outcome(
-    ballot: Ballot, formatter: Formatter, name_of: Callable[[str], str]
+    ballot: Ballot, formatter: Wording, name_of: Callable[[str], str]
 ) -> str:
     """
     Describe a ballot's outcome: who won, how any tie was broken and what happens next.
@@ -50,7 +57,7 @@ def describe_ballot_outcome(
     return " ".join(sentences)
 
 
-def describe_vote_threshold(ballot: Ballot, formatter: Formatter) -> str:
+def describe_vote_threshold(ballot: Ballot, formatter: Wording) -> str:
     """Describe how many votes a nominee needs and how many winners the ballot can have."""
     share = str(ballot.share).replace("≥ ", "từ ").replace("> ", "trên ")
     base = formatter.label("base", ballot.base_of)
@@ -68,7 +75,7 @@ def describe_vote_threshold(ballot: Ballot, formatter: Formatter) -> str:
     )
 
 
-def _describe_winners(ballot: Ballot, formatter: Formatter, name_of: Callable[[str], str]) -> str:
+def _describe_winners(ballot: Ballot, formatter: Wording, name_of: Callable[[str], str]) -> str:
     if ballot.passed:
         votes = formatter.t("phiếu", "votes")
         listed = "; ".join(
@@ -89,9 +96,7 @@ def _describe_winners(ballot: Ballot, formatter: Formatter, name_of: Callable[[s
     return formatter.t("Không đơn vị nào đạt.", "Nobody was chosen.")
 
 
-def _describe_tie(
-    tie: Tie, formatter: Formatter, join_unit_names: Callable[[list[str]], str]
-) -> str:
+def _describe_tie(tie: Tie, formatter: Wording, join_unit_names: Callable[[list[str]], str]) -> str:
     """Describe a tie: the tied units, and who has broken it or must break it."""
     among = join_unit_names(tie.among)
     equal = formatter.t(
