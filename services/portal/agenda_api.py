@@ -5,10 +5,10 @@ from __future__ import annotations
 from datetime import date, datetime
 from typing import TYPE_CHECKING, Annotated, Literal
 
-from fastapi import APIRouter, FastAPI, Query, Request, Response
+from fastapi import APIRouter, Query, Request, Response
 from pydantic import BaseModel, Field
 
-from services.portal.api.responses import ERROR_RESPONSES, Answer
+from services.portal.api.responses import Answer
 from services.portal.desk.cycle_view import current_cycle_views, registries_and_cycles_of_unit
 from services.portal.desk.display_names import task_title
 from services.portal.desk.request_context import ROOT, DeskPages
@@ -19,11 +19,9 @@ from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import NotFoundError
 
 if TYPE_CHECKING:
-    from services.portal.desk.ledger import LiveLedger
+    from services.portal.core.routing import Site
     from services.portal.desk.request_context import DeskRequest
     from services.portal.desk.tasks import Task
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
     from services.reporting.snapshot import ReadSnapshot
 
 Language = Annotated[Literal["vi", "en"], Query(alias="lang")]
@@ -44,14 +42,14 @@ class UnitTask(BaseModel):
     url: str = Field(description="The path of its form")
 
 
-def add_agenda_api(
-    app: FastAPI, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
-) -> None:
-    """Add the routes for a unit's tasks and calendar."""
+def agenda_api(site: Site) -> APIRouter:
+    """Return the routes for a unit's tasks and calendar."""
     routes = APIRouter()
 
     def build_request_for_unit(code: str, language: str, read: ReadSnapshot) -> DeskRequest:
-        request = DeskPages(read_models, renderer, live, language).build_request_context(code, read)
+        request = DeskPages(
+            site.read_models, site.renderer, site.live, language
+        ).build_request_context(code, read)
         if not request.source.startswith("/units/"):
             raise NotFoundError(code)
         return request
@@ -59,7 +57,7 @@ def add_agenda_api(
     @routes.get("/units/{code}/tasks", summary="Việc của một đơn vị / a unit's tasks")
     def tasks(code: given.Code, language: Language = "vi") -> Answer[list[UnitTask]]:
         """List what a unit must or may submit now, in all of its clusters, the most urgent first."""
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             request = build_request_for_unit(code, language, read)
             available = [task for view in current_cycle_views(request) for task in view.tasks]
             for subject in registries_and_cycles_of_unit(request):
@@ -78,15 +76,15 @@ def add_agenda_api(
     def calendar(code: given.Code, http: Request, language: Language = "vi") -> Response:
         """Return a unit's deadlines and meetings. A members-only installation accepts a calendar token as `token`."""
         is_tls = "https" in (http.url.scheme, http.headers.get("x-forwarded-proto"))
-        site = f"{'https' if is_tls else 'http'}://{http.url.netloc}"
-        with read_models.open_snapshot() as read:
+        origin = f"{'https' if is_tls else 'http'}://{http.url.netloc}"
+        with site.read_models.open_snapshot() as read:
             request = build_request_for_unit(code, language, read)
             words, ledger = request.formatter, request.ledger
             content = write_calendar(
                 f"{words.t('Thi đua', 'Emulation')}: {words.name(code)}",
                 calendar_entries(request),
                 owner=f"{ledger.log_name}/{code}",
-                site=site,
+                site=origin,
                 changed=ledger.clock,
             )
         headers = {
@@ -95,7 +93,7 @@ def add_agenda_api(
         }
         return Response(content, media_type=MEDIA_TYPE, headers=headers)
 
-    app.include_router(routes, prefix="/v1", responses=ERROR_RESPONSES)
+    return routes
 
 
 def _describe_task(request: DeskRequest, task: Task) -> UnitTask:

@@ -2,26 +2,60 @@
 
 from __future__ import annotations
 
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from fastapi import Response
-from fastapi.responses import FileResponse
+from fastapi import Depends, Response
+from fastapi.responses import FileResponse, HTMLResponse
 from fastapi.staticfiles import StaticFiles
 from starlette.datastructures import MutableHeaders
 
 from services.access.guard import PUBLIC, AccessConfiguration, AccessControlMiddleware
 from services.archive.event_source import EventSource
-from services.portal.agenda_api import add_agenda_api
 from services.portal.api.feed import add_feed
-from services.portal.api.routes import add_api
+from services.portal.api.responses import ERROR_RESPONSES, publish_problem_schema
 from services.portal.archive_files import ArchiveFiles
+from services.portal.core.routing import Site
 from services.portal.desk.access_pages import PortalAccessCallbacks
 from services.portal.desk.ledger import LiveLedger
-from services.portal.desk.pages import add_workspace_routes
+from services.portal.desk.scripts import script_routes
 from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.history_cache import ReadModelProvider
-from services.portal.pages.routes import add_pages
+from services.portal.features.agenda import routes as agenda
+from services.portal.features.audit import routes as audit
+from services.portal.features.awards import routes as awards
+from services.portal.features.classes import routes as classes
+from services.portal.features.commendations import routes as commendations
+from services.portal.features.conference import routes as conference
+from services.portal.features.corrections import routes as corrections
+from services.portal.features.documents import routes as documents
+from services.portal.features.dossiers import routes as dossiers
+from services.portal.features.evidence import routes as evidence
+from services.portal.features.excel import routes as excel
+from services.portal.features.home import routes as home
+from services.portal.features.importing import routes as importing
+from services.portal.features.inspections import routes as inspections
+from services.portal.features.keys import routes as keys
+from services.portal.features.log import routes as log
+from services.portal.features.mail import routes as mail
+from services.portal.features.movement import routes as movement
+from services.portal.features.nominations import routes as nominations
+from services.portal.features.officers import routes as officers
+from services.portal.features.open_data import routes as open_data
+from services.portal.features.pledge import routes as pledge
+from services.portal.features.recording import routes as recording
+from services.portal.features.registry import routes as registry
+from services.portal.features.reports import routes as reports
+from services.portal.features.rulebook import routes as rulebook
+from services.portal.features.scoring import routes as scoring
+from services.portal.features.search import routes as search
+from services.portal.features.secret_ballots import routes as secret_ballots
+from services.portal.features.setup import routes as setup
+from services.portal.features.takedowns import routes as takedowns
+from services.portal.features.task_forms import routes as task_forms
+from services.portal.features.voting import routes as voting
+from services.portal.features.year import routes as year
+from services.portal.history_cache import ReadModelProvider, capture_as_of_parameter
 from services.portal.rendering.branding import LOGO_URL, Branding
 from services.portal.rendering.errors import add_error_handlers
 from services.portal.rendering.renderer import Renderer
@@ -33,7 +67,53 @@ if TYPE_CHECKING:
 
     from services.archive.store import SealedLog
 
-STATIC: Final = Path(__file__).parent / "rendering" / "static"
+FEATURES: Final = (
+    agenda.FEATURE,
+    audit.FEATURE,
+    awards.FEATURE,
+    classes.FEATURE,
+    commendations.FEATURE,
+    conference.FEATURE,
+    corrections.FEATURE,
+    documents.FEATURE,
+    dossiers.FEATURE,
+    evidence.FEATURE,
+    excel.FEATURE,
+    importing.FEATURE,
+    inspections.FEATURE,
+    keys.FEATURE,
+    log.FEATURE,
+    mail.FEATURE,
+    movement.FEATURE,
+    nominations.FEATURE,
+    officers.FEATURE,
+    open_data.FEATURE,
+    pledge.FEATURE,
+    recording.FEATURE,
+    registry.FEATURE,
+    reports.FEATURE,
+    rulebook.FEATURE,
+    scoring.FEATURE,
+    search.FEATURE,
+    secret_ballots.FEATURE,
+    setup.FEATURE,
+    takedowns.FEATURE,
+    voting.FEATURE,
+    year.FEATURE,
+    # The first matching route wins, and these two have desk paths that match those of other features.
+    home.FEATURE,
+    task_forms.FEATURE,
+)
+_CORE: Final = Path(__file__).parent
+STATIC: Final = _CORE / "rendering" / "static"
+_FOLDERS: Final = (
+    _CORE / "rendering",
+    _CORE / "pages",
+    _CORE / "desk",
+    *(feature.folder for feature in FEATURES),
+)
+TEMPLATE_FOLDERS: Final = tuple(folder / "templates" for folder in _FOLDERS)
+SCRIPT_FOLDERS: Final = tuple(folder / "static" for folder in _FOLDERS)
 HEADERS: Final = {
     "content-security-policy": (
         "default-src 'self'; script-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'; "
@@ -61,6 +141,7 @@ def add_site(
     """
     renderer = Renderer(
         archive,
+        TEMPLATE_FOLDERS,
         sandbox=sandbox,
         voting_page=voting_page,
         branding=branding,
@@ -71,13 +152,13 @@ def add_site(
     boxes = BallotArchiveCache(
         lambda: archive.position, lambda after, until: archive.tile_folder().entries(after, until)
     )
+    app.state.ledger = LiveLedger(archive, engine=engine)
+    site = Site(read_models, archive, boxes, app.state.ledger, renderer, sandbox)
     # Routes are tried in order, and one event can cause hundreds of feed requests.
     add_feed(app, EventSource(archive, engine))
-    add_api(app, read_models, archive, boxes, sandbox=sandbox)
-    add_pages(app, read_models, archive, boxes, renderer)
-    app.state.ledger = LiveLedger(archive, engine=engine)
-    add_workspace_routes(app, read_models, renderer, app.state.ledger)
-    add_agenda_api(app, read_models, renderer, app.state.ledger)
+    _add_api(app, site)
+    _add_pages(app, site)
+    _add_desk(app, site)
     # Before the first entry is sealed there is nothing to serve yet.
     app.mount("/archive", ArchiveFiles(directory=archive.public, check_dir=False), name="archive")
 
@@ -94,6 +175,44 @@ def add_site(
     gate = PortalAccessCallbacks(read_models, renderer, app.state.ledger)
     app.add_middleware(AccessControlMiddleware, access, gate.load_key_directory, gate.render_denial)
     app.add_middleware(_SecurityHeaders)
+
+
+def _add_api(app: FastAPI, site: Site) -> None:
+    include = partial(app.include_router, prefix="/v1", responses=ERROR_RESPONSES)
+    for feature in FEATURES:
+        for build in feature.api:
+            include(build(site), dependencies=[Depends(capture_as_of_parameter)])
+        for build in feature.live_api:
+            include(build(site))
+    publish_problem_schema(app)
+
+
+def _add_pages(app: FastAPI, site: Site) -> None:
+    # Include each router directly, because nested routers build their routes twice.
+    include = partial(
+        app.include_router,
+        default_response_class=HTMLResponse,
+        include_in_schema=False,
+        dependencies=[Depends(capture_as_of_parameter)],
+    )
+    # File routes go first; otherwise a page's path parameter would capture the ".docx" or ".csv" suffix.
+    for feature in FEATURES:
+        for build_files in feature.files:
+            include(build_files(site))
+    for language, prefix in (("vi", ""), ("en", "/en")):
+        for feature in FEATURES:
+            for build in feature.pages:
+                include(build(site, language), prefix=prefix)
+
+
+def _add_desk(app: FastAPI, site: Site) -> None:
+    include = partial(
+        app.include_router, default_response_class=HTMLResponse, include_in_schema=False
+    )
+    include(script_routes(SCRIPT_FOLDERS))
+    for feature in FEATURES:
+        for build in feature.desk:
+            include(build(site.read_models, site.renderer, site.live))
 
 
 class _SecurityHeaders:

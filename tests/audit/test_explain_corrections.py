@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.papers import DOCUMENT_KINDS, build_document
+from services.portal.documents.papers.catalogue import DOCUMENT_KINDS, build_document
 from services.tools.auditing.explaining import explain
 from services.tools.auditing.minutes import format_minutes, generate_minutes
 from services.tools.auditing.replaying import replay_read_models

@@ -12,7 +12,7 @@ import httpx
 import openpyxl
 import pytest
 
-from services.portal.documents.papers import DOCUMENT_KINDS
+from services.portal.documents.papers.catalogue import DOCUMENT_KINDS
 from services.reporting.database import open_engine
 from services.reporting.projector import Projector
 from tests.audit.test_replay import run

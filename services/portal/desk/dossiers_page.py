@@ -11,7 +11,8 @@ from services.portal.desk.batches import find_batches
 from services.portal.desk.display_names import task_title
 from services.portal.desk.dossiers import group_by_section, proposed_units
 from services.portal.desk.request_context import ROOT, DeskPages
-from services.portal.documents.dossier import MAX_DOSSIER_BYTES, uploaded_files
+from services.portal.documents.dossier import uploaded_files
+from services.portal.documents.packing import MAX_DOSSIER_BYTES
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.reporting.projections.evidence.file_signatures import read_signature_findings

@@ -11,7 +11,7 @@ from starlette.datastructures import UploadFile
 from starlette.formparsers import MultiPartException
 
 from services.parser_runner import PARSERS
-from services.portal.documents.files import MEDIA
+from services.portal.documents.packing import MEDIA
 from thidua.excel.container import MAX_FILE
 from thidua.excel.faults import SheetCode, WorkbookError
 

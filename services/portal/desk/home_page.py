@@ -19,7 +19,7 @@ from services.portal.desk.judge_upgrade import pending_rule_changes
 from services.portal.desk.next_year_setup import next_year_checklist
 from services.portal.desk.registry_tables import SearchText, cluster_members
 from services.portal.desk.request_context import ROOT, DeskPages
-from services.portal.documents.dossier import MAX_DOSSIER_BYTES
+from services.portal.documents.packing import MAX_DOSSIER_BYTES
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found
 from services.portal.rendering.page_route import PageRoute

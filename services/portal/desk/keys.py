@@ -9,6 +9,7 @@ from fastapi import APIRouter, Response
 from fastapi.responses import HTMLResponse, JSONResponse
 
 from services.portal.desk.forms import MAX_LISTED_OPTIONS
+from services.portal.desk.request_context import POLICY, ROOT
 from services.portal.rendering.formatting import Formatter
 from services.reporting.name_order import name_key
 from thidua.clock import WallClock, format_instant, local_day
@@ -37,22 +38,16 @@ class KeyOwner(NamedTuple):
     authority: str
 
 
-def key_pages(
-    root: str, policy: str, read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger
-) -> APIRouter:
-    """
-    Return the routes of the key pages under *root*; include them before the catch-all routes there.
-
-    *policy* is the workspace's content security policy.
-    """
+def key_pages(read_models: ReadModelProvider, renderer: Renderer, live: LiveLedger) -> APIRouter:
+    """Return the routes of the key pages."""
     routes = APIRouter(default_response_class=HTMLResponse, include_in_schema=False)
     for language, prefix in (("vi", ""), ("en", "/en")):
-        pages = _KeyPages(root, policy, read_models, renderer, live, language)
+        pages = _KeyPages(read_models, renderer, live, language)
         for path, template in TEMPLATES.items():
             routes.add_api_route(
-                f"{prefix}{root}{PATH}{path}", pages.create_page_handler(path, template)
+                f"{prefix}{ROOT}{PATH}{path}", pages.create_page_handler(path, template)
             )
-        routes.add_api_route(f"{prefix}{root}{PATH}/da-dang-ky.json", pages.registered_keys)
+        routes.add_api_route(f"{prefix}{ROOT}{PATH}/da-dang-ky.json", pages.registered_keys)
     return routes
 
 
@@ -60,8 +55,6 @@ def key_pages(
 class _KeyPages:
     """The key pages' handlers for one language."""
 
-    root: str
-    policy: str
     read_models: ReadModelProvider
     renderer: Renderer
     live: LiveLedger
@@ -78,15 +71,15 @@ class _KeyPages:
                 response = self.renderer.render_page(
                     template,
                     self.language,
-                    f"{self.root}{PATH}{path}",
+                    f"{ROOT}{PATH}{path}",
                     read,
-                    desk=self.root,
+                    desk=ROOT,
                     log={"origin": ledger.log_name, "root": ledger.root_spki},
                     time=format_instant(ledger.clock) if ledger.is_sandbox else None,
                     # Only the page that creates a key lists the owners; the others fetch them.
                     owners=self._listed_owners(ledger, formatter) if path == "/moi" else (),
                 )
-            response.headers["content-security-policy"] = self.policy
+            response.headers["content-security-policy"] = POLICY
             response.headers["cache-control"] = "no-store"
             return response
 

@@ -19,7 +19,7 @@ from services.portal.desk.submissions import (
     publishers_that_can_correct,
     submissions_at_positions,
 )
-from services.portal.documents.dossier import MAX_DOSSIER_BYTES
+from services.portal.documents.packing import MAX_DOSSIER_BYTES
 from services.portal.documents.provenance import Provenance
 from services.portal.rendering import parameters as given
 from services.portal.rendering.errors import require_found

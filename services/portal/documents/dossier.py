@@ -17,7 +17,7 @@ from services.portal.documents.blocks import (
 )
 from services.portal.documents.files import File, render_files
 from services.portal.documents.packing import reproducible_zip
-from services.portal.documents.papers import DOCUMENT_KINDS
+from services.portal.documents.papers.catalogue import DOCUMENT_KINDS
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.dossiers import list_dossiers
 from services.reporting.projections.log.timeline import last_arrival_time
@@ -36,8 +36,6 @@ if TYPE_CHECKING:
     from services.portal.documents.provenance import Provenance
     from services.reporting.snapshot import ReadSnapshot
 
-MAX_DOSSIER_BYTES: Final = 200_000_000
-"""The maximum total size of a dossier's files, which exceeds what document management systems accept."""
 _UNIT_DOCUMENTS: Final = ("dang-ky", "tu-cham-diem", "bien-ban-kiem-tra", "bao-cao-thanh-tich", "bien-ban-hoi-dong")  # fmt: skip
 _CLUSTER_DOCUMENTS: Final = ("xep-hang", "bien-ban-kiem-phieu", "bien-ban-hoi-nghi", "to-trinh")
 Draft = tuple[str, File]

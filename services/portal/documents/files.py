@@ -3,24 +3,19 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
-from services.portal.documents.papers import available_documents, build_document
+from services.portal.documents.packing import MEDIA
+from services.portal.documents.papers.catalogue import available_documents, build_document
 
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
     from services.portal.documents.ballot_archives import BallotArchiveCache
     from services.portal.documents.blocks import OfficialDocument
-    from services.portal.documents.papers import DocumentKind
+    from services.portal.documents.papers.catalogue import DocumentKind
     from services.portal.documents.provenance import Provenance
     from services.reporting.snapshot import ReadSnapshot
-
-MEDIA: Final = {
-    "docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
-    "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
-}
-"""The media type of each file extension."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,6 +10,13 @@ from typing import TYPE_CHECKING, Final
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
+MAX_DOSSIER_BYTES: Final = 200_000_000
+"""The maximum total size of a dossier's files, which exceeds what document management systems accept."""
+MEDIA: Final = {
+    "docx": "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
+    "xlsx": "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+}
+"""The media type of each file extension."""
 _ZIP_EPOCH: Final = (1980, 1, 1, 0, 0, 0)
 """The timestamp of every archive member, which is the earliest that ZIP supports."""
 

@@ -33,25 +33,21 @@ from services.reporting.projections.log.timeline import (
 from services.reporting.projections.takedowns import read_entry_takedowns
 
 if TYPE_CHECKING:
-    from services.archive.store import SealedLog
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
+    from services.portal.core.routing import Site
 
 LONG_LOG: Final = 1_000
 """The log size above which fingerprints are computed only on request; they take about 60 ms per 1,000 entries."""
 
 
-def audit_pages(
-    read_models: ReadModelProvider, archive: SealedLog, renderer: Renderer, language: str
-) -> APIRouter:
+def audit_pages(site: Site, language: str) -> APIRouter:
     """Return the routes of the audit pages in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get("/su-kien/{position}")
     def entry_page(position: given.Position) -> HTMLResponse:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             record = require_found(find_timeline_entry(read, position=position), position)
-            proven = read_archived_entry_with_proof(archive, position)
+            proven = read_archived_entry_with_proof(site.archive, position)
             signed = json.loads(proven.payload) if proven and proven.payload else None
             is_recorded = signed is not None and record.outcome == "recorded"
             event = read.mask.mask_payload(signed, position) if signed and is_recorded else None
@@ -80,18 +76,18 @@ def audit_pages(
             }
             source = f"/v1/timeline/{position}"
             path = f"/su-kien/{position}"
-            return renderer.render_page(
+            return site.renderer.render_page(
                 "entry.html", language, path, read, source=source, **context
             )
 
     @routes.get("/dinh-chinh/{subject:path}")
     def corrections_page(subject: Annotated[str, Path(pattern=given.SUBJECT)]) -> HTMLResponse:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             require_found(
                 next(iter(timeline_entries(read, subject=subject, most=1)), None), subject
             )
             found = list_corrections(read, subject)
-            return renderer.render_page(
+            return site.renderer.render_page(
                 "corrections.html",
                 language,
                 f"/dinh-chinh/{subject}",
@@ -104,26 +100,26 @@ def audit_pages(
 
     @routes.get("/kiem-tra")
     def audit_page() -> HTMLResponse:
-        checks, checkpoint = read_checks(archive.folder), archive.checkpoint()
-        tables = read_table_check(archive.folder)
+        checks, checkpoint = read_checks(site.archive.folder), site.archive.checkpoint()
+        tables = read_table_check(site.archive.folder)
         label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             is_long = read.position > LONG_LOG and not read.is_earlier
             are_shown = is_built_by_this_release(read) and not is_long
-            return renderer.render_page(
+            return site.renderer.render_page(
                 "audit.html",
                 language,
                 "/kiem-tra",
                 read,
                 source="/v1/checks",
-                figures=read_models.figures.get_or_compute(read)
+                figures=site.read_models.figures.get_or_compute(read)
                 if are_shown
                 else FingerprintSnapshot(read.position, {}),
                 is_long=is_long,
                 called={model.name: (model.vi, model.en) for model in ALL},
-                gate=archive.read_gate_state(),
+                gate=site.archive.read_gate_state(),
                 checkpoint=checkpoint,
-                key_fingerprint=archive.key_fingerprint(),
+                key_fingerprint=site.archive.key_fingerprint(),
                 qr=qr_code(checkpoint.text, label) if checkpoint else None,
                 checks=checks,
                 tables=tables,
@@ -138,9 +134,9 @@ def audit_pages(
     def receipt_page(
         hash: Annotated[str, Query(max_length=MAX_RECEIPT_LENGTH)] = "",  # noqa: A002 - the query parameter's name
     ) -> HTMLResponse:
-        with read_models.open_snapshot() as read:
-            checked = check_receipt(read, archive, hash) if hash.strip() else None
-            return renderer.render_page(
+        with site.read_models.open_snapshot() as read:
+            checked = check_receipt(read, site.archive, hash) if hash.strip() else None
+            return site.renderer.render_page(
                 "receipt.html", language, "/bien-nhan", read, given=hash, checked=checked
             )
 

@@ -16,8 +16,7 @@ from services.reporting.projections.scoring.ranking import find_ranking, ranking
 from services.reporting.projections.voting.outdated import outdated_results
 
 if TYPE_CHECKING:
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
+    from services.portal.core.routing import Site
     from services.reporting.snapshot import ReadSnapshot
 
 
@@ -34,21 +33,19 @@ class PublicYearResults(NamedTuple):
     is_under_review: bool
 
 
-def decided_results_page(
-    read_models: ReadModelProvider, renderer: Renderer, language: str
-) -> APIRouter:
+def decided_results_page(site: Site, language: str) -> APIRouter:
     """Return the page's route in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get(DECIDED_RESULTS)
     def decided_results(year: YearFilter = "", page: PageNumber = 1) -> HTMLResponse:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             cycles = _cycles_with_decisions(read)
             years = sorted({cycle.rpartition("/")[2] for cycle in cycles}, reverse=True)
             year = year if year in years else next(iter(years), "")
             of_year = [cycle for cycle in cycles if cycle.endswith(f"/{year}")]
             shown = paginate(of_year, page, CLUSTERS_PER_PAGE)
-            return renderer.render_page(
+            return site.renderer.render_page(
                 "decided_results.html",
                 language,
                 DECIDED_RESULTS,

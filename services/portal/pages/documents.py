@@ -9,8 +9,9 @@ from fastapi.responses import HTMLResponse, RedirectResponse, Response
 from starlette.convertors import StringConvertor, register_url_convertor
 
 from services.portal.documents.dossier import build_dossier, missing_documents
-from services.portal.documents.files import MEDIA, file_extensions, render_file
-from services.portal.documents.papers import (
+from services.portal.documents.files import file_extensions, render_file
+from services.portal.documents.packing import MEDIA
+from services.portal.documents.papers.catalogue import (
     DOCUMENT_KINDS,
     available_documents,
     build_document,
@@ -29,10 +30,8 @@ from services.reporting.projections.year.cycles import find_cycle
 
 if TYPE_CHECKING:
     from services.archive.store import SealedLog
-    from services.portal.documents.ballot_archives import BallotArchiveCache
+    from services.portal.core.routing import Site
     from services.portal.documents.provenance import Provenance
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
 
 _YEAR: Final = "{authority}/{cluster}/{year}"
 _COUNTING: Final = "bien-ban-kiem-phieu"
@@ -50,25 +49,20 @@ class _OfficeFileEnding(StringConvertor):
 register_url_convertor("office_file", _OfficeFileEnding())
 
 
-def document_pages(
-    read_models: ReadModelProvider,
-    archive: SealedLog,
-    boxes: BallotArchiveCache,
-    renderer: Renderer,
-    language: str,
-) -> APIRouter:
+def document_pages(site: Site, language: str) -> APIRouter:
     """Return the routes of the draft pages in ``vi`` or ``en``; the document itself is always in Vietnamese."""
     routes = APIRouter()
     label = "Mã xác nhận của sổ (mã QR)" if language == "vi" else "Checkpoint (QR code)"
 
     def render_document_page(cycle: str, kind: str, about: str, path: str) -> HTMLResponse:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             paper = require_found(
-                build_document(read, boxes, DOCUMENT_KINDS[kind], cycle, about), f"{kind}/{about}"
+                build_document(read, site.boxes, DOCUMENT_KINDS[kind], cycle, about),
+                f"{kind}/{about}",
             )
-            footer = _build_footer(archive, read.position, sandbox=renderer.sandbox)
-            return renderer.render_page(
+            footer = _build_footer(site.archive, read.position, sandbox=site.sandbox)
+            return site.renderer.render_page(
                 "paper.html",
                 language,
                 path,
@@ -85,19 +79,19 @@ def document_pages(
 
     @routes.get(f"/nam/{_YEAR}/van-ban")
     def document_list_page(cycle: given.Cycle) -> HTMLResponse:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
             proposed = get_name_lookup(read).sort_by_name(
                 {award.unit for award in read_awards(read, cycle).rows}
             )
-            return renderer.render_page(
+            return site.renderer.render_page(
                 "papers.html",
                 language,
                 f"/nam/{cycle}/van-ban",
                 read,
                 cycle=cycle,
-                papers=list(available_documents(read, boxes, cycle)),
-                labels=subject_labels(read, boxes, cycle, language),
+                papers=list(available_documents(read, site.boxes, cycle)),
+                labels=subject_labels(read, site.boxes, cycle, language),
                 signed=list_signed_documents(read, cycle),
                 signatures=read_signature_findings(read, cycle),
                 dossiers={unit: missing_documents(read, cycle, unit) for unit in proposed},
@@ -107,9 +101,9 @@ def document_pages(
     @routes.get(f"/nam/{_YEAR}/van-ban/{{kind}}.docx")
     def document_kind_page(request: Request, cycle: given.Cycle, kind: Paper) -> RedirectResponse:
         """Redirect to the year's only document of a kind, or to the list if it has several or none."""
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
-            subjects = list_document_subjects(read, boxes, DOCUMENT_KINDS[kind], cycle)
+            subjects = list_document_subjects(read, site.boxes, DOCUMENT_KINDS[kind], cycle)
         base = f"{'/en' if language == 'en' else ''}/nam/{cycle}/van-ban"
         query = f"?{request.url.query}" if request.url.query else ""
         if len(subjects) == 1 and request.url.path.endswith(".docx"):
@@ -131,19 +125,19 @@ def document_pages(
     return routes
 
 
-def document_files(
-    read_models: ReadModelProvider, archive: SealedLog, boxes: BallotArchiveCache, *, sandbox: bool
-) -> APIRouter:
+def document_files(site: Site) -> APIRouter:
     """Return the routes that serve the drafts as office files."""
     routes = APIRouter()
 
     @routes.get(f"{_PAPER}.{{ending:office_file}}")
     def download_document(cycle: given.Cycle, kind: Paper, about: About, ending: str) -> Response:
         document_kind, name = DOCUMENT_KINDS[kind], f"{kind}/{about}"
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
-            document = require_found(build_document(read, boxes, document_kind, cycle, about), name)
-            footer = _build_footer(archive, read.position, sandbox=sandbox)
+            document = require_found(
+                build_document(read, site.boxes, document_kind, cycle, about), name
+            )
+            footer = _build_footer(site.archive, read.position, sandbox=site.sandbox)
         require_found(ending in file_extensions(document_kind) or None, f"{name}.{ending}")
         file = render_file(document, document_kind, cycle, about, footer, ending)
         return Response(
@@ -163,10 +157,10 @@ def document_files(
 
         The workspace adds the unit's uploaded files for users whose key gives access to them.
         """
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             require_found(find_cycle(read, cycle), cycle)
-            footer = _build_footer(archive, read.position, sandbox=sandbox)
-            document = require_found(build_dossier(read, boxes, cycle, code, footer), code)
+            footer = _build_footer(site.archive, read.position, sandbox=site.sandbox)
+            document = require_found(build_dossier(read, site.boxes, cycle, code, footer), code)
         headers = {"content-disposition": f'attachment; filename="{document.name}"'}
         return Response(document.to_zip(), media_type="application/zip", headers=headers)
 

@@ -30,8 +30,7 @@ from thidua.excel.forms import FORMS, form_of
 from thidua.excel.rules import KINDS, Kind, Rules
 
 if TYPE_CHECKING:
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
+    from services.portal.core.routing import Site
 
 PATH: Final = "/nop-excel"
 _MAX_ERRORS_SHOWN: Final = 200
@@ -39,20 +38,20 @@ _CYCLES_PER_PAGE: Final = 6
 NO_DOWNLOADS: Final[dict[str, str | None]] = {"marked": None, "events": None}
 
 
-def excel_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def excel_pages(site: Site, language: str) -> APIRouter:
     """Return the routes of the upload page and its template downloads for one language."""
     routes = APIRouter()
     reader = WorkbookReader()
 
     def render_page(status: int = 200, number: int = 1, **given: Any) -> HTMLResponse:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             opened = [item.cycle for item in all_cycles(read) if item.opened]
             cycles = paginate(opened, number, _CYCLES_PER_PAGE)
             offered = {
                 cycle: [FORMS[kind] for kind in KINDS if form_rules(read, kind, cycle)]
                 for cycle in cycles.items
             }
-            response = renderer.render_page(
+            response = site.renderer.render_page(
                 "excel.html",
                 language,
                 PATH,
@@ -67,7 +66,7 @@ def excel_pages(read_models: ReadModelProvider, renderer: Renderer, language: st
         return response
 
     def load_form_rules(kind: Kind, cycle: str | None) -> Rules | None:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             return form_rules(read, kind, cycle) if cycle else None
 
     @routes.get(PATH)
@@ -91,7 +90,7 @@ def excel_pages(read_models: ReadModelProvider, renderer: Renderer, language: st
         from thidua.excel.template import template  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         item = require_found(form_of(kind), kind)
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             cycle = f"{authority}/{cluster}/{year}"
             rules = form_rules(read, item.kind, cycle)
         name = f"{item.kind}-{cluster}-{year}.xlsx"

@@ -20,8 +20,7 @@ from services.reporting.projections.year.board import read_progress_board
 from services.reporting.projections.year.cycles import all_cycles, cycles, find_cycle, milestones
 
 if TYPE_CHECKING:
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
+    from services.portal.core.routing import Site
     from services.reporting.projections.awards.awards import Award
     from services.reporting.projections.scoring.ranking import Ranking
     from services.reporting.projections.year.cycles import Cycle
@@ -45,7 +44,7 @@ class CycleResults(NamedTuple):
     is_outdated: bool
 
 
-def home_page(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def home_page(site: Site, language: str) -> APIRouter:
     """Return the route of the home page in ``vi`` or ``en``."""
     routes = APIRouter(route_class=PageRoute)
 
@@ -53,12 +52,12 @@ def home_page(read_models: ReadModelProvider, renderer: Renderer, language: str)
     def show_home(
         request: Request, year: YearFilter = "", cluster: ClusterFilter = "", page: PageNumber = 1
     ) -> HTMLResponse:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             if request_address(request).is_download:
                 tables = _tables_context(read)
-                return renderer.render_page("home_tables.html", language, "/", read, **tables)
+                return site.renderer.render_page("home_tables.html", language, "/", read, **tables)
             context = _home_context(read, int(year) if year else None, cluster, page)
-            return renderer.render_page(
+            return site.renderer.render_page(
                 "home.html", language, "/", read, source="/v1/cycles", **context
             )
 

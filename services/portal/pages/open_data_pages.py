@@ -16,8 +16,7 @@ from services.reporting.projections.log.search_queries import withheld_positions
 from services.reporting.projections.log.timeline import last_arrival_time
 
 if TYPE_CHECKING:
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
+    from services.portal.core.routing import Site
 
 PATH: Final = "/du-lieu-mo"
 MAX_ROWS: Final = 50_000
@@ -27,13 +26,13 @@ _TABLES: Final = {table.name: table for model in ALL for table in model.tables}
 Name = Annotated[str, Path(pattern="^[a-z_]{1,60}$")]
 
 
-def open_data_pages(read_models: ReadModelProvider, renderer: Renderer, language: str) -> APIRouter:
+def open_data_pages(site: Site, language: str) -> APIRouter:
     """Return the routes of the table list and the data dictionary for one language."""
     routes = APIRouter(route_class=PageRoute)
 
     @routes.get(PATH)
     def table_list_page() -> HTMLResponse:
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             row_counts = {name: read.count(table) for name, table in _TABLES.items()}
             context: dict[str, Any] = {
                 "models": ALL,
@@ -41,22 +40,22 @@ def open_data_pages(read_models: ReadModelProvider, renderer: Renderer, language
                 "most": MAX_ROWS,
                 "meaning": DESCRIPTION_KEY,
             }
-            return renderer.render_page("open_data.html", language, PATH, read, **context)
+            return site.renderer.render_page("open_data.html", language, PATH, read, **context)
 
     @routes.get(PATH + "/{name}")
     def table_columns_page(name: Name) -> HTMLResponse:
         table = require_found(_TABLES.get(name), name)
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             context = {"table": table, "rows": read.count(table), "most": MAX_ROWS}
             path = f"{PATH}/{name}"
-            return renderer.render_page(
+            return site.renderer.render_page(
                 "open_data_table.html", language, path, read, meaning=DESCRIPTION_KEY, **context
             )
 
     return routes
 
 
-def open_data_files(read_models: ReadModelProvider) -> APIRouter:
+def open_data_files(site: Site) -> APIRouter:
     """Return the language-independent download routes of the tables and the data dictionary."""
     routes = APIRouter()
 
@@ -71,7 +70,7 @@ def open_data_files(read_models: ReadModelProvider) -> APIRouter:
         from services.reporting import open_data, spreadsheets  # noqa: PLC0415 - keeps Excel libraries out of startup
 
         wanted = require_found(_TABLES.get(name), name)
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             require_found(read.count(wanted) <= MAX_ROWS or None, name)
             rows, moment = read.rows(wanted), last_arrival_time(read)
             if wanted is search_entries and read.mask and rows:

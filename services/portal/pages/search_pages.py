@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Annotated, Final, NamedTuple
 from fastapi import APIRouter, Query
 from fastapi.responses import HTMLResponse
 
-from services.portal.documents.papers import DOCUMENT_KINDS, available_documents
+from services.portal.documents.papers.catalogue import DOCUMENT_KINDS, available_documents
 from services.portal.rendering.page_route import PageRoute
 from services.reporting.projections.log.search_queries import (
     find_clusters,
@@ -29,10 +29,9 @@ from thidua.contracts import wire_names
 if TYPE_CHECKING:
     from collections.abc import Iterator
 
+    from services.portal.core.routing import Site
     from services.portal.documents.ballot_archives import BallotArchiveCache
-    from services.portal.documents.papers import DocumentKind
-    from services.portal.history_cache import ReadModelProvider
-    from services.portal.rendering.renderer import Renderer
+    from services.portal.documents.papers.catalogue import DocumentKind
     from services.reporting.projections.log.search_queries import FoundEntries
     from services.reporting.rows import Row
     from services.reporting.search_tokens import SearchQuery
@@ -100,9 +99,7 @@ class SearchResults:
         return [("…", False)] * (start > 0) + shown + [("…", False)] * (end < len(words))
 
 
-def search_pages(
-    read_models: ReadModelProvider, boxes: BallotArchiveCache, renderer: Renderer, language: str
-) -> APIRouter:
+def search_pages(site: Site, language: str) -> APIRouter:
     """Return the route of the search page for one language."""
     routes = APIRouter(route_class=PageRoute)
 
@@ -114,9 +111,9 @@ def search_pages(
     ) -> HTMLResponse:
         is_too_long = len(q) > MAX_QUERY_LENGTH
         query = None if is_too_long else parse_query(q)
-        with read_models.open_snapshot() as read:
+        with site.read_models.open_snapshot() as read:
             is_ready = has_search_index(read)
-            response = renderer.render_page(
+            response = site.renderer.render_page(
                 "search.html",
                 language,
                 PATH,
@@ -127,7 +124,9 @@ def search_pages(
                 page_size=PAGE_SIZE,
                 max_length=MAX_QUERY_LENGTH,
                 is_ready=is_ready,
-                results=_search(read, boxes, query, category, page) if query and is_ready else None,
+                results=_search(read, site.boxes, query, category, page)
+                if query and is_ready
+                else None,
             )
         if is_too_long:
             response.status_code = HTTPStatus.BAD_REQUEST

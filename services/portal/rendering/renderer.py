@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from contextlib import suppress
+from functools import cache
 from itertools import count
 from typing import TYPE_CHECKING, Any, Final
 
 from fastapi.responses import HTMLResponse
-from jinja2 import ChoiceLoader, Environment, PackageLoader, StrictUndefined
+from jinja2 import Environment, FileSystemLoader, StrictUndefined
 
 from services.access.guard import READER
 from services.archive.integrity import read_integrity_problems
@@ -24,21 +25,27 @@ from thidua.contracts._declared import BY_WORD
 from thidua.tlog.faults import ArchiveFaultError, ArchiveUnreadableError
 
 if TYPE_CHECKING:
+    from pathlib import Path
+
     from services.archive.store import SealedLog
     from services.reporting.snapshot import ReadSnapshot
     from thidua.tlog.notes import Checkpoint
 
 _LINK: Final = re.compile(r'href="(/(?!static/|archive/|v1/openapi|bo-phieu)[^"#]*)')
-_TEMPLATES: Final = Environment(
-    loader=ChoiceLoader(
-        [PackageLoader(f"services.portal.{name}") for name in ("rendering", "pages", "desk")]
-    ),
-    autoescape=True,
-    undefined=StrictUndefined,
-    lstrip_blocks=True,
-)
-# A template names an event type by its class, so that a search finds it and a misspelling fails.
-_TEMPLATES.globals["event_types"] = {kind.__name__: name for name, kind in BY_WORD.items()}
+
+
+@cache
+def _environment(folders: tuple[Path, ...]) -> Environment:
+    """Return the environment for the templates in *folders*, which share one namespace."""
+    environment = Environment(
+        loader=FileSystemLoader(folders),
+        autoescape=True,
+        undefined=StrictUndefined,
+        lstrip_blocks=True,
+    )
+    # A template names an event type by its class, so that a search finds it and a misspelling fails.
+    environment.globals["event_types"] = {kind.__name__: name for name, kind in BY_WORD.items()}
+    return environment
 
 
 class Renderer:
@@ -47,6 +54,7 @@ class Renderer:
     def __init__(
         self,
         archive: SealedLog,
+        template_folders: tuple[Path, ...],
         *,
         sandbox: bool,
         voting_page: str = "",
@@ -58,6 +66,7 @@ class Renderer:
         self._members_only = members_only
         self._voting_page = voting_page
         self._archive = archive
+        self._templates = _environment(template_folders)
 
     def render_page(
         self,
@@ -123,7 +132,7 @@ class Renderer:
         )
         reader = READER.get()
         is_anonymous = self._members_only and reader is None
-        return _TEMPLATES.get_template(template).render(
+        return self._templates.get_template(template).render(
             {
                 **common,
                 "s": formatter,

@@ -7,11 +7,8 @@ from hashlib import sha256
 from typing import TYPE_CHECKING, NamedTuple
 
 from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.dossier import (
-    MAX_DOSSIER_BYTES,
-    build_dossier,
-    render_cluster_wide_drafts,
-)
+from services.portal.documents.dossier import build_dossier, render_cluster_wide_drafts
+from services.portal.documents.packing import MAX_DOSSIER_BYTES
 from services.portal.documents.provenance import provenance_at_position
 from services.reporting.projections.awards.awards import read_awards
 from services.tools.auditing.minutes import write_document

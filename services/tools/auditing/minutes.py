@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 
 from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.counting_minutes import CountingMinutes, build_counting_minutes
-from services.portal.documents.papers import DOCUMENT_KINDS, build_document
+from services.portal.documents.papers.catalogue import DOCUMENT_KINDS, build_document
 from services.portal.documents.provenance import provenance_at_position
 from services.portal.documents.word import to_word
 from services.reporting.projections.year.cycles import find_cycle

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING
 
 from services.portal.documents.ballot_archives import BallotArchiveCache
 from services.portal.documents.files import render_files
-from services.portal.documents.papers import DOCUMENT_KINDS
+from services.portal.documents.papers.catalogue import DOCUMENT_KINDS
 from services.portal.documents.provenance import provenance_at_position
 from services.reporting.projections.year.cycles import find_cycle
 from services.tools.auditing.minutes import write_document

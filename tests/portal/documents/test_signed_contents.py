@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 import pytest
 
 from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.papers import DOCUMENT_KINDS, build_document
+from services.portal.documents.papers.catalogue import DOCUMENT_KINDS, build_document
 from services.portal.documents.papers.signers import signer_title_for_organisation
 from services.portal.documents.provenance import Provenance
 from services.portal.documents.word import to_word

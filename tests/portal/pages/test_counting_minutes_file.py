@@ -11,7 +11,7 @@ import pytest
 
 from services.archive.store import SealedLog
 from services.portal.documents.blocks import DOTS
-from services.portal.documents.files import MEDIA
+from services.portal.documents.packing import MEDIA
 from tests.ballots.secret_ballots.phieu_kin import NAME
 from tests.portal.documents.word_files import WordFile, read_word
 from tests.portal.pages.conftest import followed, seal, site_on

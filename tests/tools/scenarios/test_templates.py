@@ -16,7 +16,7 @@ from services.door.responses import dry_run_response
 from services.portal.desk.conference import conference_view
 from services.portal.documents import blocks as a
 from services.portal.documents.ballot_archives import BallotArchiveCache
-from services.portal.documents.papers import available_documents, build_document
+from services.portal.documents.papers.catalogue import available_documents, build_document
 from services.reporting.database import open_engine
 from services.reporting.projections.pledge.pledge_queries import find_pledge
 from services.reporting.projections.pledge.pledge_terms import Term

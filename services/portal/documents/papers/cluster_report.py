@@ -21,7 +21,12 @@ from services.portal.documents.papers.movement import (
     describe_good_practices,
     describe_shortcomings,
 )
-from services.portal.documents.papers.scoring import ranking_table, tie_notes
+from services.portal.documents.papers.scoring import (
+    ranking_table,
+    tie_notes,
+    units_with_scoring_table,
+)
+from services.portal.documents.papers.subjects import year_subject_if
 from services.reporting.projections.conference import conferences
 from services.reporting.projections.inspections import list_inspections
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
@@ -163,3 +168,12 @@ def _next_year_section(facts: DocumentData) -> list[Block]:
         Paragraph(f"Tiếp tục tổ chức phong trào thi đua với chủ đề “{launch['theme']}”."),
         *list_with_introduction(Paragraph("Nội dung trọng tâm:"), launch["contents"]),
     ]
+
+
+def year_if_scores_exist(facts: DocumentData) -> list[str]:
+    """
+    List what a document about the units' scores can be generated for.
+
+    The result is the whole year if the cluster has member units and a scoring table, and is empty otherwise.
+    """
+    return year_subject_if(units_with_scoring_table(facts))

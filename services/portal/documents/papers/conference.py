@@ -18,7 +18,8 @@ from services.portal.documents.papers.facts import (
     format_time,
     list_with_introduction,
 )
-from services.reporting.projections.conference.conferences import list_conferences
+from services.portal.documents.papers.subjects import without_duplicates
+from services.reporting.projections.conference.conferences import conferences, list_conferences
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import OfficialDocument
@@ -105,3 +106,14 @@ def build_ballot_paper(facts: DocumentData) -> OfficialDocument | None:
         Paragraph(f"Cách ghi phiếu: {how} Không ký tên, không viết gì khác lên phiếu."),
         Signatures((Signature(("Ban kiểm phiếu",), 0, "(đóng dấu)"),)),
     )
+
+
+def convened_conferences(facts: DocumentData) -> list[str]:
+    """Return the conferences that have a start date."""
+    rows = facts.read.rows(conferences, cycle=facts.cycle)
+    return [row["conference"] for row in rows if row["starts"]]
+
+
+def nominated_titles(facts: DocumentData) -> list[str]:
+    """Return the titles and offices that have a nominee."""
+    return without_duplicates(row["about"] for row in facts.nominations) if facts.rulebook else []

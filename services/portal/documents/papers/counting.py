@@ -26,6 +26,7 @@ from services.portal.documents.papers.facts import (
     signature_block,
 )
 from services.portal.rendering.conclusion import describe_ballot_outcome
+from services.reporting.projections.voting.ballots import ballots
 from thidua.clock import parse_instant
 
 if TYPE_CHECKING:
@@ -372,3 +373,9 @@ class _MinutesBodyBuilder:
             left = Signature(("Đại diện người giữ khóa" if secret else "Thư ký",))
             right = Signature(("Chủ trì",))
         self._add_blocks(*signature_block(left, right))
+
+
+def finished_ballots(facts: DocumentData) -> list[str]:
+    """Return the ballots that are decided or void."""
+    rows = facts.read.rows(ballots, cycle=facts.cycle)
+    return [row["ballot"] for row in rows if row["state"] in ("decided", "void")]

@@ -22,9 +22,12 @@ from services.portal.documents.papers.facts import (
     signature_block,
     split_paragraphs,
 )
+from services.portal.documents.papers.subjects import year_subject_if
 from services.reporting.projections.pledge.pledge_queries import find_campaign_launch, find_pledge
+from services.reporting.projections.pledge.pledges import launches, pledges
 from services.reporting.projections.recording.records import paper_records_at_positions
 from services.reporting.projections.year.board import last_valid_day
+from services.reporting.projections.year.cycles import steps
 
 if TYPE_CHECKING:
     from services.portal.documents.blocks import Block, OfficialDocument
@@ -232,3 +235,27 @@ def _revisions_annex(facts: DocumentData, agreed: Pledge) -> list[Block]:
     title = "Các chỉ tiêu được điều chỉnh sau khi ký"
     table = Table(title, columns, rows, is_introduced=True)
     return [Annex("PHỤ LỤC", title, "Giao ước"), table] if rows else []
+
+
+def year_if_campaign_launched(facts: DocumentData) -> list[str]:
+    """
+    List what a document about the year's emulation campaign can be generated for.
+
+    The result is the whole year once the campaign is launched, and is empty before that.
+    """
+    return year_subject_if(facts.read.first(launches, cycle=facts.cycle))
+
+
+def registered_units(facts: DocumentData) -> list[str]:
+    """Return the units that have registered for the cycle."""
+    rows = facts.read.rows(steps, cycle=facts.cycle, step="registration")
+    return facts.sort_units_by_name(row["unit"] for row in rows)
+
+
+def year_if_pledge_exists(facts: DocumentData) -> list[str]:
+    """
+    List what a document about the cluster's pledge can be generated for.
+
+    The result is the whole year once the pledge is drafted, and is empty before that.
+    """
+    return year_subject_if(facts.read.first(pledges, cycle=facts.cycle))

@@ -306,3 +306,9 @@ def _outdated_result_notes(facts: DocumentData) -> list[str]:
             what += f" {formatter.ballot_name(facts.cycle, result.name)}"
         lines.append(f"{what}: {formatter.label('outdated cause', result.cause)}")
     return lines
+
+
+def opened_conferences(facts: DocumentData) -> list[str]:
+    """Return the conferences that were opened."""
+    rows = facts.read.rows(conferences, cycle=facts.cycle)
+    return [row["conference"] for row in rows if row["opened"]]

@@ -18,9 +18,10 @@ from services.portal.documents.blocks import (
     Table,
 )
 from services.portal.documents.papers.facts import end_with_full_stop, format_date, signature_block
+from services.portal.documents.papers.subjects import year_subject_if
 from services.reporting.projections.awards.awards import read_awards
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.dossiers import dossiers, list_dossiers
 from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
 from services.reporting.projections.voting.ballot_queries import list_ballots
 
@@ -257,3 +258,32 @@ def build_award_notice(facts: DocumentData) -> OfficialDocument | None:
         Paragraph(f"{facts.authority_name} thông báo để các đơn vị biết và thực hiện."),
         *facts.authority_signature_blocks(facts.all_members_phrase),
     )  # fmt: skip
+
+
+def year_if_awards_proposed(facts: DocumentData) -> list[str]:
+    """
+    List what a document about award proposals can be generated for.
+
+    The result is the whole year once the cluster has proposed an award, and is empty before that.
+    """
+    return year_subject_if(facts.proposed_awards)
+
+
+def proposed_units(facts: DocumentData) -> list[str]:
+    """Return the units that the cluster proposed for an award."""
+    return facts.sort_units_by_name({award.unit for award in facts.proposed_awards})
+
+
+def units_with_returned_dossier(facts: DocumentData) -> list[str]:
+    """Return the units whose award dossier the authority sent back as incomplete."""
+    rows = facts.read.rows(dossiers, cycle=facts.cycle)
+    return [row["unit"] for row in rows if row["returned"]]
+
+
+def year_if_awards_decided(facts: DocumentData) -> list[str]:
+    """
+    List what a document about award decisions can be generated for.
+
+    The result is the whole year once the authority has decided on an award, and is empty before that.
+    """
+    return year_subject_if([award for award in facts.awards if award.state != "proposed"])

@@ -22,9 +22,10 @@ from services.portal.documents.papers.facts import (
     list_with_introduction,
     signature_block,
 )
+from services.portal.documents.papers.subjects import current_and_former_members, year_subject_if
 from services.portal.rendering.formatting import NOTHING
 from services.reporting.projections.classes import read_performance_classes
-from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.ranking import find_ranking, rankings
 from services.reporting.projections.scoring.score_queries import read_unit_scores
 from services.reporting.projections.scoring.scores import point_changes, sheets, teams
 
@@ -302,4 +303,36 @@ def consolidated_ranking(facts: DocumentData) -> OfficialDocument | None:
         Paragraph(f"Trên đây là kết quả chấm điểm, xếp hạng của {len(ranked.rows)} đơn vị."),
         *facts.chair_signature_blocks(facts.authority_name, facts.all_members_phrase),
         source=f"bảng xếp hạng ở mục {ranked.position}",
+    )
+
+
+def units_with_scoring_table(facts: DocumentData) -> list[str]:
+    """Return all member units if the cycle has a scoring table."""
+    return current_and_former_members(facts) if facts.rulebook else []
+
+
+def year_if_cross_checks_planned(facts: DocumentData) -> list[str]:
+    """
+    List what the plan for units to check each other's scores can be printed for.
+
+    The result is the whole year once that plan exists, and is empty before that.
+    """
+    return year_subject_if(facts.read.rows(teams, cycle=facts.cycle))
+
+
+def cross_checked_units(facts: DocumentData) -> list[str]:
+    """Return the units that have a cross-check team and have submitted their self-score."""
+    scored = {row["unit"] for row in facts.read.rows(sheets, cycle=facts.cycle)}
+    checks = (team["checks"] for team in facts.read.rows(teams, cycle=facts.cycle))
+    return facts.sort_units_by_name({unit for units in checks for unit in units} & scored)
+
+
+def year_if_ranking_exists(facts: DocumentData) -> list[str]:
+    """
+    List what a document about the ranking of units can be generated for.
+
+    The result is the whole year once there is a ranking, and is empty before that.
+    """
+    return year_subject_if(
+        [row for row in facts.read.rows(rankings, cycle=facts.cycle) if row["rx"]]
     )

@@ -1,0 +1,1 @@
+"""One package per topic, with its routes, API, forms, documents, templates and scripts."""

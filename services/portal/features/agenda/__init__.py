@@ -1,0 +1,1 @@
+"""A unit's tasks and deadlines for other programs."""

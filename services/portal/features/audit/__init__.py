@@ -1,0 +1,1 @@
+"""The verification of the log and of its results."""

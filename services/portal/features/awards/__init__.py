@@ -1,0 +1,1 @@
+"""Award proposals and decisions."""

@@ -1,0 +1,56 @@
+"""The routes of award proposals and decisions."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter
+from fastapi.responses import HTMLResponse
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.rendering import parameters as given
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.projections.awards.awards import Awards, read_awards
+from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.rulebook.rules import awarding_bodies_by_title
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/awards", summary="Đề nghị và khen thưởng / proposals and awards")
+    def awards(cycle: given.Cycle) -> Answer[Awards]:
+        """Return the award proposals, the decisions and the current reward amounts."""
+        return site.query_cycle(cycle, lambda read: read_awards(read, cycle))
+
+    return routes
+
+
+def _pages(site: Site, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get(f"{CYCLE_PAGE}/khen-thuong")
+    def awards_page(cycle: given.Cycle) -> HTMLResponse:
+        return site.render_cycle_page(
+            "awards.html",
+            language,
+            cycle,
+            "/khen-thuong",
+            "/awards",
+            lambda read: {
+                "awards": read_awards(read, cycle),
+                "commendations": list_commendations(read, cycle),
+                "conferred_by": awarding_bodies_by_title(read, cycle),
+            },
+            shows_results=True,
+        )
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api], pages=[_pages])

@@ -1,0 +1,1 @@
+"""The rating classes of units."""

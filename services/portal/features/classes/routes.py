@@ -1,0 +1,30 @@
+"""The routes of the rating classes of units."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.rendering import parameters as given
+from services.reporting.projections.classes import Classes, read_performance_classes
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/classes", summary="Xếp loại đơn vị / classes of units")
+    def classes(cycle: given.Cycle) -> Answer[Classes | None]:
+        """Return each unit's rating class, assigned by points or by decision, or null if the cluster uses no classes."""
+        return site.query_cycle(cycle, lambda read: read_performance_classes(read, cycle))
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api])

@@ -1,0 +1,32 @@
+"""The routes of conferences."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.desk.conference_page import conference_pages
+from services.portal.desk.year_end_pages import year_end_pages
+from services.portal.rendering import parameters as given
+from services.reporting.projections.conference.conferences import Conference, list_conferences
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/conferences", summary="Hội nghị / conferences")
+    def conferences(cycle: given.Cycle) -> Answer[list[Conference]]:
+        """List the conferences, with their times, attendance, counting board and minutes."""
+        return site.query_cycle(cycle, lambda read: list_conferences(read, cycle))
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api], desk=[conference_pages, year_end_pages])

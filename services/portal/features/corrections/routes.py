@@ -1,0 +1,34 @@
+"""The routes of corrections and withdrawals."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Annotated, Final
+
+from fastapi import APIRouter, Query
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import Feature
+from services.portal.desk.remedies_page import correction_pages
+from services.portal.rendering import parameters as given
+from services.reporting.projections.log.corrections import Replacement, list_corrections
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get("/corrections", summary="Đính chính và rút lại / corrections and withdrawals")
+    def corrections(
+        subject: Annotated[str, Query(pattern=given.SUBJECT, examples=["BVHTTDL/BGPB/2020"])],
+    ) -> Answer[list[Replacement]]:
+        """List the corrections and withdrawals in a cycle or registry, with the log entries that they replace."""
+        with site.read_models.open_snapshot() as read:
+            return site.answer(read, list_corrections(read, subject))
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api], desk=[correction_pages])

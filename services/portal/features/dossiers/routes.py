@@ -1,0 +1,87 @@
+"""The routes of award dossiers."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from fastapi import APIRouter
+from fastapi.responses import HTMLResponse
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.desk.dossier_queue_page import dossier_queue_pages
+from services.portal.desk.dossiers_page import dossier_pages
+from services.portal.documents.dossier import missing_documents
+from services.portal.rendering import parameters as given
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.dossiers import Dossier, list_dossiers
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.rulebook.requirements import required_documents
+from services.reporting.snapshot import ReadSnapshot
+
+if TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/dossiers", summary="Hồ sơ / dossiers")
+    def dossiers(cycle: given.Cycle) -> Answer[list[Dossier]]:
+        """List the award dossiers with their processing history, and the units' and the authority's deadlines in working days."""
+        return site.query_cycle(cycle, lambda read: list_dossiers(read, cycle))
+
+    return routes
+
+
+def _pages(site: Site, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get(f"{CYCLE_PAGE}/ho-so")
+    def dossiers_page(cycle: given.Cycle) -> HTMLResponse:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
+            sent = list_dossiers(read, cycle)
+            proposed = {
+                item.unit for item in read_awards(read, cycle).rows if item.proposal_position
+            }
+            return {
+                "dossiers": sent,
+                "missing": missing_documents_by_unit(read, cycle, sent),
+                "unchecked": required_documents(read, cycle) is None
+                and any(not item.appraised for item in sent),
+                "owing": sorted(proposed - {item.unit for item in sent}),
+                "signatures": read_signature_findings(read, cycle),
+            }
+
+        return site.render_cycle_page(
+            "dossiers.html", language, cycle, "/ho-so", "/dossiers", query_page_data
+        )
+
+    return routes
+
+
+def missing_documents_by_unit(
+    read: ReadSnapshot, cycle: str, dossiers: Iterable[Dossier]
+) -> dict[str, list[str]]:
+    """
+    Return the documents missing from each unit's award dossier.
+
+    For a dossier that the authority sent back, these are the documents that it asked for. For one that is not
+    appraised yet, they are the absent items of the authority's checklist.
+    """
+    missing = {}
+    for dossier in dossiers:
+        if dossier.state == "returned":
+            missing[dossier.unit] = list(dossier.missing)
+        elif not dossier.appraised and (absent := missing_documents(read, cycle, dossier.unit)):
+            missing[dossier.unit] = list(absent)
+    return missing
+
+
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], pages=[_pages], desk=[dossier_queue_pages, dossier_pages]
+)

@@ -1,0 +1,38 @@
+"""The routes of evidence files."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.reporting.projections.registry.unit_queries import find_unit
+from services.reporting.projections.scoring.score_queries import EvidenceFile, list_evidence_files
+from services.reporting.snapshot import ReadSnapshot
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/evidence/{{code}}", summary="Tài liệu kiểm chứng / a unit's evidence")
+    def evidence_files(cycle: given.Cycle, code: given.Code) -> Answer[list[EvidenceFile]]:
+        """List a unit's evidence files, with whether each is stored and where else it is used."""
+
+        def query_evidence_files(read: ReadSnapshot) -> list[EvidenceFile]:
+            require_found(find_unit(read, code), code)
+            return list_evidence_files(read, cycle, code)
+
+        return site.query_cycle(cycle, query_evidence_files)
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api])

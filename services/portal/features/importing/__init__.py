@@ -1,0 +1,1 @@
+"""The import of offices' own tables."""

@@ -1,0 +1,1 @@
+"""Keys, invitations and signing in."""

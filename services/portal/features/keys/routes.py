@@ -1,0 +1,35 @@
+"""The routes of keys, invitations and signing in."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import Feature
+from services.portal.desk.access_pages import access_pages
+from services.portal.desk.invitation_pages import invitation_pages
+from services.portal.desk.keys import key_pages
+from services.reporting.projections.keys.keys import RegisteredKey, all_keys
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get("/keys", summary="Các khóa ký / keys")
+    def keys() -> Answer[list[RegisteredKey]]:
+        """List every signing key ever registered, with its status and the latest event that it signed for each service."""
+        with site.read_models.open_snapshot() as read:
+            return site.answer(read, all_keys(read))
+
+    return routes
+
+
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], desk=[access_pages, key_pages, invitation_pages]
+)

@@ -1,0 +1,1 @@
+"""The log's entries, restores and versions of the decision rules."""

@@ -1,0 +1,185 @@
+"""The routes of the log's entries, restores and versions of the decision rules."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+from urllib.parse import urlencode
+
+from fastapi import APIRouter
+from fastapi.responses import HTMLResponse
+
+from services.portal.api.responses import Answer, Counted, Listed
+from services.portal.core.routing import Feature
+from services.portal.desk.judge_upgrade import judge_upgrade_pages
+from services.portal.desk.restore_page import restore_pages
+from services.portal.features.registry.routes import UNITS_PER_PAGE
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.projections.log.parked import ParkedEntry, parked_entries
+from services.reporting.projections.log.refused import (
+    RefusedEvent,
+    find_refused_event,
+    refused_events,
+)
+from services.reporting.projections.log.timeline import (
+    TimelineEntry,
+    count_entries_by_outcome,
+    find_timeline_entry,
+    recorded_event_types,
+    timeline_entries,
+)
+from services.reporting.projections.registry.organisations import read_shared_terminology
+from services.reporting.projections.registry.unit_queries import get_name_lookup
+from services.reporting.projections.registry.units import memberships
+from services.reporting.projections.registry.units import units as unit_table
+from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.snapshot import ReadSnapshot
+from thidua.text import collation_key
+from thidua.words.events import event_name
+from thidua.words.terms import CLUSTER
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    def build_list_response(
+        read: ReadSnapshot, path: str, part: given.ListQuery, data: list[Any]
+    ) -> Listed[Any]:
+        has_more = len(data) == part.most and data[-1].position > 1
+        filters = {"subject": part.subject, "unit": part.unit, "type": part.type, "most": part.most}
+        query: dict[str, Any] = {
+            name: value for name, value in filters.items() if value is not None
+        }
+        if read.is_earlier:
+            query["as_of"] = read.position
+        next_url = (
+            f"{path}?{urlencode({**query, 'before': data[-1].position})}" if has_more else None
+        )
+        return Listed(position=read.position, sandbox=site.sandbox, data=data, next=next_url)
+
+    @routes.get("/timeline", summary="Dòng sự kiện / the timeline")
+    def timeline(part: given.ListParameters) -> Listed[TimelineEntry]:
+        """List descriptions of log entries, newest first, optionally filtered by subject, unit or type."""
+        with site.read_models.open_snapshot() as read:
+            data = timeline_entries(
+                read,
+                subject=part.subject,
+                unit=part.unit,
+                type=part.type,
+                most=part.most,
+                before=part.before,
+            )
+            return build_list_response(read, "/v1/timeline", part, data)
+
+    @routes.get("/timeline/{position}", summary="Một mục của nhật ký / one entry")
+    def entry(position: given.Position) -> Answer[TimelineEntry]:
+        """Return the description of the log entry at a position."""
+        with site.read_models.open_snapshot() as read:
+            data = require_found(find_timeline_entry(read, position=position), position)
+            return site.answer(read, data)
+
+    @routes.get("/entries", summary="Số mục theo kết quả / entries by outcome")
+    def entries() -> Answer[Counted]:
+        """Return the numbers of recorded and refused entries."""
+        with site.read_models.open_snapshot() as read:
+            return site.answer(read, count_entries_by_outcome(read))
+
+    @routes.get("/refused", summary="Sự kiện bị từ chối / refused events")
+    def refused(part: given.ListParameters) -> Listed[RefusedEvent]:
+        """List refused events without their content, newest first, optionally filtered by subject."""
+        with site.read_models.open_snapshot() as read:
+            data = refused_events(read, subject=part.subject, most=part.most, before=part.before)
+            return build_list_response(read, "/v1/refused", part, data)
+
+    @routes.get("/refused/{position}", summary="Một sự kiện bị từ chối / one refused event")
+    def refused_one(position: given.Position) -> Answer[RefusedEvent]:
+        """Return the reason that an event was refused and what its publisher can do."""
+        with site.read_models.open_snapshot() as read:
+            return site.answer(read, require_found(find_refused_event(read, position), position))
+
+    @routes.get("/parked", summary="Mục để riêng / parked entries")
+    def parked() -> Answer[list[ParkedEntry]]:
+        """List the entries that could not be applied to the read models, with the reasons."""
+        with site.read_models.open_snapshot() as read:
+            return site.answer(read, parked_entries(read))
+
+    return routes
+
+
+def _pages(site: Site, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get("/su-kien")
+    def timeline_page(part: given.ListParameters) -> HTMLResponse:
+        filters = {"subject": part.subject, "unit": part.unit, "type": part.type}
+        wanted = {name: value for name, value in filters.items() if value is not None}
+        with site.read_models.open_snapshot() as read:
+            entries = timeline_entries(read, most=part.most, before=part.before, **wanted)
+            more = {**wanted, "before": entries[-1].position} if len(entries) == part.most else None
+            terms = CLUSTER if language == "en" else read_shared_terminology(read)
+            return site.renderer.render_page(
+                "timeline.html",
+                language,
+                "/su-kien",
+                read,
+                source="/v1/timeline",
+                entries=entries,
+                more=more,
+                part=part,
+                cycles=all_cycles(read),
+                units=_unit_choices(read, part),
+                types=sorted(
+                    (
+                        (event_type, terms.say(event_name(event_type, language)))
+                        for event_type in recorded_event_types(read)
+                    ),
+                    key=lambda pair: collation_key(pair[1]),
+                ),
+            )
+
+    @routes.get("/tu-choi")
+    def refused_events_page(part: given.ListParameters) -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            entries = refused_events(read, subject=part.subject, most=part.most, before=part.before)
+            more = entries[-1].position if len(entries) == part.most else None
+            return site.renderer.render_page(
+                "refused.html",
+                language,
+                "/tu-choi",
+                read,
+                source="/v1/refused",
+                entries=entries,
+                more=more,
+            )
+
+    @routes.get("/de-rieng")
+    def parked_entries_page() -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            entries = parked_entries(read)
+            return site.renderer.render_page(
+                "parked.html", language, "/de-rieng", read, source="/v1/parked", entries=entries
+            )
+
+    return routes
+
+
+def _unit_choices(read: ReadSnapshot, query: given.ListQuery) -> list[str]:
+    """Return the units to offer in the timeline's filter: the members of the selected cycle, or all units if there are few."""
+    if query.subject and "/" in query.subject:
+        authority, cluster, _ = query.subject.split("/")
+        rows = read.rows(memberships, authority=authority, cluster=cluster)
+    else:
+        rows = read.rows(unit_table) if read.count(unit_table) <= UNITS_PER_PAGE else []
+    return get_name_lookup(read).sort_by_name(
+        {row["unit"] for row in rows} | ({query.unit} if query.unit else set())
+    )
+
+
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], pages=[_pages], desk=[judge_upgrade_pages, restore_pages]
+)

@@ -1,0 +1,11 @@
+"""The routes of mail addresses and the links in mails."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from services.portal.core.routing import Feature
+from services.portal.desk.mail_pages import mail_pages
+
+FEATURE: Final = Feature(Path(__file__).parent, desk=[mail_pages])

@@ -1,0 +1,36 @@
+"""The routes of nominations and eligibility."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from fastapi import APIRouter
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.rendering import parameters as given
+from services.reporting.projections.nominations import EligibilityResult, list_eligibility_results
+from services.reporting.projections.voting.ballot_queries import list_nominations
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/nominations", summary="Giới thiệu / nominations")
+    def nominations(cycle: given.Cycle) -> Answer[list[dict[str, Any]]]:
+        """List the nominations, with nominee, title or office, and nominator."""
+        return site.query_cycle(cycle, lambda read: list_nominations(read, cycle))
+
+    @routes.get(f"{CYCLE_API}/eligibility", summary="Điều kiện xét / eligibility")
+    def eligibility_of(cycle: given.Cycle) -> Answer[list[EligibilityResult]]:
+        """List each unit's eligibility per title, with the rule, fact and event behind every finding."""
+        return site.query_cycle(cycle, lambda read: list_eligibility_results(read, cycle))
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api])

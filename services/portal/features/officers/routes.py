@@ -1,0 +1,49 @@
+"""The routes of a cluster's officers."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, Feature
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import NotFoundError
+from services.reporting.projections.officers.officers import (
+    Officers,
+    officers_by_year,
+    read_officers,
+)
+from services.reporting.projections.registry.unit_queries import all_clusters
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/officers", summary="Cụm trưởng, Cụm phó / chair and deputy")
+    def officers(cycle: given.Cycle) -> Answer[Officers]:
+        """Return the cycle's officers and how each was appointed."""
+        return site.query_cycle(cycle, lambda read: read_officers(read, cycle))
+
+    @routes.get(
+        "/clusters/{authority}/{cluster}/officers",
+        summary="Cụm trưởng, Cụm phó qua các năm / officers through the years",
+        name="officers",
+    )
+    def officers_of_cluster(authority: given.Code, cluster: given.Code) -> Answer[list[Officers]]:
+        """List the chair and deputy of every year, newest first, and how each was appointed."""
+        with site.read_models.open_snapshot() as read:
+            known = {(one["authority"], one["cluster"]) for one in all_clusters(read)}
+            if (authority, cluster) not in known:
+                raise NotFoundError(f"{authority}/{cluster}")
+            return site.answer(read, officers_by_year(read, authority, cluster))
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api])

@@ -1,0 +1,11 @@
+"""The routes of open data."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from services.portal.core.routing import Feature
+from services.portal.pages.open_data_pages import open_data_files, open_data_pages
+
+FEATURE: Final = Feature(Path(__file__).parent, files=[open_data_files], pages=[open_data_pages])

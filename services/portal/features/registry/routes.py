@@ -1,0 +1,151 @@
+"""The routes of units and clusters."""
+
+from __future__ import annotations
+
+from operator import attrgetter, itemgetter
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from fastapi import APIRouter
+from fastapi.responses import HTMLResponse
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import Feature
+from services.portal.desk.pickers import autocomplete_routes
+from services.portal.desk.registry_pages import registry_pages
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.page_route import PageRoute
+from services.portal.rendering.paging import PageNumber, paginate
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.awards.title_holders import current_title_holders
+from services.reporting.projections.officers.officers import officers_by_year
+from services.reporting.projections.registry.imported_awards import list_imported_awards
+from services.reporting.projections.registry.unit_queries import (
+    Unit,
+    all_clusters,
+    all_units,
+    find_unit,
+    get_name_lookup,
+    unit_codes,
+    unit_summaries,
+)
+from services.reporting.projections.registry.units import clusters, memberships
+from services.reporting.projections.registry.units import units as unit_table
+from services.reporting.projections.scoring.ranking import RankedUnit, find_ranking
+from services.reporting.projections.year.cycles import all_cycles
+from services.reporting.snapshot import ReadSnapshot
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+    from services.reporting.projections.awards.awards import Award
+
+UNITS_PER_PAGE: Final = 100
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get("/units", summary="Các đơn vị / units")
+    def units() -> Answer[list[Unit]]:
+        """List every unit ever registered, with its names, changes and memberships."""
+        with site.read_models.open_snapshot() as read:
+            by_code = sorted(all_units(read), key=attrgetter("unit"))
+            return site.answer(read, by_code)
+
+    @routes.get("/units/{code}", summary="Một đơn vị và lịch sử / one unit with its history")
+    def unit(code: given.Code) -> Answer[Unit]:
+        """Return a unit's name history, mergers, memberships and delegates."""
+        with site.read_models.open_snapshot() as read:
+            return site.answer(read, require_found(find_unit(read, code), code))
+
+    @routes.get("/clusters", summary="Các cụm thi đua / clusters")
+    def clusters() -> Answer[list[dict[str, Any]]]:
+        """List all clusters with their names and memberships."""
+        with site.read_models.open_snapshot() as read:
+            by_code = sorted(all_clusters(read), key=itemgetter("authority", "cluster"))
+            return site.answer(read, by_code)
+
+    return routes
+
+
+def _pages(site: Site, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get("/don-vi")
+    def unit_list_page(page: PageNumber = 1) -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            shown = paginate(unit_codes(read), page, UNITS_PER_PAGE)
+            get_name_lookup(read).load(shown.items)
+            return site.renderer.render_page(
+                "units.html",
+                language,
+                "/don-vi",
+                read,
+                source="/v1/units",
+                page=shown,
+                units=unit_summaries(read, shown.items),
+                ended=shown.total - read.count(unit_table, ended=None),
+            )
+
+    @routes.get("/don-vi/{code}")
+    def unit_page(code: given.Code) -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            record = require_found(find_unit(read, code), code)
+            return site.renderer.render_page(
+                "unit.html",
+                language,
+                f"/don-vi/{code}",
+                read,
+                source=f"/v1/units/{code}",
+                unit=record,
+                years=_unit_results_by_year(read, record),
+                imported=list_imported_awards(read, code),
+            )
+
+    @routes.get("/cum/{authority}/{cluster}")
+    def cluster_page(authority: given.Code, cluster: given.Code) -> HTMLResponse:
+        with site.read_models.open_snapshot() as read:
+            key = {"authority": authority, "cluster": cluster}
+            record = require_found(read.first(clusters, **key), f"{authority}/{cluster}")
+            cycles = all_cycles(read, **key)
+            return site.renderer.render_page(
+                "cluster.html",
+                language,
+                f"/cum/{authority}/{cluster}",
+                read,
+                cluster=f"{authority}/{cluster}",
+                source=f"/v1/clusters/{authority}/{cluster}/officers",
+                about={**record, "memberships": read.rows(memberships, **key)},
+                officers=officers_by_year(read, authority, cluster),
+                cycles=cycles,
+                held=current_title_holders(read, cycles),
+            )
+
+    return routes
+
+
+def _unit_results_by_year(
+    read: ReadSnapshot, unit: Unit
+) -> list[tuple[str, RankedUnit | None, list[Award]]]:
+    """Return each year of the unit's clusters with its place in the ranking and its awards, newest first."""
+    joined = {(membership.authority, membership.cluster) for membership in unit.memberships}
+    cycles = [
+        cycle
+        for authority, cluster in joined
+        for cycle in all_cycles(read, authority=authority, cluster=cluster)
+    ]
+    years = []
+    for cycle in sorted(cycles, key=lambda cycle: (-cycle.year, cycle.cycle)):
+        ranked = find_ranking(read, cycle.cycle)
+        place = (
+            next((row for row in ranked.rows if row.unit == unit.unit), None) if ranked else None
+        )
+        awards = [award for award in read_awards(read, cycle.cycle).rows if award.unit == unit.unit]
+        years.append((cycle.cycle, place, awards))
+    return years
+
+
+FEATURE: Final = Feature(
+    Path(__file__).parent, api=[_api], pages=[_pages], desk=[autocomplete_routes, registry_pages]
+)

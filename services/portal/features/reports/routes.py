@@ -1,0 +1,11 @@
+"""The routes of reports and other submissions."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from services.portal.core.routing import Feature
+from services.portal.desk.submission_pages import submission_pages
+
+FEATURE: Final = Feature(Path(__file__).parent, desk=[submission_pages])

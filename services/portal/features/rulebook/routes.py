@@ -1,0 +1,32 @@
+"""The routes of the rulebook."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+from fastapi import APIRouter
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, Feature, require_version
+from services.portal.rendering import parameters as given
+from services.reporting.projections.rulebook.rules import Rulebook, find_rulebook
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/rulebook", summary="Quy chế và bảng điểm / the rulebook")
+    def rulebook_of(cycle: given.Cycle, version: given.Version = None) -> Answer[Rulebook | None]:
+        """Return the scoring table and voting rules (latest version by default), or null if none is adopted."""
+        return site.query_cycle(
+            cycle, lambda read: require_version(find_rulebook(read, cycle, version), version)
+        )
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api])

@@ -1,0 +1,87 @@
+"""The routes of scores and the ranking."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from fastapi import APIRouter
+from fastapi.responses import HTMLResponse
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature, require_version
+from services.portal.pages.ranking_chart import ranking_chart
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.nominations import list_eligibility_results
+from services.reporting.projections.registry.unit_queries import find_unit
+from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.scoring.ranking import Ranking, find_ranking, ranking_versions
+from services.reporting.projections.scoring.score_queries import Scores, read_unit_scores
+from services.reporting.snapshot import ReadSnapshot
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get(f"{CYCLE_API}/ranking", summary="Xếp hạng / the ranking")
+    def ranking_of(cycle: given.Cycle, version: given.Version = None) -> Answer[Ranking | None]:
+        """Return each unit's points, adjustments, total and rank with reasons, or null if there is no ranking yet."""
+        return site.query_cycle(
+            cycle, lambda read: require_version(find_ranking(read, cycle, version), version)
+        )
+
+    @routes.get(f"{CYCLE_API}/scores/{{code}}", summary="Điểm của một đơn vị / a unit's scores")
+    def scores_of(cycle: given.Cycle, code: given.Code) -> Answer[Scores]:
+        """Return a unit's self-assessed and current points per criterion, with the reasons for changes."""
+
+        def query_scores(read: ReadSnapshot) -> Scores:
+            require_found(find_unit(read, code), code)
+            return read_unit_scores(read, cycle, code)
+
+        return site.query_cycle(cycle, query_scores)
+
+    return routes
+
+
+def _pages(site: Site, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get(f"{CYCLE_PAGE}/xep-hang")
+    def ranking_page(cycle: given.Cycle, version: given.Version = None) -> HTMLResponse:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
+            found_ranking = find_ranking(read, cycle, version)
+            if version is not None:
+                require_found(found_ranking, version)
+            versions = ranking_versions(read, cycle)
+            rules = find_rulebook(read, cycle, found_ranking.rulebook) if found_ranking else None
+            lines = found_ranking.rows if found_ranking else []
+            return {
+                "ranking": found_ranking,
+                "chart": ranking_chart(lines),
+                "versions": versions,
+                "table": rules.rules.scoring if rules else None,
+                "replaced": found_ranking and find_ranking(read, cycle, found_ranking.version - 1),
+                "classes": read_performance_classes(read, cycle, version),
+                "eligibility": list_eligibility_results(read, cycle),
+            }
+
+        return site.render_cycle_page(
+            "ranking.html",
+            language,
+            cycle,
+            "/xep-hang",
+            "/ranking",
+            query_page_data,
+            shows_results=True,
+        )
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api], pages=[_pages])

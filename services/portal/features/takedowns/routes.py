@@ -1,0 +1,11 @@
+"""The routes of takedowns."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from services.portal.core.routing import Feature
+from services.portal.desk.takedown_page import takedown_pages
+
+FEATURE: Final = Feature(Path(__file__).parent, desk=[takedown_pages])

@@ -1,0 +1,1 @@
+"""The form and review of any task, alone or in a batch."""

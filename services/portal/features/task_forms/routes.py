@@ -1,0 +1,12 @@
+"""The routes of the form and review of any task, alone or in a batch."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import Final
+
+from services.portal.core.routing import Feature
+from services.portal.desk.batch_page import batch_pages
+from services.portal.desk.form_page import form_pages
+
+FEATURE: Final = Feature(Path(__file__).parent, desk=[batch_pages, form_pages])

@@ -1,0 +1,1 @@
+"""A cycle's progress, as a whole and for each unit."""

@@ -1,0 +1,153 @@
+"""The routes of a cycle's progress, as a whole and for each unit."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from fastapi import APIRouter
+from fastapi.responses import HTMLResponse
+
+from services.portal.api.responses import Answer
+from services.portal.core.routing import CYCLE_API, CYCLE_PAGE, Feature
+from services.portal.features.dossiers.routes import missing_documents_by_unit
+from services.portal.rendering import parameters as given
+from services.portal.rendering.errors import require_found
+from services.portal.rendering.page_route import PageRoute
+from services.reporting.progress import STEPS, Board
+from services.reporting.projections.awards.awards import read_awards
+from services.reporting.projections.classes import read_performance_classes
+from services.reporting.projections.commendations import list_commendations
+from services.reporting.projections.dossiers import list_dossiers
+from services.reporting.projections.evidence.file_signatures import read_signature_findings
+from services.reporting.projections.log.timeline import timeline_entries
+from services.reporting.projections.movement import list_good_practice_examples
+from services.reporting.projections.officers.leadership import acting_officers
+from services.reporting.projections.officers.officers import read_officers
+from services.reporting.projections.pledge.pledge_queries import find_campaign_launch
+from services.reporting.projections.registry.unit_queries import find_unit
+from services.reporting.projections.reports.period_reports import list_period_reports
+from services.reporting.projections.rulebook.rules import find_rulebook
+from services.reporting.projections.scoring.ranking import find_ranking
+from services.reporting.projections.scoring.score_queries import (
+    list_evidence_files,
+    list_reports,
+    read_unit_scores,
+)
+from services.reporting.projections.voting.ballot_queries import list_ballots
+from services.reporting.projections.year.board import reached_milestones, read_progress_board
+from services.reporting.projections.year.cycles import (
+    Cycle,
+    Milestone,
+    all_cycles,
+    find_cycle,
+    list_milestones,
+)
+from services.reporting.snapshot import ReadSnapshot
+from services.reporting.stages import cycle_stages
+
+if TYPE_CHECKING:
+    from services.portal.core.routing import Site
+
+RECENT_EVENTS_SHOWN = 10
+
+
+def _api(site: Site) -> APIRouter:
+    routes = APIRouter()
+
+    @routes.get("/cycles", summary="Các năm thi đua / cycles")
+    def cycles() -> Answer[list[Cycle]]:
+        """List all cycles, newest first."""
+        with site.read_models.open_snapshot() as read:
+            return site.answer(read, all_cycles(read))
+
+    @routes.get(CYCLE_API, summary="Một năm thi đua / one cycle")
+    def one(cycle: given.Cycle) -> Answer[Cycle]:
+        """Return a cycle with the times at which it was opened and closed."""
+        return site.query_cycle(cycle, lambda read: find_cycle(read, cycle))
+
+    @routes.get(f"{CYCLE_API}/board", summary="Bảng theo dõi / the board")
+    def board_of(cycle: given.Cycle) -> Answer[Board]:
+        """Return each unit's status per step (done, late, open or missed), and the next steps with their deadlines."""
+        return site.query_cycle(cycle, lambda read: read_progress_board(read, cycle))
+
+    @routes.get(f"{CYCLE_API}/milestones", summary="Các mốc đã qua / milestones")
+    def milestones(cycle: given.Cycle) -> Answer[list[Milestone]]:
+        """List the milestones that the cluster has reached, in their usual order."""
+        return site.query_cycle(cycle, lambda read: list_milestones(read, cycle))
+
+    return routes
+
+
+def _pages(site: Site, language: str) -> APIRouter:
+    routes = APIRouter(route_class=PageRoute)
+
+    @routes.get(CYCLE_PAGE)
+    def board_page(cycle: given.Cycle) -> HTMLResponse:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
+            of_units, passed = read_progress_board(read, cycle), list_milestones(read, cycle)
+            year = find_cycle(read, cycle)
+            return {
+                "board": of_units,
+                "steps": STEPS,
+                "milestones": passed,
+                "year_stages": cycle_stages(
+                    of_units, reached_milestones(read, cycle), closed=bool(year and year.closed)
+                ),
+                "ballots": list_ballots(read, cycle),
+                "awards": read_awards(read, cycle).rows,
+                "officers": read_officers(read, cycle),
+                "led": acting_officers(read, cycle),
+                "launch": find_campaign_launch(read, cycle),
+                "latest": timeline_entries(read, subject=cycle, most=RECENT_EVENTS_SHOWN),
+            }
+
+        return site.render_cycle_page(
+            "board.html", language, cycle, "", "/board", query_page_data, shows_results=True
+        )
+
+    @routes.get(f"{CYCLE_PAGE}/don-vi/{{code}}")
+    def unit_page(cycle: given.Cycle, code: given.Code) -> HTMLResponse:
+        def query_page_data(read: ReadSnapshot) -> dict[str, Any]:
+            require_found(find_unit(read, code), code)
+            ranked = find_ranking(read, cycle)
+            lines = ranked.rows if ranked else []
+            rules = find_rulebook(read, cycle)
+            criteria = rules.rules.scoring.criteria if rules else ()
+            sent = (item for item in list_dossiers(read, cycle) if item.unit == code)
+            classes = read_performance_classes(read, cycle)
+            return {
+                "code": code,
+                "missing": missing_documents_by_unit(read, cycle, sent).get(code),
+                "line": next((line for line in lines if line.unit == code), None),
+                "ranking": ranked,
+                "classed": classes.class_for_unit(code) if classes else None,
+                "scores": read_unit_scores(read, cycle, code),
+                "criteria": {item.code: item for item in criteria},
+                "table": rules.rules.scoring if rules else None,
+                "reports": list_reports(read, cycle, code),
+                "examples": [
+                    item
+                    for item in list_good_practice_examples(read, cycle)
+                    if code in (item.unit, *(each["unit"] for each in item.adopted))
+                ],
+                "periodic": list_period_reports(read, cycle, code),
+                "evidence": list_evidence_files(read, cycle, code),
+                "signatures": read_signature_findings(read, cycle),
+                "row": next(
+                    (r for r in read_progress_board(read, cycle).rows if r.unit == code), None
+                ),
+                "awards": [item for item in read_awards(read, cycle).rows if item.unit == code],
+                "commendations": [
+                    item for item in list_commendations(read, cycle) if item.unit == code
+                ],
+            }
+
+        return site.render_cycle_page(
+            "unit_year.html", language, cycle, f"/don-vi/{code}", f"/scores/{code}", query_page_data
+        )
+
+    return routes
+
+
+FEATURE: Final = Feature(Path(__file__).parent, api=[_api], pages=[_pages])
